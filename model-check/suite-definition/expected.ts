@@ -52,3 +52,16 @@ export const withoutCounts = (expected: Expected): Expected =>
       ...expected.search !== undefined && { search: expected.search },
     }
     : { verdict: "violated", property: expected.property }
+
+/** The keys of an {@link Expected} of either verdict. */
+export const EXPECTED_KEYS = [
+  "verdict",
+  "distinct",
+  "generated",
+  "depth",
+  "fuzz",
+  "search",
+  "undecided",
+  "property",
+  "steps",
+] as const

@@ -5,11 +5,12 @@
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { show } from "../../src/model/show.ts"
 import { Shown } from "../../src/system/specification.ts"
 import type { Expressions } from "../report/expression.ts"
 import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, refusal } from "./constant.ts"
-import { type Expected, type Fuzzing } from "./expected.ts"
+import { type Expected, EXPECTED_KEYS, type Fuzzing } from "./expected.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
 
@@ -268,6 +269,26 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   readonly pairwise?: Pairwise<ConstantsOf<NoInfer<C>>>
   readonly page?: ProtocolPage
 }): Suite => {
+  knownOptions(
+    "suite",
+    definition,
+    [
+      "name",
+      "aliases",
+      "description",
+      "source",
+      "constants",
+      "configurations",
+      "show",
+      "unreachable",
+      "pairwise",
+      "page",
+    ],
+    {
+      configurations: ["name", "constants", "model", "expected", "long", "covers"],
+      pairwise: ["features", "progress", "excluded"],
+    },
+  )
   const refuse = (reason: string): never => {
     throw new InvalidDefinition({ reason: `the suite ${definition.name} ${reason}` })
   }
@@ -285,6 +306,8 @@ export const suite = <const C extends ConstantSchemas>(definition: {
     ]),
   )
   for (const configuration of configurations) {
+    const expected: { readonly [key in typeof EXPECTED_KEYS[number]]?: unknown } = configuration.expected
+    knownOptions(`${configuration.name}.expected`, expected, EXPECTED_KEYS, { fuzz: ["walks", "depth", "seed"] })
     const reason = wrongConstants(definition.constants, configuration)
     if (reason !== undefined) refuse(`cannot be used: its configuration ${reason}`)
   }

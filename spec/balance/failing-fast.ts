@@ -25,6 +25,7 @@ import {
   type RecordOf,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link failingFast}.
@@ -72,7 +73,7 @@ export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, 
  * ```
  */
 export const failingFast = <S extends Membership, C>(
-  { backends, balancer: given, broken, ejection, inFlight, mayFail }: {
+  definition: {
     readonly balancer: Balancer<S, C>
     readonly backends: ReadonlyArray<Backend>
     readonly broken: string
@@ -81,6 +82,14 @@ export const failingFast = <S extends Membership, C>(
     readonly ejection?: OutlierEjection
   },
 ): FailingFastSystem => {
+  const { backends, balancer: given, broken, ejection, inFlight, mayFail } = knownOptions("failingFast", definition, [
+    "balancer",
+    "backends",
+    "broken",
+    "inFlight",
+    "mayFail",
+    "ejection",
+  ])
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)

@@ -21,6 +21,7 @@ import {
   type RecordOf,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link oldView}.
@@ -72,13 +73,19 @@ export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model">
  * ```
  */
 export const oldView = (
-  { backends, balancers, requests, view }: {
+  definition: {
     readonly balancers: ReadonlyArray<string>
     readonly backends: ReadonlyArray<Backend>
     readonly view: View
     readonly requests: number
   },
 ): OldViewSystem => {
+  const { backends, balancers, requests, view } = knownOptions("oldView", definition, [
+    "balancers",
+    "backends",
+    "view",
+    "requests",
+  ])
   const names = backends.map(({ name }) => name)
   const asked = { key: "k", candidates: backends }
   const language: Language<OldViewVariables> = variables({

@@ -31,6 +31,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { MILESTONES } from "../../src/model/update.ts"
 
 /**
@@ -139,12 +140,17 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
  * ```
  */
 export const loadBalancing = <S extends Membership, C>(
-  { absent = [], backends, balancer: given, events = [], fairDice = false, inFlight, keys = ["k"], window }:
-    LoadBalancing<
-      S,
-      C
-    >,
+  constants: LoadBalancing<
+    S,
+    C
+  >,
 ): BalancedSystem => {
+  const { absent = [], backends, balancer: given, events = [], fairDice = false, inFlight, keys = ["k"], window } =
+    knownOptions(
+      "loadBalancing",
+      constants,
+      ["balancer", "backends", "absent", "keys", "inFlight", "events", "window", "fairDice"],
+    )
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
   const names = backends.map(({ name }) => name)

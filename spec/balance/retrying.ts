@@ -17,6 +17,7 @@ import {
   type Step,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link retrying}.
@@ -65,13 +66,19 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
  * ```
  */
 export const retrying = (
-  { cancels, clients, mayRetry = () => true, retries }: {
+  definition: {
     readonly clients: ReadonlyArray<string>
     readonly retries: number
     readonly cancels: boolean
     readonly mayRetry?: (atWork: { readonly requests: number; readonly retries: number }) => boolean
   },
 ): RetryingSystem => {
+  const { cancels, clients, mayRetry = () => true, retries } = knownOptions("retrying", definition, [
+    "clients",
+    "retries",
+    "cancels",
+    "mayRetry",
+  ])
   const language: Language<RetryingVariables> = variables({ atWork: record(clients, Schema.Int) })
   const { action, always, model, step } = language
   type Work = { readonly [client: string]: number }

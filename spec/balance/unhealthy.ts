@@ -29,6 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /** The last result of a backend, and how often it came in a row. It is counted up to a threshold. */
 const InARow = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
@@ -126,6 +127,11 @@ const isAble = (s: Observed, backend: string): boolean =>
  * ```
  */
 export const withHealthChecks = <S extends Membership, C>(definition: HealthChecked<S, C>): HealthCheckedSystem => {
+  knownOptions(
+    "withHealthChecks",
+    definition,
+    ["balancer", "backends", "inFlight", "check", "fall", "rise", "ejection", "failures", "percent", "panic"],
+  )
   const { backends, check, ejection, failures, fall, inFlight, panic, rise } = definition
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = definition.balancer as Balancer<any, unknown> as Balancer<Membership, unknown>

@@ -31,6 +31,7 @@ import {
   variables,
   view,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link RaftElections}.
@@ -55,13 +56,19 @@ export type RaftElections = {
  * @category Raft
  */
 export const RaftElections = (
-  { checkQuorum, links, preVote, servers }: {
+  constants: {
     readonly servers: number
     readonly links: ReadonlyArray<string>
     readonly preVote: boolean
     readonly checkQuorum: boolean
   },
 ): Model<RaftElections> => {
+  const { checkQuorum, links, preVote, servers } = knownOptions("RaftElections", constants, [
+    "servers",
+    "links",
+    "preVote",
+    "checkQuorum",
+  ])
   const Server = names("s", servers)
   type Server = (typeof Server)[number]
   const wrong = links.find((link) =>

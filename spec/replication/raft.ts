@@ -34,6 +34,7 @@ import {
   subsets,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * A log entry: the term of the leader that appended it, and the new configuration, if it is a membership change.
@@ -100,7 +101,7 @@ const sizeOfMajority = (members: ReadonlyArray<string>): number => Math.floor(me
  * @category Raft
  */
 export const Raft = (
-  { changes, entries, members, servers, terms }: {
+  constants: {
     readonly servers: number
     readonly members: number
     readonly terms: number
@@ -109,6 +110,13 @@ export const Raft = (
   },
   missing?: RaftRule,
 ): Model<Raft> => {
+  const { changes, entries, members, servers, terms } = knownOptions("Raft", constants, [
+    "servers",
+    "members",
+    "terms",
+    "entries",
+    "changes",
+  ])
   const Server = names("s", servers)
   const Term = range(1, terms)
   const Majority = range(1, servers).flatMap((size) => subsets(Server, size))

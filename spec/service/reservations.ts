@@ -8,6 +8,7 @@
  */
 import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { type Reservation, Reservations, reservations, Stock, type StockCondition } from "../../src/service/index.ts"
 
 /**
@@ -38,11 +39,12 @@ export type AnyRequests = {
  *
  * @category Shop
  */
-export const AnyRequests = ({ items, stock, transactions }: {
+export const AnyRequests = (definition: {
   readonly stock: { readonly [item: string]: number }
   readonly items: ReadonlyArray<string>
   readonly transactions: ReadonlyArray<string>
 }): Model<AnyRequests> => {
+  const { items, stock, transactions } = knownOptions("AnyRequests", definition, ["stock", "items", "transactions"])
   const { action, always, model, reachable, step } = variables<AnyRequests>({
     store: Reservations,
     seen: record(transactions, Schema.NullOr(Schema.Struct({ item: Schema.String, stock: Stock }))),

@@ -9,6 +9,7 @@
  */
 import { Schema } from "effect"
 import { type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The program counter of a thread: about to read, about to write, or done.
@@ -47,7 +48,8 @@ export type Increment = {
  * @param constants - `threads`: the number of threads.
  * @category Counters
  */
-export const increment = ({ threads }: { readonly threads: number }): Model<Increment> => {
+export const increment = (constants: { readonly threads: number }): Model<Increment> => {
+  const { threads } = knownOptions("increment", constants, ["threads"])
   const Thread = names("t", threads)
   const Count = Schema.Literals(range(0, threads))
   const { action, always, model, reachable } = variables({
@@ -101,7 +103,8 @@ export type IncrementLock = {
  * @param constants - `threads`: the number of threads.
  * @category Counters
  */
-export const incrementLock = ({ threads }: { readonly threads: number }): Model<IncrementLock> => {
+export const incrementLock = (constants: { readonly threads: number }): Model<IncrementLock> => {
+  const { threads } = knownOptions("incrementLock", constants, ["threads"])
   const Thread = names("t", threads)
   const Count = Schema.Literals(range(0, threads))
   const { action, always, deadlockFree, model } = variables({

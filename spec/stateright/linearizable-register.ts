@@ -25,6 +25,7 @@ import {
   system,
   unordered,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { registerClient, registerMessages, requestsAndAnswers, UNWRITTEN, unwritten } from "./register.ts"
 
 /** The version of a value: a logical clock, and the index of the server that wrote it. */
@@ -144,13 +145,14 @@ export const linearizableRegisterServer = (self: string, servers: ReadonlyArray<
  * @category Registers
  */
 export const linearizableRegister = (
-  { clients, order, servers }: {
+  constants: {
     readonly clients: number
     readonly servers: number
     readonly order: "fifo" | "unordered"
   },
   serverOf: typeof linearizableRegisterServer = linearizableRegisterServer,
 ): Model<any> => {
+  const { clients, order, servers } = knownOptions("linearizableRegister", constants, ["clients", "servers", "order"])
   const members = names("s", servers)
   const { always, model, reachable } = system({
     name: "ABD register among servers",

@@ -13,6 +13,7 @@
  */
 import { Schema } from "effect"
 import { defer, isLinearizable, machine, type Model, named, names, system, unordered } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { registerClient, registerMessages, requestsAndAnswers, unwritten } from "./register.ts"
 
 /** A ballot: a round, and the index of the server that leads it. */
@@ -163,9 +164,10 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
  * @category Registers
  */
 export const paxosRegister = (
-  { clients }: { readonly clients: number },
+  constants: { readonly clients: number },
   serverOf: typeof registerServer = registerServer,
 ): Model<any> => {
+  const { clients } = knownOptions("paxosRegister", constants, ["clients"])
   const { always, each, model, reachable } = system({
     name: "Paxos behind a register",
     processes: [

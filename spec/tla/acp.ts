@@ -16,6 +16,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, names, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 const Vote = Schema.Literals(["yes", "no"])
 const Decision = Schema.Literals(["undecided", "commit", "abort"])
@@ -217,6 +218,7 @@ const protocol = ({ participants }: ACPConstants) => {
  * @category Atomic commitment
  */
 export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
+  knownOptions("ACP_SB", constants, ["participants"])
   const { actions, decide, initial, language: { model }, properties } = protocol(constants)
   return model({ name: "ACP_SB", initial, actions: { ...actions, decide }, properties })
 }
@@ -232,6 +234,7 @@ export const ACP_SB = (constants: ACPConstants): Model<ACP> => {
  * @category Atomic commitment
  */
 export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
+  knownOptions("ACP_NB", constants, ["participants"])
   const { AC5, P, abortOnTimeout, actions, initial, language: { action, model }, properties } = protocol(constants)
   const reliable = {
     preDecide: action(
@@ -282,6 +285,7 @@ export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
  * @category Atomic commitment
  */
 export const ACP_NB_WRONG = (constants: ACPConstants): Model<ACP> => {
+  knownOptions("ACP_NB_WRONG", constants, ["participants"])
   const { P, abortOnTimeout, actions, decide, initial, language: { action, model }, properties } = protocol(constants)
   const forward = action({ i: P, j: P }, (s, { i, j }) => {
     const decided = s.decision[i]

@@ -8,6 +8,7 @@
  */
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`).
@@ -32,7 +33,8 @@ export type Barrier = { readonly pc: RecordOf<number, typeof BarrierPc> }
  *
  * @category Concurrency
  */
-export const Barrier = ({ processes }: { readonly processes: number }): Model<Barrier> => {
+export const Barrier = (constants: { readonly processes: number }): Model<Barrier> => {
+  const { processes } = knownOptions("Barrier", constants, ["processes"])
   const P = range(1, processes)
   const { action, model, step } = variables({ pc: record(P, BarrierPc) })
   return model({

@@ -11,6 +11,7 @@
  */
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { Barrier } from "./barrier.ts"
 
 /**
@@ -49,7 +50,8 @@ export type Barriers = {
  *
  * @category Concurrency
  */
-export const Barriers = ({ processes }: { readonly processes: number }): Model<Barriers> => {
+export const Barriers = (constants: { readonly processes: number }): Model<Barriers> => {
+  const { processes } = knownOptions("Barriers", constants, ["processes"])
   const N = processes
   const P = range(1, N)
   const upToN = Schema.Literals(range(0, N))

@@ -26,6 +26,7 @@ import {
   tail,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 type Value = `v${number}`
 type ReadId = `r${number}`
@@ -72,7 +73,8 @@ export type SS = {
  * @param constants - those of {@link CR}, without the number of servers.
  * @category Replication
  */
-export const SS = ({ reads, values, writes }: Omit<CRConstants, "servers">): Model<SS> => {
+export const SS = (constants: Omit<CRConstants, "servers">): Model<SS> => {
+  const { reads, values, writes } = knownOptions("SS", constants, ["values", "writes", "reads"])
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]
   const requests: ReadonlyArray<Request> = [
     ...RID.map((id) => ({ id })),
@@ -129,7 +131,8 @@ const LIMIT = 2
  *
  * @category Replication
  */
-export const CR = ({ reads, servers, values, writes }: CRConstants): Model<CR> => {
+export const CR = (constants: CRConstants): Model<CR> => {
+  const { reads, servers, values, writes } = knownOptions("CR", constants, ["servers", "values", "reads", "writes"])
   const [RID, WID, VALS] = [names("r", reads), names("w", writes), names("v", values)]
   const [SERVERS, HEAD, TAIL] = [range(1, servers), 1, servers]
   const { action, model, refines } = variables({

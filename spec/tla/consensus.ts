@@ -11,6 +11,7 @@
  * @module
  */
 import { type Model, names, set, type SetOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link Consensus}.
@@ -29,7 +30,8 @@ export type Consensus = { readonly chosen: SetOf<`v${number}`> }
  * @param constants - `values`: the number of values that can be chosen.
  * @category Consensus
  */
-export const Consensus = ({ values }: { readonly values: number }): Model<Consensus> => {
+export const Consensus = (constants: { readonly values: number }): Model<Consensus> => {
+  const { values } = knownOptions("Consensus", constants, ["values"])
   const Value = names("v", values)
   const { action, always, model } = variables({ chosen: set(Value) })
   return model({

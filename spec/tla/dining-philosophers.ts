@@ -13,6 +13,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, range, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The program counter of a philosopher of {@link DiningPhilosophers}.
@@ -44,8 +45,9 @@ export type DiningPhilosophers = {
  * @category Concurrency
  */
 export const DiningPhilosophers = (
-  { philosophers }: { readonly philosophers: number },
+  constants: { readonly philosophers: number },
 ): Model<DiningPhilosophers> => {
+  const { philosophers } = knownOptions("DiningPhilosophers", constants, ["philosophers"])
   const P = range(1, philosophers)
   const right = (p: number): number => p === philosophers ? 1 : p + 1
   const left = (p: number): number => p === 1 ? philosophers : p - 1

@@ -22,6 +22,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 type Server = `n${number}`
 type Log = ReadonlyArray<`v${number}`>
@@ -66,8 +67,9 @@ const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
  * @category Replication
  */
 export const DistributedReplicatedLog = (
-  { lag, servers, values }: DistributedReplicatedLogConstants,
+  constants: DistributedReplicatedLogConstants,
 ): Model<DistributedReplicatedLog> => {
+  const { lag, servers, values } = knownOptions("DistributedReplicatedLog", constants, ["servers", "values", "lag"])
   const Servers = names("n", servers)
   const Values = names("v", values)
   const { action, always, infinitelyOften, model } = variables({

@@ -26,6 +26,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 type Process = "leader" | `p${number}`
 
@@ -61,8 +62,9 @@ export type Huang = {
  * @category Liveness
  */
 export const Huang = (
-  { parts, processes }: { readonly processes: number; readonly parts: number },
+  constants: { readonly processes: number; readonly parts: number },
 ): Model<Huang> => {
+  const { parts, processes } = knownOptions("Huang", constants, ["processes", "parts"])
   const others = names("p", processes)
   const P: ReadonlyArray<Process> = ["leader", ...others]
   // A weight that violates the constraint has been halved once more.

@@ -33,6 +33,7 @@ import {
   type StructOf,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 import { Abort, Commit } from "./two-phase.ts"
 
@@ -127,11 +128,12 @@ export type PaxosCommit = {
  * @param constants - `rms` resource managers, `acceptors` acceptors, `ballots` ballots numbered from 0.
  * @category Atomic commitment
  */
-export const PaxosCommit = ({ acceptors, ballots, rms }: {
+export const PaxosCommit = (constants: {
   readonly rms: number
   readonly acceptors: number
   readonly ballots: number
 }): Model<PaxosCommit> => {
+  const { acceptors, ballots, rms } = knownOptions("PaxosCommit", constants, ["rms", "acceptors", "ballots"])
   const RM = names("rm", rms)
   const Acceptor = names("a", acceptors)
   const Majority = majorities(Acceptor)

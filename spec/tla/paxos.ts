@@ -29,6 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { type AcceptorQuorum, type ConsensusConstants, showsSafeAt, Voting } from "./voting.ts"
 
 const AcceptorName = Schema.TemplateLiteral(["a", Schema.Number])
@@ -133,9 +134,10 @@ export const promises = (
  * @category Consensus
  */
 export const Paxos = (
-  { acceptors, ballots, values }: ConsensusConstants,
+  constants: ConsensusConstants,
   quorums?: ReadonlyArray<AcceptorQuorum>,
 ): Model<Paxos> => {
+  const { acceptors, ballots, values } = knownOptions("Paxos", constants, ["acceptors", "values", "ballots"])
   const Acceptor = names("a", acceptors)
   const Value = names("v", values)
   const Ballot = range(0, ballots - 1)

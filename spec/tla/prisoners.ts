@@ -15,6 +15,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link Prisoners}.
@@ -40,7 +41,8 @@ export type Prisoners = {
  *
  * @category Liveness
  */
-export const Prisoners = ({ prisoners }: { readonly prisoners: number }): Model<Prisoners> => {
+export const Prisoners = (constants: { readonly prisoners: number }): Model<Prisoners> => {
+  const { prisoners } = knownOptions("Prisoners", constants, ["prisoners"])
   const others = names("p", prisoners - 1)
   const enough = 2 * others.length
   const { action, always, eventually, model } = variables({

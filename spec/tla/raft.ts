@@ -32,6 +32,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 type Server = `n${number}`
 type Value = `v${number}`
@@ -94,12 +95,18 @@ export type StandardRaft = {
  * @param constants - the numbers of `servers` and `values`; the maximum numbers of `elections` and `restarts`.
  * @category Replication
  */
-export const StandardRaft = ({ elections, restarts, servers, values }: {
+export const StandardRaft = (constants: {
   readonly servers: number
   readonly values: number
   readonly elections: number
   readonly restarts: number
 }): Model<StandardRaft> => {
+  const { elections, restarts, servers, values } = knownOptions("StandardRaft", constants, [
+    "servers",
+    "values",
+    "elections",
+    "restarts",
+  ])
   const Server = names("n", servers)
   const Value = names("v", values)
   const { action, always, each, model } = variables({

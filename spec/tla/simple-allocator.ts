@@ -27,6 +27,7 @@ import {
   subsets,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The variables of {@link SimpleAllocator}.
@@ -53,8 +54,9 @@ export type SimpleAllocator = {
  * @category Concurrency
  */
 export const SimpleAllocator = (
-  { clients, resources }: { readonly clients: number; readonly resources: number },
+  constants: { readonly clients: number; readonly resources: number },
 ): Model<SimpleAllocator> => {
+  const { clients, resources } = knownOptions("SimpleAllocator", constants, ["clients", "resources"])
   const [C, R] = [names("c", clients), names("r", resources)]
   const some = range(1, resources).flatMap((size) => subsets(R, size))
   const { action, always, infinitelyOften, leadsTo, model } = variables({

@@ -15,6 +15,7 @@
  */
 import { Schema } from "effect"
 import { type Model, names, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The states of a resource manager.
@@ -43,7 +44,8 @@ export type TCommit = { readonly rmState: RecordOf<`rm${number}`, typeof RmState
  * @param constants - `rms`: the number of resource managers.
  * @category Atomic commitment
  */
-export const TCommit = ({ rms }: { readonly rms: number }): Model<TCommit> => {
+export const TCommit = (constants: { readonly rms: number }): Model<TCommit> => {
+  const { rms } = knownOptions("TCommit", constants, ["rms"])
   const RM = names("rm", rms)
   const { action, always, model, reachable, step } = variables({ rmState: record(RM, RmState) })
   return model({

@@ -13,6 +13,7 @@
  */
 import { Schema } from "effect"
 import { type Model, names, record, type RecordOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 /**
  * The states of a resource manager.
@@ -63,7 +64,8 @@ export interface TwoPCwithBTMConstants {
  *
  * @category Atomic commitment
  */
-export const TwoPCwithBTM = ({ rmMayFail, rms, tmMayFail }: TwoPCwithBTMConstants): Model<TwoPCwithBTM> => {
+export const TwoPCwithBTM = (constants: TwoPCwithBTMConstants): Model<TwoPCwithBTM> => {
+  const { rmMayFail, rms, tmMayFail } = knownOptions("TwoPCwithBTM", constants, ["rms", "rmMayFail", "tmMayFail"])
   const RM = names("rm", rms)
   const { action, always, model, reachable } = variables({
     rmState: record(RM, BackupRmState),

@@ -18,6 +18,7 @@
  */
 import { Schema } from "effect"
 import { add, type Model, names, record, type RecordOf, set, type SetOf, variables } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 
 /**
@@ -85,7 +86,8 @@ export type TwoPhase = {
  * Effect.runSync(check(TwoPhase({ rms: 3 }))).distinct // => 288
  * ```
  */
-export const TwoPhase = ({ rms }: { readonly rms: number }): Model<TwoPhase> => {
+export const TwoPhase = (constants: { readonly rms: number }): Model<TwoPhase> => {
+  const { rms } = knownOptions("TwoPhase", constants, ["rms"])
   const RM = names("rm", rms)
   const { action, always, model, reachable, refines } = variables({
     rmState: record(RM, RmState),

@@ -29,6 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 
 type Value = `v${number}`
 type Numbers = RecordOf<number, Schema.Schema<number>>
@@ -113,8 +114,13 @@ const receiving = (message: Message, ...answers: ReadonlyArray<Message>) => ({
  * @category Replication
  */
 export const VR_INC_RESEND = (
-  { replicas, startViewOnTimerLimit, values }: VRConstants,
+  constants: VRConstants,
 ): Model<VR_INC_RESEND> => {
+  const { replicas, startViewOnTimerLimit, values } = knownOptions("VR_INC_RESEND", constants, [
+    "replicas",
+    "values",
+    "startViewOnTimerLimit",
+  ])
   const Replicas = range(1, replicas)
   const Values = names("v", values)
   const minority = Math.floor(replicas / 2)

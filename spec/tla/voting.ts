@@ -26,6 +26,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
+import { knownOptions } from "../../src/model/options.ts"
 import { Consensus } from "./consensus.ts"
 
 /**
@@ -150,9 +151,10 @@ const showsSafeBy = (
  * @category Consensus
  */
 export const Voting = (
-  { acceptors, ballots, values }: ConsensusConstants,
+  constants: ConsensusConstants,
   quorums?: ReadonlyArray<AcceptorQuorum>,
 ): Model<Voting> => {
+  const { acceptors, ballots, values } = knownOptions("Voting", constants, ["acceptors", "values", "ballots"])
   const Acceptor = names("a", acceptors)
   const Value = names("v", values)
   const Ballot = range(0, ballots - 1)

@@ -34,6 +34,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { type Balancer, balancer } from "./balancer.ts"
 import { Connections, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 import { hashOf } from "./hash.ts"
@@ -90,8 +91,9 @@ export const capacity = (percent: number, requests: number, candidates: number):
  * ```
  */
 export const consistentHashing = (
-  { percent, points = 100 }: { readonly percent?: number; readonly points?: number } = {},
+  options: { readonly percent?: number; readonly points?: number } = {},
 ): Balancer<State, null> => {
+  const { percent, points = 100 } = knownOptions("consistentHashing", options, ["percent", "points"])
   if (!Number.isSafeInteger(points) || points < 1) {
     throw new InvalidDefinition({
       reason: `${points} points on the circle for each backend; give a whole number from 1`,

@@ -28,6 +28,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { type Health, healthCheck, validThresholds } from "./health-check.ts"
 
 /**
@@ -79,6 +80,7 @@ export interface EnvoyHealthCheck {
 export const envoyHealthCheck = (
   thresholds: { readonly unhealthyThreshold: number; readonly healthyThreshold: number },
 ): EnvoyHealthCheck => {
+  knownOptions("envoyHealthCheck", thresholds, ["unhealthyThreshold", "healthyThreshold"])
   const { healthyThreshold, unhealthyThreshold } = validThresholds(thresholds)
   const counted = healthCheck({ fall: unhealthyThreshold, rise: healthyThreshold })
   return {

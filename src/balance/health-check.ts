@@ -25,6 +25,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 
 /**
  * A backend's health state, and the number of consecutive results that contradict it.
@@ -81,6 +82,7 @@ export const validThresholds = <T extends { readonly [name: string]: number }>(t
  * ```
  */
 export const healthCheck = (thresholds: { readonly fall: number; readonly rise: number }): HealthCheck => {
+  knownOptions("healthCheck", thresholds, ["fall", "rise"])
   const { fall, rise } = validThresholds(thresholds)
   return ({ against, healthy }, succeeded) => {
     if (succeeded === healthy) return { healthy, against: 0 }

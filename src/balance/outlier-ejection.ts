@@ -29,6 +29,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 
 /**
  * The consecutive failures of each member, and the names of the ejected members.
@@ -83,8 +84,9 @@ export interface OutlierEjection {
  * ```
  */
 export const outlierEjection = (
-  { failures: threshold, percent }: { readonly failures: number; readonly percent: number },
+  options: { readonly failures: number; readonly percent: number },
 ): OutlierEjection => {
+  const { failures: threshold, percent } = knownOptions("outlierEjection", options, ["failures", "percent"])
   if (!Number.isSafeInteger(threshold) || threshold < 1) {
     throw new InvalidDefinition({ reason: `ejection after ${threshold} failures; give a whole number from 1` })
   }

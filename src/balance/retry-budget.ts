@@ -23,6 +23,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 
 /**
  * Creates a function that decides whether a request may be retried.
@@ -46,6 +47,7 @@ import { InvalidDefinition } from "../model/errors.ts"
 export const retryBudget = (
   budget: { readonly percent: number; readonly minimum: number },
 ): (atWork: { readonly requests: number; readonly retries: number }) => boolean => {
+  knownOptions("retryBudget", budget, ["percent", "minimum"])
   for (const [name, number] of Object.entries(budget)) {
     if (!Number.isSafeInteger(number) || number < 0) {
       throw new InvalidDefinition({ reason: `the ${name} of a retry budget is ${number}; give a whole number from 0` })

@@ -17,6 +17,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import type { Backend } from "./balancer.ts"
 
 /**
@@ -36,8 +37,9 @@ import type { Backend } from "./balancer.ts"
  * ```
  */
 export const slowStart = (
-  { minimum, window }: { readonly window: number; readonly minimum: number },
+  options: { readonly window: number; readonly minimum: number },
 ): (backend: Backend, age: number) => Backend => {
+  const { minimum, window } = knownOptions("slowStart", options, ["window", "minimum"])
   if (!Number.isSafeInteger(window) || !Number.isSafeInteger(minimum) || minimum < 1 || minimum > window) {
     throw new InvalidDefinition({
       reason: `a slow start from ${minimum} to ${window} steps; give whole numbers, the first from 1 to the second`,

@@ -16,6 +16,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { forgetful } from "../system/forgetful.ts"
 import { system } from "../system/system.ts"
@@ -49,8 +50,13 @@ const isDone = ({ phase }: { readonly phase: string }): boolean => phase === "fo
  * ```
  */
 export const forgetfulPresumedAbort = (
-  { faults = {}, maxAnnouncements, maxDecisionRequests, network, participants }: Parameters<typeof presumedAbort>[0],
+  definition: Parameters<typeof presumedAbort>[0],
 ) => {
+  const { faults = {}, maxAnnouncements, maxDecisionRequests, network, participants } = knownOptions(
+    "forgetfulPresumedAbort",
+    definition,
+    ["participants", "maxDecisionRequests", "maxAnnouncements", "network", "faults"],
+  )
   const all = names("p", participants)
   const coordinator = presumedAbortCoordinator(all, maxAnnouncements)
   const participant = presumedAbortParticipant("coordinator", maxDecisionRequests)

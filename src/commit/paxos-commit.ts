@@ -73,6 +73,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
@@ -106,7 +107,7 @@ export { paxosCommitParticipant } from "./paxos-commit/participant.ts"
  * ```
  */
 export const paxosCommit = (
-  { F, ballots, detector, faults = {}, maxDecisionRequests, network, participants }: {
+  definition: {
     readonly participants: number
     readonly F: number
     readonly ballots: number
@@ -116,6 +117,11 @@ export const paxosCommit = (
     readonly detector?: DetectorKind | Detector
   },
 ) => {
+  const { F, ballots, detector, faults = {}, maxDecisionRequests, network, participants } = knownOptions(
+    "paxosCommit",
+    definition,
+    ["participants", "F", "ballots", "maxDecisionRequests", "network", "faults", "detector"],
+  )
   const roles = {
     leaders: names("l", F + 1),
     acceptors: names("a", 2 * F + 1),

@@ -81,6 +81,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -126,7 +127,7 @@ export const presumedAbortProcesses = <N extends string>(
  * ```
  */
 export const presumedAbort = (
-  { faults = {}, maxAnnouncements, maxDecisionRequests, network, participants }: {
+  definition: {
     readonly participants: number
     readonly maxDecisionRequests: Budget
     readonly maxAnnouncements: Budget
@@ -134,6 +135,11 @@ export const presumedAbort = (
     readonly faults?: Faults
   },
 ) => {
+  const { faults = {}, maxAnnouncements, maxDecisionRequests, network, participants } = knownOptions(
+    "presumedAbort",
+    definition,
+    ["participants", "maxDecisionRequests", "maxAnnouncements", "network", "faults"],
+  )
   const all = names("p", participants)
   return system({
     name: "presumed abort",

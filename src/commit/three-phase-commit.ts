@@ -67,6 +67,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
@@ -109,7 +110,7 @@ export const threePhaseCommitProcesses = <N extends string>(
  * ```
  */
 export const threePhaseCommit = (
-  { detector, faults = {}, maxDecisionRequests, network, participants }: {
+  definition: {
     readonly participants: number
     readonly maxDecisionRequests?: Budget
     readonly network: Network
@@ -117,6 +118,11 @@ export const threePhaseCommit = (
     readonly detector?: DetectorKind | Detector
   },
 ) => {
+  const { detector, faults = {}, maxDecisionRequests, network, participants } = knownOptions(
+    "threePhaseCommit",
+    definition,
+    ["participants", "maxDecisionRequests", "network", "faults", "detector"],
+  )
   const all = names("p", participants)
   return system({
     name: "three-phase commit",

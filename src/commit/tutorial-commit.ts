@@ -33,6 +33,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -108,8 +109,15 @@ const coordinator = machine({
  */
 export const tutorialCoordinator = (
   participants: ReadonlyArray<string>,
-  { commit = "tells", exception, rollback, timeout }: TutorialCommitRules = {},
+  options: TutorialCommitRules = {},
 ) => {
+  const { commit = "tells", exception, rollback, timeout } = knownOptions("tutorialCoordinator", options, [
+    "commit",
+    "rollback",
+    "exception",
+    "timeout",
+    "identifier",
+  ])
   const { broadcast, cancelTimer, next, process, reply, setTimer } = coordinator
   type State = MachineState<typeof coordinator>
 
@@ -178,7 +186,14 @@ const participant = machine({
  * reaction._tag === "Next" && reaction.state.decision // => "aborted"
  * ```
  */
-export const tutorialParticipant = ({ commit, identifier }: TutorialCommitRules = {}) => {
+export const tutorialParticipant = (options: TutorialCommitRules = {}) => {
+  const { commit, identifier } = knownOptions("tutorialParticipant", options, [
+    "commit",
+    "rollback",
+    "exception",
+    "timeout",
+    "identifier",
+  ])
   const { due, input, next, process, send } = participant
   type State = MachineState<typeof participant>
 
@@ -224,13 +239,19 @@ export const tutorialParticipant = ({ commit, identifier }: TutorialCommitRules 
  * definition.processes.map(({ name }) => name) // => ["c1", "p1", "p2"]
  * ```
  */
-export const tutorialCommit = ({ coordinators = 1, faults = {}, network, participants, rules }: {
+export const tutorialCommit = (definition: {
   readonly participants: number
   readonly coordinators?: number
   readonly rules?: TutorialCommitRules
   readonly network: Network
   readonly faults?: Faults
 }) => {
+  const { coordinators = 1, faults = {}, network, participants, rules } = knownOptions(
+    "tutorialCommit",
+    definition,
+    ["participants", "coordinators", "rules", "network", "faults"],
+    { rules: ["commit", "rollback", "exception", "timeout", "identifier"] },
+  )
   const all = names("p", participants)
   return system({
     name: "the two-phase commit of the tutorials",

@@ -59,6 +59,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -238,13 +239,19 @@ export const twoPhaseCommitProcesses = <N extends string>(
  * ```
  */
 export const twoPhaseCommit = (
-  { faults = {}, maxDecisionRequests, network, participants }: {
+  definition: {
     readonly participants: number
     readonly maxDecisionRequests: Budget
     readonly network: Network
     readonly faults?: Faults
   },
 ) => {
+  const { faults = {}, maxDecisionRequests, network, participants } = knownOptions("twoPhaseCommit", definition, [
+    "participants",
+    "maxDecisionRequests",
+    "network",
+    "faults",
+  ])
   const all = names("p", participants)
   return system({
     name: "two-phase commit",

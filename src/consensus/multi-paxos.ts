@@ -77,6 +77,7 @@ import type { Schema } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -118,20 +119,46 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  * ```
  */
 export const multiPaxos = <R extends Recording | undefined = undefined>(
-  { contacts, faults = {}, negativeAnswers = true, network, object, operations, quorums, recording, requests, rounds }:
-    {
-      readonly object: SequentialObject<any, any, any>
-      readonly operations: ReadonlyArray<Schema.Json>
-      readonly quorums: QuorumSystem
-      readonly rounds: ReadonlyArray<Budget>
-      readonly requests: ReadonlyArray<Budget>
-      readonly contacts?: ReadonlyArray<ReadonlyArray<string>>
-      readonly negativeAnswers?: boolean
-      readonly network: Network
-      readonly faults?: Faults
-      readonly recording?: R
-    },
+  definition: {
+    readonly object: SequentialObject<any, any, any>
+    readonly operations: ReadonlyArray<Schema.Json>
+    readonly quorums: QuorumSystem
+    readonly rounds: ReadonlyArray<Budget>
+    readonly requests: ReadonlyArray<Budget>
+    readonly contacts?: ReadonlyArray<ReadonlyArray<string>>
+    readonly negativeAnswers?: boolean
+    readonly network: Network
+    readonly faults?: Faults
+    readonly recording?: R
+  },
 ) => {
+  const {
+    contacts,
+    faults = {},
+    negativeAnswers = true,
+    network,
+    object,
+    operations,
+    quorums,
+    recording,
+    requests,
+    rounds,
+  } = knownOptions(
+    "multiPaxos",
+    definition,
+    [
+      "object",
+      "operations",
+      "quorums",
+      "rounds",
+      "requests",
+      "contacts",
+      "negativeAnswers",
+      "network",
+      "faults",
+      "recording",
+    ],
+  )
   const { members: servers } = quorums
   return system({
     name: "Multi-Paxos",

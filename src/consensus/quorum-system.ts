@@ -25,6 +25,7 @@
 import { Data } from "effect"
 import { subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { groupBy } from "../model/runtime-support.ts"
 
 /**
@@ -83,12 +84,18 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
  * leaderless.phase2 // => [["a1"]]
  * ```
  */
-export const quorumSystem = ({ mayBeDisjoint = false, members, phase1, phase2 = phase1 }: {
+export const quorumSystem = (definition: {
   readonly members: ReadonlyArray<string>
   readonly phase1: ReadonlyArray<Quorum>
   readonly phase2?: ReadonlyArray<Quorum>
   readonly mayBeDisjoint?: boolean
 }): QuorumSystem => {
+  const { mayBeDisjoint = false, members, phase1, phase2 = phase1 } = knownOptions("quorumSystem", definition, [
+    "members",
+    "phase1",
+    "phase2",
+    "mayBeDisjoint",
+  ])
   if (phase1.length === 0 || phase2.length === 0) {
     throw new InvalidDefinition({ reason: "a quorum system without a quorum in each phase decides nothing" })
   }
@@ -120,8 +127,11 @@ export const quorumSystem = ({ mayBeDisjoint = false, members, phase1, phase2 = 
  */
 export const flexible = (
   members: ReadonlyArray<string>,
-  { phase1, phase2 }: { readonly phase1: number; readonly phase2: number },
-): QuorumSystem => quorumSystem({ members, phase1: subsets(members, phase1), phase2: subsets(members, phase2) })
+  options: { readonly phase1: number; readonly phase2: number },
+): QuorumSystem => {
+  const { phase1, phase2 } = knownOptions("flexible", options, ["phase1", "phase2"])
+  return quorumSystem({ members, phase1: subsets(members, phase1), phase2: subsets(members, phase2) })
+}
 
 /**
  * Majority quorums: more than half of the acceptors, in both phases.

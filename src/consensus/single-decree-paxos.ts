@@ -58,6 +58,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { atMost, type Budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -170,7 +171,8 @@ const proposer = machine({
  * promise // => { _tag: "Next", state: { promised: 3, vote: null }, commands: [{ _tag: "Send", to: "p1", message: { _tag: "Promise", ballot: 3, vote: null } }] }
  * ```
  */
-export const paxosAcceptor = ({ negativeAnswers = true }: { readonly negativeAnswers?: boolean } = {}) => {
+export const paxosAcceptor = (definition: { readonly negativeAnswers?: boolean } = {}) => {
+  const { negativeAnswers = true } = knownOptions("paxosAcceptor", definition, ["negativeAnswers"])
   const { next, process, send } = acceptor
   const refuse = (state: MachineState<typeof acceptor>, proposer: string) =>
     negativeAnswers ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
@@ -212,13 +214,20 @@ export const paxosAcceptor = ({ negativeAnswers = true }: { readonly negativeAns
  * proposer.start.commands[0] // => { _tag: "Send", to: "a1", message: { _tag: "Prepare", ballot: 1 } }
  * ```
  */
-export const paxosProposer = ({ index, proposers, quorums, rounds = "unbounded", value: own }: {
+export const paxosProposer = (definition: {
   readonly value: string
   readonly index: number
   readonly proposers: number
   readonly quorums: QuorumSystem
   readonly rounds?: Budget
 }) => {
+  const { index, proposers, quorums, rounds = "unbounded", value: own } = knownOptions("paxosProposer", definition, [
+    "value",
+    "index",
+    "proposers",
+    "quorums",
+    "rounds",
+  ])
   const most = atMost("rounds", rounds)
   const { broadcast, cancelTimer, next, process, reply, setTimer } = proposer
   type State = MachineState<typeof proposer>
@@ -329,7 +338,7 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
  * ```
  */
 export const singleDecreePaxos = (
-  { faults = {}, negativeAnswers, network, proposals, quorums }: {
+  definition: {
     readonly proposals: ReadonlyArray<{ readonly value: string; readonly rounds: Budget }>
     readonly quorums: QuorumSystem
     /** Whether acceptors send nacks. Default: true. */
@@ -337,8 +346,15 @@ export const singleDecreePaxos = (
     readonly network: Network
     readonly faults?: Faults
   },
-) =>
-  system({
+) => {
+  const { faults = {}, negativeAnswers, network, proposals, quorums } = knownOptions("singleDecreePaxos", definition, [
+    "proposals",
+    "quorums",
+    "negativeAnswers",
+    "network",
+    "faults",
+  ])
+  return system({
     name: "single-decree Paxos",
     processes: singleDecreePaxosProcesses(
       names("p", proposals.length),
@@ -350,3 +366,4 @@ export const singleDecreePaxos = (
     faults,
     alike: interchangeable(quorums),
   })
+}

@@ -26,6 +26,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -73,7 +74,8 @@ const voter = machine({
  * reaction // => { _tag: "Next", state: { vote: "v1" }, commands: [{ _tag: "Send", to: "p2", message: { _tag: "Refused" } }] }
  * ```
  */
-export const tutorialVoter = ({ changes }: { readonly changes?: boolean | undefined } = {}) => {
+export const tutorialVoter = (options: { readonly changes?: boolean | undefined } = {}) => {
+  const { changes } = knownOptions("tutorialVoter", options, ["changes"])
   const { next, process, send } = voter
   return process({
     initial: { vote: null },
@@ -154,14 +156,21 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
  * definition.processes.map(({ name }) => name) // => ["p1", "p2", "a1", "a2"]
  * ```
  */
-export const tutorialConsensus = ({ changes, faults = {}, network, quorums, values }: {
+export const tutorialConsensus = (definition: {
   readonly values: ReadonlyArray<string>
   readonly quorums: QuorumSystem
   readonly changes?: boolean
   readonly network: Network
   readonly faults?: Faults
-}) =>
-  system({
+}) => {
+  const { changes, faults = {}, network, quorums, values } = knownOptions("tutorialConsensus", definition, [
+    "values",
+    "quorums",
+    "changes",
+    "network",
+    "faults",
+  ])
+  return system({
     name: "consensus in one round",
     processes: [
       ...names("p", values.length).map((name, index) => named(name, tutorialProposer(values[index]!, quorums))),
@@ -171,3 +180,4 @@ export const tutorialConsensus = ({ changes, faults = {}, network, quorums, valu
     faults,
     alike: interchangeable(quorums),
   })
+}

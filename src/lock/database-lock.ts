@@ -49,6 +49,7 @@
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -229,13 +230,20 @@ export const databaseLockClient = (database: string, entries: number) => {
  * definition.processes.map(({ name }) => name) // => ["database", "c1", "c2"]
  * ```
  */
-export const databaseLock = <N extends Network>({ clients, entries, faults = {}, lock, network }: {
+export const databaseLock = <N extends Network>(definition: {
   readonly lock: DatabaseLock
   readonly clients: number
   readonly entries: number
   readonly network: N
   readonly faults?: Faults
 }) => {
+  const { clients, entries, faults = {}, lock, network } = knownOptions("databaseLock", definition, [
+    "lock",
+    "clients",
+    "entries",
+    "network",
+    "faults",
+  ])
   if (!Number.isSafeInteger(clients) || clients < 1) {
     throw new InvalidDefinition({ reason: `clients is ${clients}; a database lock needs at least one` })
   }

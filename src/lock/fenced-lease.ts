@@ -34,6 +34,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Clock } from "../system/clock.ts"
@@ -42,7 +43,7 @@ import type { AnyNetwork } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import { fencedLeaseClient } from "./fenced-lease/client.ts"
 import { fencedLeaseServer } from "./fenced-lease/server.ts"
-import { type Lease, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
 import { type Fencing, resource } from "./resource.ts"
 
 export { fencedLeaseClient } from "./fenced-lease/client.ts"
@@ -91,7 +92,7 @@ export const fencedLeaseProcesses = <N extends string>(
  * ```
  */
 export const fencedLease = <N extends AnyNetwork>(
-  { clients, clock, faults = {}, fencing, lease, network, requests }: {
+  definition: {
     readonly clients: number
     readonly lease: Lease
     readonly fencing: Fencing
@@ -101,6 +102,12 @@ export const fencedLease = <N extends AnyNetwork>(
     readonly faults?: Faults
   },
 ) => {
+  const { clients, clock, faults = {}, fencing, lease, network, requests } = knownOptions(
+    "fencedLease",
+    definition,
+    ["clients", "lease", "fencing", "requests", "network", "clock", "faults"],
+    { lease: LEASE_KEYS },
+  )
   const checked = longEnough(lease, clock)
   return system({
     name: "lease with a fencing token",

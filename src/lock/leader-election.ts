@@ -44,6 +44,7 @@
  */
 import { Data } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import { type Clock, clock as clockOf } from "../system/clock.ts"
@@ -157,7 +158,7 @@ export const leastDuration = (
  * ```
  */
 export const leaderElection = <O extends Order, C extends Clock>(
-  { candidates, clock, faults = {}, lease, mayOverlap = false, network, strict = false, updates }: {
+  definition: {
     readonly candidates: number
     readonly lease: LeaderLease
     readonly mayOverlap?: boolean
@@ -168,6 +169,11 @@ export const leaderElection = <O extends Order, C extends Clock>(
     readonly faults?: Faults
   },
 ) => {
+  const { candidates, clock, faults = {}, lease, mayOverlap = false, network, strict = false, updates } = knownOptions(
+    "leaderElection",
+    definition,
+    ["candidates", "lease", "mayOverlap", "strict", "updates", "network", "clock", "faults"],
+  )
   const overlaps = new NoTimeToStepDown({ ...lease, least: leastDuration(lease, clock, network.delay) })
   // Programs that only forget the wait go on running, with a warning.
   const waitForgotten = lease.duration >= leastDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)

@@ -107,3 +107,6 @@ export const longEnough = (lease: Lease, clock: Clock): Lease => {
   if (lease.lease < least && lease.mayOverlap !== true) throw new LeaseTooShort({ ...lease, least })
   return lease
 }
+
+/** The keys of a lease, for validating options. */
+export const LEASE_KEYS: ReadonlyArray<string> = ["term", "lease", "mayOverlap"]

@@ -48,6 +48,7 @@
 import { Data, Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -279,13 +280,19 @@ export const lines = (
  * definition.processes.length // => 7
  * ```
  */
-export const maekawa = <N extends Network>({ entries, faults = {}, network, requestSets }: {
+export const maekawa = <N extends Network>(definition: {
   readonly requestSets: ReadonlyArray<ReadonlyArray<string>>
   /** A node without an element in this list never requests the lock. */
   readonly entries: ReadonlyArray<number>
   readonly network: N
   readonly faults?: Faults
 }) => {
+  const { entries, faults = {}, network, requestSets } = knownOptions("maekawa", definition, [
+    "requestSets",
+    "entries",
+    "network",
+    "faults",
+  ])
   const all = names("p", requestSets.length)
   const refuse = (reason: string) => new InvalidDefinition({ reason })
   if (all.length < 2) throw refuse(`there are ${all.length} request sets; give one for each of at least two nodes`)

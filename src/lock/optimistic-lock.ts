@@ -45,6 +45,7 @@
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -223,7 +224,7 @@ export const optimisticLockProcesses = <N extends string>(
  * ```
  */
 export const optimisticLock = (
-  { compares = "version", faults = {}, maxAttempts, network, updates }: {
+  definition: {
     readonly updates: ReadonlyArray<number>
     readonly maxAttempts: number
     readonly compares?: OptimisticComparison
@@ -231,6 +232,11 @@ export const optimisticLock = (
     readonly faults?: Faults
   },
 ) => {
+  const { compares = "version", faults = {}, maxAttempts, network, updates } = knownOptions(
+    "optimisticLock",
+    definition,
+    ["updates", "maxAttempts", "compares", "network", "faults"],
+  )
   if (updates.length === 0) {
     throw new InvalidDefinition({
       reason: "an optimistic lock without updates has no client; give one update for each",

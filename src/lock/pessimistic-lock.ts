@@ -48,13 +48,14 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
 import type { AnyNetwork } from "../system/network.ts"
 import { system } from "../system/system.ts"
-import { type Lease, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
 import { pessimisticLockClient } from "./pessimistic-lock/client.ts"
 import { pessimisticLockServer } from "./pessimistic-lock/server.ts"
 
@@ -99,7 +100,7 @@ export const pessimisticLockProcesses = <N extends string>(
  * ```
  */
 export const pessimisticLock = <N extends AnyNetwork>(
-  { clients, clock, extensions, faults = {}, lease, network, requests }: {
+  definition: {
     readonly clients: number
     readonly lease: Lease
     readonly requests: Budget
@@ -109,6 +110,12 @@ export const pessimisticLock = <N extends AnyNetwork>(
     readonly faults?: Faults
   },
 ) => {
+  const { clients, clock, extensions, faults = {}, lease, network, requests } = knownOptions(
+    "pessimisticLock",
+    definition,
+    ["clients", "lease", "requests", "extensions", "network", "clock", "faults"],
+    { lease: LEASE_KEYS },
+  )
   const checked = longEnough(lease, clock)
   return system({
     name: "pessimistic lock",

@@ -47,6 +47,7 @@
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/network.ts"
 import { andThen, defer, ignore } from "../system/process.ts"
@@ -282,7 +283,7 @@ export const pooledClient = (database: string, entries: number) => {
  * definition.processes.map(({ name }) => name) // => ["database", "c1", "c2"]
  * ```
  */
-export const pooledLock = <N extends Network>({ clients, entries, lock, network, pooling, reuse, sessions }: {
+export const pooledLock = <N extends Network>(definition: {
   readonly pooling: Pooling
   readonly lock: AdvisoryLock
   readonly clients: number
@@ -291,6 +292,15 @@ export const pooledLock = <N extends Network>({ clients, entries, lock, network,
   readonly reuse?: PoolReuse
   readonly network: N
 }) => {
+  const { clients, entries, lock, network, pooling, reuse, sessions } = knownOptions("pooledLock", definition, [
+    "pooling",
+    "lock",
+    "clients",
+    "sessions",
+    "entries",
+    "reuse",
+    "network",
+  ])
   for (const [name, count] of Object.entries({ clients, sessions, entries })) {
     if (!Number.isSafeInteger(count) || count < 1) {
       throw new InvalidDefinition({ reason: `${name} is ${count}; a lock through a pool needs at least 1` })

@@ -49,6 +49,7 @@
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
 import type { Faults } from "../system/fault.ts"
@@ -232,8 +233,9 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
 export const queueClient = (
   self: string,
   ensemble: string,
-  { entries, identifies }: { readonly entries: number; readonly identifies: boolean },
+  options: { readonly entries: number; readonly identifies: boolean },
 ) => {
+  const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies"])
   const client = machine({
     volatile: {
       phase: QueueLockPhase,
@@ -314,7 +316,7 @@ export const queueClient = (
  * ```
  */
 export const queueLock = <N extends Network>(
-  { clients, detector = "perfect", entries, faults = {}, identifies = true, network }: {
+  definition: {
     readonly clients: number
     readonly entries: number
     readonly identifies?: boolean
@@ -323,6 +325,11 @@ export const queueLock = <N extends Network>(
     readonly detector?: Detector | DetectorKind
   },
 ) => {
+  const { clients, detector = "perfect", entries, faults = {}, identifies = true, network } = knownOptions(
+    "queueLock",
+    definition,
+    ["clients", "entries", "identifies", "network", "faults", "detector"],
+  )
   if (!Number.isSafeInteger(clients) || clients < 1) {
     throw new InvalidDefinition({ reason: `clients is ${clients}; a queue lock needs at least one` })
   }

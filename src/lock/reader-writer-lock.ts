@@ -29,13 +29,14 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
 import { unordered } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import type { Ticks } from "../system/ticks.ts"
-import type { Lease } from "./lease.ts"
+import { type Lease, LEASE_KEYS } from "./lease.ts"
 import { sharedLockClient } from "./semaphore/client.ts"
 import { longEnoughGranted } from "./semaphore/lease.ts"
 import { type Admission, sharedLockServer } from "./semaphore/server.ts"
@@ -79,7 +80,7 @@ export const admitsReadersOrWriter: Admission = (held, mode) =>
  * definition.processes.map(({ name }) => name) // => ["server", "r1", "r2", "w1"]
  * ```
  */
-export const readerWriterLock = ({ clock, delay, faults = {}, lease, readers, requests, writers }: {
+export const readerWriterLock = (definition: {
   readonly readers: number
   readonly writers: number
   readonly lease: Lease
@@ -88,6 +89,12 @@ export const readerWriterLock = ({ clock, delay, faults = {}, lease, readers, re
   readonly clock: Clock
   readonly faults?: Faults
 }) => {
+  const { clock, delay, faults = {}, lease, readers, requests, writers } = knownOptions(
+    "readerWriterLock",
+    definition,
+    ["readers", "writers", "lease", "requests", "delay", "clock", "faults"],
+    { lease: LEASE_KEYS },
+  )
   for (
     const [name, count, least] of [["readers", readers, 0], ["writers", writers, 0], ["requests", requests, 1]] as const
   ) {

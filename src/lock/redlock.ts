@@ -42,13 +42,14 @@
  */
 import { Data } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import { type Clock, clock as clockOf } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
 import type { AnyNetwork } from "../system/network.ts"
 import { system } from "../system/system.ts"
-import { type Lease, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
 import { redlockClient } from "./redlock/client.ts"
 import { redlockNode, type RedlockPersistence } from "./redlock/node.ts"
 
@@ -102,19 +103,7 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
  * ```
  */
 export const redlock = <N extends AnyNetwork, C extends Clock>(
-  {
-    clients,
-    clock,
-    faults = {},
-    lease,
-    mayBeDisjoint = false,
-    network,
-    nodes: count,
-    persistence,
-    quorum = Math.floor(count / 2) + 1,
-    requests,
-    timeout = 2 * (network.delay?.max ?? 0) * clockOf(clock).rate.max,
-  }: {
+  definition: {
     readonly nodes: number
     readonly clients: number
     readonly quorum?: number
@@ -128,6 +117,36 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     readonly faults?: Faults
   },
 ) => {
+  const {
+    clients,
+    clock,
+    faults = {},
+    lease,
+    mayBeDisjoint = false,
+    network,
+    nodes: count,
+    persistence,
+    quorum = Math.floor(count / 2) + 1,
+    requests,
+    timeout = 2 * (network.delay?.max ?? 0) * clockOf(clock).rate.max,
+  } = knownOptions(
+    "redlock",
+    definition,
+    [
+      "nodes",
+      "clients",
+      "quorum",
+      "mayBeDisjoint",
+      "lease",
+      "persistence",
+      "requests",
+      "timeout",
+      "network",
+      "clock",
+      "faults",
+    ],
+    { lease: LEASE_KEYS },
+  )
   if (2 * quorum <= count && !mayBeDisjoint) throw new DisjointNodeQuorums({ nodes: count, quorum })
   const { lease: granted, term } = longEnough(lease, clock)
   const nodes = names("n", count)

@@ -35,6 +35,7 @@
  * @module
  */
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
@@ -70,14 +71,21 @@ export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-l
  * definition.processes.map(({ name }) => name) // => ["primary", "replica", "c1", "c2"]
  * ```
  */
-export const replicatedLock = ({ answers, clients, detector, faults = {}, requests }: {
+export const replicatedLock = (definition: {
   readonly clients: number
   readonly answers: ReplicatedLockAnswers
   readonly requests: Budget
   readonly detector: DetectorKind | Detector
   readonly faults?: Faults
-}) =>
-  system({
+}) => {
+  const { answers, clients, detector, faults = {}, requests } = knownOptions("replicatedLock", definition, [
+    "clients",
+    "answers",
+    "requests",
+    "detector",
+    "faults",
+  ])
+  return system({
     name: "a lock with a replica",
     processes: [
       named("primary", replicatedLockServer("primary", "replica", answers)),
@@ -89,3 +97,4 @@ export const replicatedLock = ({ answers, clients, detector, faults = {}, reques
     faults,
     alike: [names("c", clients)],
   })
+}

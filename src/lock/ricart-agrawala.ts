@@ -43,6 +43,7 @@
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -160,12 +161,18 @@ export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N
  * definition.processes.map(({ name }) => name) // => ["p1", "p2", "p3"]
  * ```
  */
-export const ricartAgrawala = <N extends Network>({ entries, faults = {}, network, nodes }: {
+export const ricartAgrawala = <N extends Network>(definition: {
   readonly nodes: number
   readonly entries: number
   readonly network: N
   readonly faults?: Faults
 }) => {
+  const { entries, faults = {}, network, nodes } = knownOptions("ricartAgrawala", definition, [
+    "nodes",
+    "entries",
+    "network",
+    "faults",
+  ])
   if (!Number.isSafeInteger(nodes) || nodes < 2) {
     throw new InvalidDefinition({ reason: `nodes is ${nodes}; there must be two that exclude each other` })
   }

@@ -35,13 +35,14 @@
  */
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
 import { unordered } from "../system/network.ts"
 import { system } from "../system/system.ts"
 import type { Ticks } from "../system/ticks.ts"
-import type { Lease } from "./lease.ts"
+import { type Lease, LEASE_KEYS } from "./lease.ts"
 import { sharedLockClient } from "./semaphore/client.ts"
 import { longEnoughGranted } from "./semaphore/lease.ts"
 import { sharedLockServer } from "./semaphore/server.ts"
@@ -76,7 +77,7 @@ export { type Admission, sharedLockServer } from "./semaphore/server.ts"
  * definition.processes.map(({ name }) => name) // => ["server", "c1", "c2", "c3"]
  * ```
  */
-export const semaphore = ({ clients, clock, delay, faults = {}, lease, permits, requests }: {
+export const semaphore = (definition: {
   readonly permits: number
   readonly clients: number
   readonly lease: Lease
@@ -85,6 +86,12 @@ export const semaphore = ({ clients, clock, delay, faults = {}, lease, permits, 
   readonly clock: Clock
   readonly faults?: Faults
 }) => {
+  const { clients, clock, delay, faults = {}, lease, permits, requests } = knownOptions(
+    "semaphore",
+    definition,
+    ["permits", "clients", "lease", "requests", "delay", "clock", "faults"],
+    { lease: LEASE_KEYS },
+  )
   for (const [name, count] of Object.entries({ permits, clients, requests })) {
     if (!Number.isSafeInteger(count) || count < 1) {
       throw new InvalidDefinition({ reason: `${name} is ${count}; a semaphore needs at least 1` })

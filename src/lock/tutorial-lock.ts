@@ -30,6 +30,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
@@ -90,7 +91,8 @@ export interface TutorialLockRules {
  * reaction._tag === "Next" && reaction.state // => { owner: "c2" }
  * ```
  */
-export const tutorialLockServer = ({ del, set }: TutorialLockRules, lease: number) => {
+export const tutorialLockServer = (options: TutorialLockRules, lease: number) => {
+  const { del, set } = knownOptions("tutorialLockServer", options, ["set", "del", "answer"])
   wholeTicks("the lease of a lock", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
     /** The client that set the key. */
@@ -186,7 +188,7 @@ export const tutorialLockClient = (
  * definition.processes.map(({ name }) => name) // => ["server", "c1", "c2"]
  * ```
  */
-export const tutorialLock = <N extends AnyNetwork>({ clients, clock, faults = {}, lease, network, rules, work }: {
+export const tutorialLock = <N extends AnyNetwork>(definition: {
   readonly clients: number
   readonly rules: TutorialLockRules
   readonly lease: number
@@ -194,8 +196,14 @@ export const tutorialLock = <N extends AnyNetwork>({ clients, clock, faults = {}
   readonly network: N
   readonly clock: Clock
   readonly faults?: Faults
-}) =>
-  system({
+}) => {
+  const { clients, clock, faults = {}, lease, network, rules, work } = knownOptions(
+    "tutorialLock",
+    definition,
+    ["clients", "rules", "lease", "work", "network", "clock", "faults"],
+    { rules: ["set", "del", "answer"] },
+  )
+  return system({
     name: "the lock of the tutorials",
     processes: [
       named("server", tutorialLockServer(rules, lease)),
@@ -206,3 +214,4 @@ export const tutorialLock = <N extends AnyNetwork>({ clients, clock, faults = {}
     faults,
     alike: [names("c", clients)],
   })
+}

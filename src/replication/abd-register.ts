@@ -51,6 +51,7 @@ import { hasQuorum, interchangeable, type QuorumSystem } from "../consensus/quor
 import type { Recording } from "../history/history.ts"
 import { Read, ReadOk, type RegisterOperation, Write, WriteOk } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { type Budget, budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -194,13 +195,18 @@ const client = machine({
  *
  * @category ABD register
  */
-export const abdClient = ({ isSoleWriter = false, operations, quorums, requests = "unbounded", self }: {
+export const abdClient = (definition: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly operations: ReadonlyArray<RegisterOperation>
   readonly requests?: Budget
   readonly isSoleWriter?: boolean
 }) => {
+  const { isSoleWriter = false, operations, quorums, requests = "unbounded", self } = knownOptions(
+    "abdClient",
+    definition,
+    ["self", "quorums", "operations", "requests", "isSoleWriter"],
+  )
   const limit = budget("requests", requests)
   const most = limit === "unbounded" ? Infinity : limit
   const { broadcast, input, next, process, reply } = client
@@ -303,7 +309,7 @@ export interface AbdRequests {
  * @category ABD register
  */
 export const abdRegister = <R extends Recording | undefined = undefined>(
-  { clients, faults = {}, initial, network, quorums, recording }: {
+  definition: {
     readonly quorums: QuorumSystem
     readonly initial: Schema.Json
     readonly clients: ReadonlyArray<AbdRequests>
@@ -312,6 +318,14 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
     readonly recording?: R
   },
 ) => {
+  const { clients, faults = {}, initial, network, quorums, recording } = knownOptions("abdRegister", definition, [
+    "quorums",
+    "initial",
+    "clients",
+    "network",
+    "faults",
+    "recording",
+  ])
   replicaSet(quorums.members, quorums.members)
   const isWriter = ({ operations }: AbdRequests) => operations.some(({ _tag }) => _tag === "Write")
   const isSoleWriter = clients.filter(isWriter).length === 1

@@ -11,6 +11,7 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/network.ts"
 import { machine } from "../system/shipped-machine.ts"
@@ -42,7 +43,8 @@ const server = machine({
  *
  * @category Sessions
  */
-export const atomicServer = (object: SequentialObject<any, any, any>, { maxSessions }: SessionLimit = {}) => {
+export const atomicServer = (object: SequentialObject<any, any, any>, options: SessionLimit = {}) => {
+  const { maxSessions } = knownOptions("atomicServer", options, ["maxSessions"])
   const { next, process, send } = server
   return process({
     initial: { sessions: noSessions(object, maxSessions) },

@@ -67,6 +67,7 @@
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
 import type { Faults } from "../system/fault.ts"
@@ -127,19 +128,7 @@ export interface ChainClient extends ServiceRequests {
  * @category Chain replication
  */
 export const chainReplication = <R extends Recording | undefined = undefined>(
-  {
-    clients,
-    detector,
-    faults = {},
-    maxSessions,
-    members,
-    network,
-    object,
-    obsolete = false,
-    reads = "anywhere",
-    recording,
-    servers,
-  }:
+  definition:
     & SessionLimit
     & {
       readonly object: SequentialObject<any, any, any>
@@ -154,6 +143,36 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       readonly obsolete?: boolean
     },
 ) => {
+  const {
+    clients,
+    detector,
+    faults = {},
+    maxSessions,
+    members,
+    network,
+    object,
+    obsolete = false,
+    reads = "anywhere",
+    recording,
+    servers,
+  } = knownOptions(
+    "chainReplication",
+    definition,
+    [
+      "maxSessions",
+      "object",
+      "servers",
+      "members",
+      "clients",
+      "reads",
+      "network",
+      "detector",
+      "faults",
+      "recording",
+      "obsolete",
+    ],
+    { clients: ["readsAt", "operations", "requests"] },
+  )
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
   const isQuery = reads === "anywhere" ? object.isQuery : undefined

@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { atMost, type Budget } from "../system/budget.ts"
 import { ignore } from "../system/process.ts"
 import { machine, type MachineState } from "../system/shipped-machine.ts"
@@ -80,7 +81,7 @@ const client = (first: ReplicaView) =>
  * @category Clients
  */
 export const serviceClient = (
-  { maxSessions, needsSession = () => true, operations, requests, serverFor, view: first }:
+  definition:
     & ServiceRequests
     & SessionLimit
     & {
@@ -89,6 +90,11 @@ export const serviceClient = (
       readonly needsSession?: (operation: any) => boolean
     },
 ) => {
+  const { maxSessions, needsSession = () => true, operations, requests, serverFor, view: first } = knownOptions(
+    "serviceClient",
+    definition,
+    ["operations", "requests", "maxSessions", "view", "serverFor", "needsSession"],
+  )
   const expires = maxSessions !== undefined
   const session = clientSession({ most: atMost("requests", requests), expires, needsSession })
   const constructors = client(first)

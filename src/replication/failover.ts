@@ -63,6 +63,7 @@ import { Schema } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { type Budget, budget } from "../system/budget.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
@@ -75,7 +76,7 @@ import type { Ticks } from "../system/ticks.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { failoverManager } from "./failover/manager.ts"
 import { FailoverMessage } from "./failover/message.ts"
-import type { Safeguards } from "./failover/safeguards.ts"
+import { SAFEGUARD_KEYS, type Safeguards } from "./failover/safeguards.ts"
 import { failoverServer } from "./failover/server.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
 import type { SessionLimit } from "./sessions.ts"
@@ -183,12 +184,30 @@ const processesOf = (
  * @category Failover
  */
 export const failover = <R extends Recording | undefined = undefined>(
-  { detector, network, ...service }: Failover<R> & {
+  definition: Failover<R> & {
     readonly network: Network<"fifo">
     readonly detector: DetectorKind | Detector
   },
-) =>
-  system({
+) => {
+  const { detector, network, ...service } = knownOptions(
+    "failover",
+    definition,
+    [
+      "object",
+      "servers",
+      "members",
+      "clients",
+      "promotions",
+      "safeguards",
+      "faults",
+      "recording",
+      "maxSessions",
+      "network",
+      "detector",
+    ],
+    { safeguards: SAFEGUARD_KEYS },
+  )
+  return system({
     name: "failover",
     processes: processesOf(service),
     network,
@@ -196,6 +215,7 @@ export const failover = <R extends Recording | undefined = undefined>(
     faults: service.faults ?? {},
     ...(service.recording !== undefined && { recording: service.recording }),
   })
+}
 
 /**
  * A failover system that detects failures with heartbeats: a server is suspected after `timeout` ticks of silence.
@@ -225,13 +245,34 @@ export const failover = <R extends Recording | undefined = undefined>(
  * @category Failover
  */
 export const failoverByHeartbeats = <R extends Recording | undefined = undefined>(
-  { clock, mayBeWrong = false, network, period, timeout, ...service }: Failover<R> & HeartbeatTiming & {
+  definition: Failover<R> & HeartbeatTiming & {
     readonly mayBeWrong?: boolean
     readonly network: Network<"fifo", Ticks>
     readonly clock: HeartbeatClock
   },
-) =>
-  system({
+) => {
+  const { clock, mayBeWrong = false, network, period, timeout, ...service } = knownOptions(
+    "failoverByHeartbeats",
+    definition,
+    [
+      "object",
+      "servers",
+      "members",
+      "clients",
+      "promotions",
+      "safeguards",
+      "faults",
+      "recording",
+      "maxSessions",
+      "period",
+      "timeout",
+      "mayBeWrong",
+      "network",
+      "clock",
+    ],
+    { safeguards: SAFEGUARD_KEYS },
+  )
+  return system({
     name: "failover by heartbeats",
     processes: processesOf(service, heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)),
     network,
@@ -239,3 +280,4 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
     faults: service.faults ?? {},
     ...(service.recording !== undefined && { recording: service.recording }),
   })
+}

@@ -23,6 +23,7 @@
  * @module
  */
 import { Data, Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { type Clock, clock as clockOf } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
@@ -114,10 +115,17 @@ export const leastTimeout = (period: number, clock: HeartbeatClock, delay: Ticks
  * @category Failure detection
  */
 export const heartbeatTiming = (
-  { mayBeWrong = false, period, timeout }: HeartbeatTiming & { readonly mayBeWrong?: boolean },
+  options: HeartbeatTiming & { readonly mayBeWrong?: boolean },
   clock: HeartbeatClock,
   delay: Ticks,
 ): HeartbeatTiming => {
+  knownOptions("heartbeatTiming", delay, ["min", "max"])
+  knownOptions("heartbeatTiming", clock, ["late", "rate"])
+  const { mayBeWrong = false, period, timeout } = knownOptions("heartbeatTiming", options, [
+    "period",
+    "timeout",
+    "mayBeWrong",
+  ])
   const least = leastTimeout(period, clock, delay)
   wholeTicks("the timeout of heartbeats", timeout, 1)
   if (timeout < least && !mayBeWrong) throw new TimeoutTooShort({ period, timeout, least })
@@ -210,7 +218,7 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
  * @category Failure detection
  */
 export const heartbeats = <O extends Order>(
-  { clock, faults = {}, mayBeWrong = false, network, period, servers, timeout }: HeartbeatTiming & {
+  definition: HeartbeatTiming & {
     readonly servers: ReadonlyArray<string>
     readonly mayBeWrong?: boolean
     readonly network: Network<O, Ticks>
@@ -218,6 +226,11 @@ export const heartbeats = <O extends Order>(
     readonly faults?: Faults
   },
 ) => {
+  const { clock, faults = {}, mayBeWrong = false, network, period, servers, timeout } = knownOptions(
+    "heartbeats",
+    definition,
+    ["period", "timeout", "servers", "mayBeWrong", "network", "clock", "faults"],
+  )
   replicaSet(servers, servers)
   heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)
   return system({

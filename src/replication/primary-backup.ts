@@ -59,6 +59,7 @@
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
 import type { Faults } from "../system/fault.ts"
@@ -99,7 +100,7 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  * @category Primary-backup
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
-  { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers }: SessionLimit & {
+  definition: SessionLimit & {
     readonly object: SequentialObject<any, any, any>
     readonly servers: ReadonlyArray<string>
     readonly members?: ReadonlyArray<string>
@@ -110,6 +111,11 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
     readonly recording?: R
   },
 ) => {
+  const { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers } = knownOptions(
+    "primaryBackup",
+    definition,
+    ["maxSessions", "object", "servers", "members", "clients", "network", "detector", "faults", "recording"],
+  )
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
   return system({

@@ -100,6 +100,7 @@
  */
 import type { Recording } from "../history/history.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Faults } from "../system/fault.ts"
@@ -110,7 +111,7 @@ import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
-import type { RaftOptions } from "./raft-cluster/options.ts"
+import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions } from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
 import { refuseUnknown, replicaSet } from "./replica-set.ts"
@@ -151,18 +152,7 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * ```
  */
 export const raftCluster = <R extends Recording | undefined = undefined>(
-  {
-    clients,
-    clock,
-    faults = {},
-    mayBeWrong = false,
-    network,
-    obsolete = false,
-    recording,
-    seeking,
-    terms = {},
-    ...options
-  }:
+  definition:
     & RaftOptions
     & {
       readonly terms?: { readonly [server: string]: Budget }
@@ -176,6 +166,23 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       readonly recording?: R
     },
 ) => {
+  const {
+    clients,
+    clock,
+    faults = {},
+    mayBeWrong = false,
+    network,
+    obsolete = false,
+    recording,
+    seeking,
+    terms = {},
+    ...options
+  } = knownOptions(
+    "raftCluster",
+    definition,
+    [...RAFT_KEYS, "terms", "clients", "seeking", "mayBeWrong", "obsolete", "clock", "network", "faults", "recording"],
+    { ...NESTED_RAFT_KEYS, seeking: ["patience", "numbers", "hints"] },
+  )
   const { maxSessions, reads, servers, members = servers, timing = { heartbeat: 1, election: 2 } } = options
   replicaSet(servers, members)
   refuseUnknown(servers, Object.keys(terms))

@@ -35,6 +35,7 @@
  */
 import { Schema } from "effect"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { backOff } from "../system/back-off.ts"
 import { named } from "../system/blueprint.ts"
 import { type Budget, budget } from "../system/budget.ts"
@@ -130,7 +131,7 @@ const worker = machine({
  * @category Redundant workers
  */
 export const supervisedWorker = (
-  { attempts = "unbounded", backOff: bounds, keyOf = "task", self, service }: {
+  definition: {
     readonly self: string
     readonly service: string
     readonly keyOf?: KeyOf
@@ -138,6 +139,11 @@ export const supervisedWorker = (
     readonly backOff?: { readonly min: number; readonly max: number }
   },
 ) => {
+  const { attempts = "unbounded", backOff: bounds, keyOf = "task", self, service } = knownOptions(
+    "supervisedWorker",
+    definition,
+    ["self", "service", "keyOf", "attempts", "backOff"],
+  )
   const limit = budget("attempts", attempts)
   const most = limit === "unbounded" ? Infinity : limit
   const wait = backOff("a worker", bounds)
@@ -184,14 +190,21 @@ export const supervisedWorker = (
  *
  * @category Redundant workers
  */
-export const redundantWorkers = ({ attempts, faults = {}, keyOf, network, workers }: {
+export const redundantWorkers = (definition: {
   readonly workers: number
   readonly keyOf: KeyOf
   readonly attempts: Budget
   readonly network: Network
   readonly faults?: Faults
-}) =>
-  system({
+}) => {
+  const { attempts, faults = {}, keyOf, network, workers } = knownOptions("redundantWorkers", definition, [
+    "workers",
+    "keyOf",
+    "attempts",
+    "network",
+    "faults",
+  ])
+  return system({
     name: "redundant workers",
     processes: [
       named("service", taskService()),
@@ -203,3 +216,4 @@ export const redundantWorkers = ({ attempts, faults = {}, keyOf, network, worker
     faults,
     alike: [names("w", workers)],
   })
+}

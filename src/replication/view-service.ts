@@ -19,6 +19,7 @@
  *
  * @module
  */
+import { knownOptions } from "../model/options.ts"
 import { andThen } from "../system/process.ts"
 import { machine, type MachineState } from "../system/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "./view-change.ts"
@@ -46,12 +47,18 @@ export * from "./view.ts"
  *
  * @category Views
  */
-export const viewService = ({ hears, servers, told, view: first }: {
+export const viewService = (definition: {
   readonly servers: ReadonlyArray<string>
   readonly view: ReplicaView
   readonly hears: "all" | "first"
   readonly told: ReadonlyArray<string>
 }) => {
+  const { hears, servers, told, view: first } = knownOptions("viewService", definition, [
+    "servers",
+    "view",
+    "hears",
+    "told",
+  ])
   const service = machine({ durable: viewKeeperFields, messages: ViewMessage, timers: servers })
   const { broadcast, next, process, setTimer } = service
   type State = MachineState<typeof service>

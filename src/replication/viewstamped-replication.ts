@@ -60,6 +60,7 @@
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { clock as clockOf } from "../system/clock.ts"
 import type { Detector, DetectorKind } from "../system/detector.ts"
@@ -129,14 +130,19 @@ const processesOf = (
  * @category Viewstamped Replication
  */
 export const viewstampedReplication = <R extends Recording | undefined = undefined>(
-  { detector, faults = {}, network, recording, ...service }: Service & {
+  definition: Service & {
     readonly network: Network<"unordered">
     readonly detector: DetectorKind | Detector
     readonly faults?: Faults
     readonly recording?: R
   },
-) =>
-  system({
+) => {
+  const { detector, faults = {}, network, recording, ...service } = knownOptions(
+    "viewstampedReplication",
+    definition,
+    ["object", "replicas", "clients", "recovery", "maxSessions", "network", "detector", "faults", "recording"],
+  )
+  return system({
     name: "Viewstamped Replication",
     processes: processesOf(service),
     network,
@@ -144,6 +150,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
     faults,
     ...(recording !== undefined && { recording }),
   })
+}
 
 /**
  * Viewstamped Replication with heartbeats: the primary sends a message at least every `period`, and a backup starts a
@@ -175,7 +182,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
  * @category Viewstamped Replication
  */
 export const viewstampedReplicationByHeartbeats = <R extends Recording | undefined = undefined>(
-  { clock, faults = {}, mayBeWrong = false, network, period, recording, timeout, ...service }:
+  definition:
     & Service
     & HeartbeatTiming
     & {
@@ -186,6 +193,24 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
       readonly recording?: R
     },
 ) => {
+  const { clock, faults = {}, mayBeWrong = false, network, period, recording, timeout, ...service } = knownOptions(
+    "viewstampedReplicationByHeartbeats",
+    definition,
+    [
+      "object",
+      "replicas",
+      "clients",
+      "recovery",
+      "maxSessions",
+      "period",
+      "timeout",
+      "network",
+      "clock",
+      "mayBeWrong",
+      "faults",
+      "recording",
+    ],
+  )
   const timing = heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)
   // StartViewChange there and back, DoViewChange, StartView. With less, each view change could time out the previous one.
   const viewChangeTimeout = Math.max(timeout, 4 * clockOf(clock).rate.max * network.delay.max + 1)

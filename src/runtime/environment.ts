@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, FiberSet, Layer, Predicate, Queue, Schedule, type Scope } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { Environment } from "./ports.ts"
 
 /**
@@ -52,13 +53,15 @@ const given = (call: () => unknown): Effect.Effect<any, unknown> =>
  * await Effect.runPromise(Effect.provide(Environment.use(({ choose }) => choose("vote", "t1", {})), layer)) // => { yes: true }
  * ```
  */
-export const environment = ({ changed, inputs = {}, reply }: Application): Layer.Layer<Environment> =>
-  Layer.succeed(Environment)({
+export const environment = (options: Application): Layer.Layer<Environment> => {
+  const { changed, inputs = {}, reply } = knownOptions("environment", options, ["inputs", "reply", "changed"])
+  return Layer.succeed(Environment)({
     inputs: Object.keys(inputs),
     choose: (input, instance, state) => given(() => inputs[input]?.(instance, state)),
     reply: (instance, value) => given(() => reply?.(instance, value)),
     changed: (instance, state) => given(() => changed?.(instance, state)),
   })
+}
 
 /** Exponential backoff, up to ten seconds. */
 const PATIENTLY = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])

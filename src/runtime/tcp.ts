@@ -9,6 +9,7 @@
  */
 import { Effect, FiberSet, Layer } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { show } from "../model/show.ts"
 import { ListenFailed, Transport } from "./ports.ts"
 import { type Address, type Ending, openConnection, Sender } from "./tcp/client.ts"
@@ -76,6 +77,11 @@ const addressOf = (process: string, address: string): Address => {
  * ```
  */
 export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
+  knownOptions(
+    "tcpTransport",
+    options,
+    ["system", "peers", "listen", "messageBytes", "connections", "peerTimeout", "secret", "secretFile", "tls"],
+  )
   const { connections = 100, listen: host = "127.0.0.1", messageBytes = 2 ** 20, peers, system } = options
   const { peerTimeout: timeout = 10_000 } = options
   if (!Number.isInteger(timeout) || timeout < 2 * HEARTBEAT || timeout >= 2 ** 31) {

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { atMost, type Budget } from "../system/budget.ts"
 import { ignore } from "../system/process.ts"
 import { machine, type MachineState } from "../system/shipped-machine.ts"
@@ -113,11 +114,20 @@ const calling = machine({
  *
  * @category Calls
  */
-export const caller = ({ calls, isDue = false, requests = [null], self, to }: Calls & {
-  readonly self: string
-  readonly to: string
-  readonly requests?: ReadonlyArray<Schema.Json>
-}) => {
+export const caller = (
+  definition: Calls & {
+    readonly self: string
+    readonly to: string
+    readonly requests?: ReadonlyArray<Schema.Json>
+  },
+) => {
+  const { calls, isDue = false, requests = [null], self, to } = knownOptions("caller", definition, [
+    "calls",
+    "isDue",
+    "self",
+    "to",
+    "requests",
+  ])
   const most = atMost("calls", calls)
   const { due, input, next, process, reply, send } = calling
   type State = MachineState<typeof calling>
@@ -167,10 +177,11 @@ export const caller = ({ calls, isDue = false, requests = [null], self, to }: Ca
  *
  * @category Calls
  */
-export const fallibleService = ({ answer = () => null, outages: most }: {
+export const fallibleService = (definition: {
   readonly outages: Budget
   readonly answer?: (request: Schema.Json) => Schema.Json
 }) => {
+  const { answer = () => null, outages: most } = knownOptions("fallibleService", definition, ["outages", "answer"])
   const limit = atMost("outages", most)
   const { due, input, next, process, send } = machine({
     durable: { isWell: Schema.Boolean, outages: Schema.Int },

@@ -30,6 +30,7 @@
  * @module
  */
 import type { Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Faults } from "../system/fault.ts"
 import type { Network } from "../system/network.ts"
@@ -65,11 +66,12 @@ const participant = machine({ durable: participantLog, messages: SagaMessage, re
  *
  * @category Sagas
  */
-export const choreographedParticipant = ({ keeps, sagas, self }: {
+export const choreographedParticipant = (definition: {
   readonly self: string
   readonly keeps: Schema.Json
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
 }) => {
+  const { keeps, sagas, self } = knownOptions("choreographedParticipant", definition, ["self", "keeps", "sagas"])
   ownSteps(self, Object.values(sagas).flatMap(sagaSteps))
   const { input, next, process, reply, send } = participant
   type Log = MachineState<typeof participant>
@@ -146,12 +148,18 @@ export const choreographedParticipant = ({ keeps, sagas, self }: {
  *
  * @category Sagas
  */
-export const choreographedSaga = ({ faults = {}, network, sagas, services }: {
+export const choreographedSaga = (definition: {
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
   readonly services: { readonly [service: string]: Schema.Json }
   readonly network: Network
   readonly faults?: Faults
 }) => {
+  const { faults = {}, network, sagas, services } = knownOptions("choreographedSaga", definition, [
+    "sagas",
+    "services",
+    "network",
+    "faults",
+  ])
   refuseStrangers(Object.values(sagas).flat(), Object.keys(services))
   return system({
     name: "choreographed saga",

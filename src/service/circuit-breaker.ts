@@ -42,6 +42,7 @@ import { Schema } from "effect"
 import { distinctNames } from "../model/definition.ts"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
 import type { Clock } from "../system/clock.ts"
@@ -115,11 +116,18 @@ export type BreakerState = MachineState<ReturnType<typeof breakerOf>>
  * @category Circuit breaker
  */
 export const circuitBreaker = (
-  { callers, failures: most = 1, rest = 1, service, timeout = 1 }: BreakerThresholds & {
+  definition: BreakerThresholds & {
     readonly callers: ReadonlyArray<string>
     readonly service: string
   },
 ) => {
+  const { callers, failures: most = 1, rest = 1, service, timeout = 1 } = knownOptions("circuitBreaker", definition, [
+    "failures",
+    "rest",
+    "timeout",
+    "callers",
+    "service",
+  ])
   distinctNames({ named: "callers of a circuit breaker", remedy: "give each a unique name" }, callers)
   wholeTicks("the rest of a circuit breaker", rest, 1)
   wholeTicks("the timeout of a circuit breaker", timeout, 1)
@@ -199,7 +207,7 @@ export const circuitBreaker = (
  * @category Circuit breaker
  */
 export const callsThroughBreaker = (
-  { callers: many, calls, clock, faults = {}, isDue, network, outages, ...thresholds }: Calls & BreakerThresholds & {
+  definition: Calls & BreakerThresholds & {
     readonly callers: number
     readonly outages: Budget
     readonly network: AnyNetwork
@@ -207,6 +215,11 @@ export const callsThroughBreaker = (
     readonly faults?: Faults
   },
 ) => {
+  const { callers: many, calls, clock, faults = {}, isDue, network, outages, ...thresholds } = knownOptions(
+    "callsThroughBreaker",
+    definition,
+    ["calls", "isDue", "failures", "rest", "timeout", "callers", "outages", "network", "clock", "faults"],
+  )
   const callers = names("c", many)
   return system({
     name: "circuit breaker",

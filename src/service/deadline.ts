@@ -30,6 +30,7 @@
 import { Data, Schema } from "effect"
 import { distinctNames } from "../model/definition.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network, Order } from "../system/network.ts"
 import { ignore } from "../system/process.ts"
@@ -111,13 +112,20 @@ const waiting = machine({
  *
  * @category Deadlines
  */
-export const impatientCaller = ({ allowance, request = null, self, timeout, to }: {
+export const impatientCaller = (definition: {
   readonly self: string
   readonly to: string
   readonly timeout: number
   readonly allowance: number
   readonly request?: Schema.Json
 }) => {
+  const { allowance, request = null, self, timeout, to } = knownOptions("impatientCaller", definition, [
+    "self",
+    "to",
+    "timeout",
+    "allowance",
+    "request",
+  ])
   wholeTicks(`the allowance of ${self}`, allowance, 0)
   wholeTicks(`the timeout of ${self}`, timeout, allowance + 1)
   const { cancelTimer, input, next, process, send, setTimer } = waiting
@@ -182,13 +190,18 @@ export type TimedServiceState = MachineState<ReturnType<typeof serverOf>>
  *
  * @category Deadlines
  */
-export const timedService = ({ allowance, callers, mayOutlive = false, next: following, timeout = Infinity }: {
+export const timedService = (definition: {
   readonly callers: ReadonlyArray<string>
   readonly next?: string | undefined
   readonly allowance: number
   readonly timeout?: number | undefined
   readonly mayOutlive?: boolean
 }) => {
+  const { allowance, callers, mayOutlive = false, next: following, timeout = Infinity } = knownOptions(
+    "timedService",
+    definition,
+    ["callers", "next", "allowance", "timeout", "mayOutlive"],
+  )
   distinctNames({ named: "callers of a service", remedy: "give each a unique name" }, callers)
   wholeTicks("the allowance of a service", allowance, 0)
   if (timeout !== Infinity) wholeTicks("the timeout of a service", timeout, 1)
@@ -270,7 +283,7 @@ const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: 
  * @category Deadlines
  */
 export const callsWithDeadline = <O extends Order>(
-  { allowance: given, horizon, mayOutlive = false, network, timeouts }: {
+  definition: {
     readonly timeouts: ReadonlyArray<number>
     readonly mayOutlive?: boolean
     readonly allowance?: number | undefined
@@ -278,6 +291,11 @@ export const callsWithDeadline = <O extends Order>(
     readonly horizon: number
   },
 ) => {
+  const { allowance: given, horizon, mayOutlive = false, network, timeouts } = knownOptions(
+    "callsWithDeadline",
+    definition,
+    ["timeouts", "mayOutlive", "allowance", "network", "horizon"],
+  )
   const least = leastAllowance(network.delay)
   const allowance = given ?? least
   const [timeout = 0] = timeouts

@@ -46,6 +46,7 @@ import { Data, Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { names, range } from "../model/domain.ts"
 import { encode } from "../model/encoding.ts"
+import { knownOptions } from "../model/options.ts"
 import { groupBy } from "../model/runtime-support.ts"
 import { backOff } from "../system/back-off.ts"
 import { named } from "../system/blueprint.ts"
@@ -141,13 +142,19 @@ const Done = Schema.Struct({
  * @category Idempotency keys
  */
 export const keyedService = (
-  { atOnce = false, keyScope = "client", life, object }: {
+  definition: {
     readonly object: SequentialObject<any, any, any>
     readonly life?: number
     readonly atOnce?: boolean
     readonly keyScope?: KeyScope
   },
 ) => {
+  const { atOnce = false, keyScope = "client", life, object } = knownOptions("keyedService", definition, [
+    "object",
+    "life",
+    "atOnce",
+    "keyScope",
+  ])
   if (life !== undefined) wholeTicks("the life of a key", life, 1)
   const isScoped = isPerClient(keyScope)
   const service = machine({
@@ -268,12 +275,19 @@ const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
  * @category Idempotency keys
  */
 export const keyedClient = (
-  { key, request, service, ...attempts }: Attempts & {
+  definition: Attempts & {
     readonly service: string
     readonly key: string
     readonly request: Schema.Json
   },
 ) => {
+  const { key, request, service, ...attempts } = knownOptions("keyedClient", definition, [
+    "attempts",
+    "backOff",
+    "service",
+    "key",
+    "request",
+  ])
   const most = mostOf(attempts)
   const wait = waitOf(attempts)
   const { cancelTimer, next, process, send, setTimer } = client
@@ -382,7 +396,7 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
  * @category Idempotency keys
  */
 export const idempotencyKey = <N extends AnyNetwork>(
-  { clock, faults = {}, keyScope = "client", life, mayBeForgotten = false, network, object, requests, ...attempts }:
+  definition:
     & Attempts
     & {
       readonly object: SequentialObject<any, any, any>
@@ -395,6 +409,21 @@ export const idempotencyKey = <N extends AnyNetwork>(
       readonly faults?: Faults
     },
 ) => {
+  const {
+    clock,
+    faults = {},
+    keyScope = "client",
+    life,
+    mayBeForgotten = false,
+    network,
+    object,
+    requests,
+    ...attempts
+  } = knownOptions(
+    "idempotencyKey",
+    definition,
+    ["attempts", "backOff", "object", "requests", "life", "mayBeForgotten", "keyScope", "network", "clock", "faults"],
+  )
   if (life !== undefined && !mayBeForgotten) {
     const least = leastKeyLife(attempts, clock ?? {}, network.delay)
     if (life < least) throw new KeyLifeTooShort({ life, least })

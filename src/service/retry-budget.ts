@@ -35,6 +35,7 @@ import { Schema } from "effect"
 import { distinctNames } from "../model/definition.ts"
 import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { backOff } from "../system/back-off.ts"
 import { named } from "../system/blueprint.ts"
 import type { Budget } from "../system/budget.ts"
@@ -157,11 +158,20 @@ export type RetrierState = MachineState<ReturnType<typeof retrierOf>>
  *
  * @category Retries
  */
-export const retrier = ({ backOff: bounds = { min: 1, max: 1 }, callers, service, ...retries }: Retries & {
-  readonly callers: ReadonlyArray<string>
-  readonly service: string
-  readonly backOff?: Ticks
-}) => {
+export const retrier = (
+  definition: Retries & {
+    readonly callers: ReadonlyArray<string>
+    readonly service: string
+    readonly backOff?: Ticks
+  },
+) => {
+  const { backOff: bounds = { min: 1, max: 1 }, callers, service, ...retries } = knownOptions("retrier", definition, [
+    "attempts",
+    "budget",
+    "callers",
+    "service",
+    "backOff",
+  ])
   distinctNames({ named: "callers of a retrier", remedy: "give each a unique name" }, callers)
   const { attempts, budget } = checked(retries)
   const wait = backOff("a retrier", bounds)
@@ -221,17 +231,24 @@ export const retrier = ({ backOff: bounds = { min: 1, max: 1 }, callers, service
  *
  * @category Retries
  */
-export const retriesInChain = ({ breaker, callers: many, calls, isDue, network, outages, services, ...retries }:
-  & Calls
-  & Retries
-  & {
-    readonly callers: number
-    readonly services: number
-    readonly breaker?: BreakerThresholds | undefined
-    readonly outages: Budget
-    readonly network: AnyNetwork
-  }) =>
-{
+export const retriesInChain = (
+  definition:
+    & Calls
+    & Retries
+    & {
+      readonly callers: number
+      readonly services: number
+      readonly breaker?: BreakerThresholds | undefined
+      readonly outages: Budget
+      readonly network: AnyNetwork
+    },
+) => {
+  const { breaker, callers: many, calls, isDue, network, outages, services, ...retries } = knownOptions(
+    "retriesInChain",
+    definition,
+    ["calls", "isDue", "attempts", "budget", "callers", "services", "breaker", "outages", "network"],
+    { breaker: ["failures", "rest", "timeout"] },
+  )
   const callers = names("c", many)
   const chain = [...names("s", services), ...breaker === undefined ? [] : ["breaker"], "service"]
   return system({

@@ -24,6 +24,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import { composedProcess } from "../system/composed-process.ts"
 import { composedSystem } from "../system/composed-system.ts"
@@ -33,6 +34,7 @@ import { machine } from "../system/shipped-machine.ts"
 import { subsystem } from "../system/subsystem.ts"
 import { KeyedMessage } from "./idempotency-key.ts"
 import { saga, type SagaStep } from "./saga.ts"
+import { STEP_KEYS } from "./saga/step.ts"
 import { transactionalOutbox } from "./transactional-outbox.ts"
 
 const starting = machine({ messages: KeyedMessage, replies: Schema.Json })
@@ -85,12 +87,18 @@ const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: (
  *
  * @category Shop
  */
-export const sagaShop = ({ faults = {}, network, services, steps }: {
+export const sagaShop = (options: {
   readonly steps: ReadonlyArray<SagaStep>
   readonly services: { readonly [service: string]: Schema.Json }
   readonly network: Network
   readonly faults?: Faults
 }) => {
+  const { faults = {}, network, services, steps } = knownOptions("sagaShop", options, [
+    "steps",
+    "services",
+    "network",
+    "faults",
+  ], { steps: STEP_KEYS })
   const order = "order"
   const events = transactionalOutbox({ orders: [order], eventOf: (order) => order, object: nothing, network })
   const outbox = subsystem("outbox", events.definition, { consumer: "orders" })

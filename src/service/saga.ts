@@ -40,6 +40,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
@@ -50,7 +51,7 @@ import { system } from "../system/system.ts"
 import { wholeTicks } from "../system/ticks.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
 import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
-import { ownSteps, refuseStrangers, type SagaStep, sagaSteps } from "./saga/step.ts"
+import { ownSteps, refuseStrangers, type SagaStep, sagaSteps, STEP_KEYS } from "./saga/step.ts"
 
 export { SagaMessage, SagaOutcome } from "./saga/message.ts"
 export { ifDone, InvalidSaga, type SagaStep, sagaSteps } from "./saga/step.ts"
@@ -87,12 +88,18 @@ const orchestrator = machine({
  *
  * @category Sagas
  */
-export const sagaOrchestrator = ({ deadline, retry = 1, saga, steps: given }: {
+export const sagaOrchestrator = (definition: {
   readonly saga: string
   readonly steps: ReadonlyArray<SagaStep>
   readonly retry?: number
   readonly deadline?: number
 }) => {
+  const { deadline, retry = 1, saga, steps: given } = knownOptions("sagaOrchestrator", definition, [
+    "saga",
+    "steps",
+    "retry",
+    "deadline",
+  ], { steps: STEP_KEYS })
   const steps = sagaSteps(given)
   wholeTicks("the retry interval of an orchestrator", retry, 1)
   if (deadline !== undefined) wholeTicks("the deadline of a saga", deadline, 1)
@@ -169,11 +176,14 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  *
  * @category Sagas
  */
-export const sagaParticipant = ({ keeps, self, steps }: {
+export const sagaParticipant = (definition: {
   readonly self: string
   readonly keeps: Schema.Json
   readonly steps: ReadonlyArray<SagaStep>
 }) => {
+  const { keeps, self, steps } = knownOptions("sagaParticipant", definition, ["self", "keeps", "steps"], {
+    steps: STEP_KEYS,
+  })
   const own = ownSteps(self, steps)
   const { next, process, send } = participant
   const answering = (change: typeof doStep, otherwise: "StepRefused" | "StepUndone") =>
@@ -219,7 +229,7 @@ export const sagaParticipant = ({ keeps, self, steps }: {
  *
  * @category Sagas
  */
-export const saga = ({ clock, deadline, faults = {}, network, sagas, services }: {
+export const saga = (definition: {
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
   readonly services: { readonly [service: string]: Schema.Json }
   readonly deadline?: number
@@ -227,6 +237,14 @@ export const saga = ({ clock, deadline, faults = {}, network, sagas, services }:
   readonly clock?: Clock | undefined
   readonly faults?: Faults
 }) => {
+  const { clock, deadline, faults = {}, network, sagas, services } = knownOptions("saga", definition, [
+    "sagas",
+    "services",
+    "deadline",
+    "network",
+    "clock",
+    "faults",
+  ])
   const all = Object.values(sagas).flat()
   refuseStrangers(all, Object.keys(services))
   return system({

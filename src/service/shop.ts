@@ -59,6 +59,7 @@ import { Data } from "effect"
 import type { Balancer } from "../balance/balancer.ts"
 import { roundRobin } from "../balance/round-robin.ts"
 import { names } from "../model/domain.ts"
+import { knownOptions } from "../model/options.ts"
 import type { ServiceDefinition } from "../replication/atomic-service.ts"
 import { named, type SystemDefinition } from "../system/blueprint.ts"
 import { composedProcess } from "../system/composed-process.ts"
@@ -133,7 +134,19 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  * @category Shop
  */
 export const shop = (
-  {
+  definition: Attempts & OrderRecovery & Partial<OrderTaking> & {
+    readonly orders: ReadonlyArray<ShopOrder>
+    readonly stock: { readonly [item: string]: number }
+    readonly money: { readonly [card: string]: number }
+    readonly services: number
+    readonly inventory: ReplicatedStore
+    readonly payment: ReplicatedStore
+    readonly balancer?: Balancer<any, null>
+    readonly network: Network
+    readonly faults?: Faults
+  },
+) => {
+  const {
     balancer = roundRobin,
     commitment = "twoPhase",
     faults = {},
@@ -149,18 +162,28 @@ export const shop = (
     stock,
     transactionOf = "order",
     ...attempts
-  }: Attempts & OrderRecovery & Partial<OrderTaking> & {
-    readonly orders: ReadonlyArray<ShopOrder>
-    readonly stock: { readonly [item: string]: number }
-    readonly money: { readonly [card: string]: number }
-    readonly services: number
-    readonly inventory: ReplicatedStore
-    readonly payment: ReplicatedStore
-    readonly balancer?: Balancer<any, null>
-    readonly network: Network
-    readonly faults?: Faults
-  },
-) => {
+  } = knownOptions(
+    "shop",
+    definition,
+    [
+      "attempts",
+      "backOff",
+      "recoveries",
+      "recoverAfter",
+      "transactionOf",
+      "goods",
+      "commitment",
+      "orders",
+      "stock",
+      "money",
+      "services",
+      "inventory",
+      "payment",
+      "balancer",
+      "network",
+      "faults",
+    ],
+  )
   for (const { card, item } of orders) {
     if (!Object.hasOwn(stock, item)) throw new UnknownItem({ store: "inventory", item, known: Object.keys(stock) })
     if (!Object.hasOwn(money, card)) throw new UnknownItem({ store: "payment", item: card, known: Object.keys(money) })

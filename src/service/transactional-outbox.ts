@@ -35,6 +35,7 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { encode } from "../model/encoding.ts"
+import { knownOptions } from "../model/options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/clock.ts"
 import type { Faults } from "../system/fault.ts"
@@ -89,7 +90,7 @@ const service = machine({
  * @category Transactional outbox
  */
 export const outboxService = (
-  { consumer, eventOf = (order) => order, orders, period = 1, self }: {
+  definition: {
     readonly self: string
     readonly consumer: string
     readonly orders: ReadonlyArray<Schema.Json>
@@ -97,6 +98,13 @@ export const outboxService = (
     readonly period?: number
   },
 ) => {
+  const { consumer, eventOf = (order) => order, orders, period = 1, self } = knownOptions("outboxService", definition, [
+    "self",
+    "consumer",
+    "orders",
+    "eventOf",
+    "period",
+  ])
   wholeTicks("the period of a relay", period, 1)
   const { due, input, next, process, send, setTimer } = service
   const keyOf = (id: number) => `${self} ${id}`
@@ -165,15 +173,23 @@ export const outboxService = (
  *
  * @category Transactional outbox
  */
-export const transactionalOutbox = <N extends AnyNetwork>({ clock, eventOf, faults = {}, network, object, orders }: {
+export const transactionalOutbox = <N extends AnyNetwork>(definition: {
   readonly orders: ReadonlyArray<Schema.Json>
   readonly eventOf: (order: Schema.Json) => Schema.Json
   readonly object: SequentialObject<any, any, any>
   readonly network: N
   readonly clock?: Clock | undefined
   readonly faults?: Faults
-}) =>
-  system({
+}) => {
+  const { clock, eventOf, faults = {}, network, object, orders } = knownOptions("transactionalOutbox", definition, [
+    "orders",
+    "eventOf",
+    "object",
+    "network",
+    "clock",
+    "faults",
+  ])
+  return system({
     name: "transactional outbox",
     processes: [
       named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
@@ -183,3 +199,4 @@ export const transactionalOutbox = <N extends AnyNetwork>({ clock, eventOf, faul
     ...(clock !== undefined && { clock }),
     faults,
   })
+}

@@ -4,6 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
+import { knownOptions } from "../model/options.ts"
 import { groupBy } from "../model/runtime-support.ts"
 import type { Behaviour, Machine } from "./machine.ts"
 import { andThen, type Context, ignore, type Reaction, type Tagged } from "./process.ts"
@@ -88,6 +89,7 @@ const together = (all: ReadonlyArray<Handlers>): Handlers =>
 export const roles = <S, M extends Tagged, T extends string, N extends string>(
   ...all: ReadonlyArray<Role<S, M, T, N>>
 ): Role<S, M, T, N> & { readonly timers: Required<NonNullable<Role<S, M, T, N>["timers"]>> } => {
+  for (const role of all) knownOptions("roles", role, ["start", "receive", "timers", "inputs", "closed", "restart"])
   const inputs = all.flatMap((role) => Object.entries(role.inputs ?? {}))
   const twice = inputs.find(([name], index) => inputs.findIndex(([other]) => other === name) !== index)
   if (twice !== undefined) throw new InvalidDefinition({ reason: `two roles of a process have the input ${twice[0]}` })

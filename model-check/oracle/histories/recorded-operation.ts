@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Effect } from "effect"
+import { knownOptions } from "../../../src/model/options.ts"
 import { show } from "../../../src/model/show.ts"
 
 /**
@@ -193,8 +194,8 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
    * @param options - `clock`: returns the time in milliseconds, like `() => performance.now()`, for timed objects.
    * Without it, only the order of events is recorded.
    */
-  constructor({ clock }: { readonly clock?: () => number } = {}) {
-    this.#clock = clock
+  constructor(options: { readonly clock?: () => number } = {}) {
+    this.#clock = knownOptions("HistoryRecorder", options, ["clock"]).clock
   }
 
   /** The recorded operations, in invocation order. */

@@ -9,6 +9,7 @@
  * @module
  */
 import { oneOf } from "../../../src/model/definition.ts"
+import { knownOptions } from "../../../src/model/options.ts"
 import type { Evidence } from "../histories/evidence.ts"
 import { InvalidLimit } from "../histories/judge.ts"
 import type { Anomaly, AnomalyName } from "./anomaly.ts"
@@ -152,6 +153,6 @@ export const judgeTransactions = (
   transactions: ReadonlyArray<RecordedTransaction>,
   options: JudgeTransactionsOptions = {},
 ): IsolationVerdict & Evidence => ({
-  ...verdictOn(level, transactions, options),
+  ...verdictOn(level, transactions, knownOptions("judgeTransactions", options, ["milliseconds"])),
   answered: transactions.filter(({ outcome }) => outcome._tag === "Ok").length,
 })

@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { names, range } from "../../../src/model/domain.ts"
+import { knownOptions } from "../../../src/model/options.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost } from "../../../src/system/ghost.ts"
 import { round } from "./arithmetic.ts"
@@ -138,6 +139,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
     (_, [entries]) => Array.isArray(entries) ? Object.fromEntries(entries) : dictionary(partsOf(entries)),
   ],
   [named, (_, [name, process]) => ({ name, process })],
+  [knownOptions, (_, [, options]) => options],
   [ghost, (_, [definition]) => definition],
 ])
 

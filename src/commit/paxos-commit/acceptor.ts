@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { ignore } from "../../system/process.ts"
 import { machine } from "../../system/shipped-machine.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
@@ -30,7 +31,8 @@ import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Value
  * react("a1", acceptor, promised, { _tag: "Message", message: late }, { now: 0, from: "p1" }) // => { _tag: "Ignored" }
  * ```
  */
-export const paxosCommitAcceptor = ({ leaders, participants }: PaxosCommitRoles) => {
+export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
+  const { leaders, participants } = knownOptions("paxosCommitAcceptor", roles, ["leaders", "acceptors", "participants"])
   const first = leaders[0] as string
   const { next, process, send } = machine({
     durable: { promised: Schema.Int, accepted: Acceptances },

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
@@ -38,10 +39,15 @@ import {
  * ```
  */
 export const paxosCommitLeader = (
-  { acceptors, leaders, participants }: PaxosCommitRoles,
+  roles: PaxosCommitRoles,
   self: string,
   ballots: number = Infinity,
 ) => {
+  const { acceptors, leaders, participants } = knownOptions("paxosCommitLeader", roles, [
+    "leaders",
+    "acceptors",
+    "participants",
+  ])
   const rank = leaders.indexOf(self)
   const [first] = leaders
   const majority = Math.floor(acceptors.length / 2) + 1

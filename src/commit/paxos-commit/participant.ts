@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { knownOptions } from "../../model/options.ts"
 import type { Budget } from "../../system/budget.ts"
 import { machine } from "../../system/shipped-machine.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
@@ -31,10 +32,11 @@ import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message
  * ```
  */
 export const paxosCommitParticipant = (
-  { acceptors, leaders }: PaxosCommitRoles,
+  roles: PaxosCommitRoles,
   self: string,
   maxDecisionRequests: Budget = Infinity,
 ) => {
+  const { acceptors, leaders } = knownOptions("paxosCommitParticipant", roles, ["leaders", "acceptors", "participants"])
   const first = leaders[0] as string
   const participant = machine({
     durable: participantLog,

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -47,11 +48,16 @@ const client = machine({
  * asked._tag === "Next" && asked.state.asked?.sequence // => 1
  * ```
  */
-export const multiPaxosClient = ({ operations, requests = "unbounded", servers }: {
+export const multiPaxosClient = (definition: {
   readonly servers: ReadonlyArray<string>
   readonly operations: ReadonlyArray<Schema.Json>
   readonly requests?: Budget
 }) => {
+  const { operations, requests = "unbounded", servers } = knownOptions("multiPaxosClient", definition, [
+    "servers",
+    "operations",
+    "requests",
+  ])
   const most = atMost("requests", requests)
   const { broadcast, cancelTimer, input, next, process, reply, setTimer } = client
   type State = MachineState<typeof client>

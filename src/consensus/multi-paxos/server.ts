@@ -4,6 +4,7 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { roles } from "../../system/role.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
@@ -33,13 +34,18 @@ import { server } from "./state.ts"
  * // => { _tag: "Send", to: "s1", message: { _tag: "Prepare", ballot: 1, slot: 0 } }
  * ```
  */
-export const multiPaxosServer = ({ negativeAnswers = true, object, quorums, rounds = "unbounded", self }: {
+export const multiPaxosServer = (definition: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
   readonly rounds?: Budget
   readonly negativeAnswers?: boolean
 }) => {
+  const { negativeAnswers = true, object, quorums, rounds = "unbounded", self } = knownOptions(
+    "multiPaxosServer",
+    definition,
+    ["self", "quorums", "object", "rounds", "negativeAnswers"],
+  )
   const most = atMost("rounds", rounds)
   return server.process({
     initial: {

@@ -11,6 +11,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
 import { withOwnAnswers } from "./own-answers.ts"
 
@@ -82,9 +83,10 @@ const FREE: MutexState = { owner: null, times: 0 }
  * @category Locks
  */
 export const mutex = (
-  { reentrant = false }: { readonly reentrant?: boolean } = {},
-): NondeterministicObject<MutexState, MutexOperation, MutexResult> =>
-  withOwnAnswers({ operations: MutexOperation.cases, results: MutexResult.cases }, {
+  options: { readonly reentrant?: boolean } = {},
+): NondeterministicObject<MutexState, MutexOperation, MutexResult> => {
+  const { reentrant = false } = knownOptions("mutex", options, ["reentrant"])
+  return withOwnAnswers({ operations: MutexOperation.cases, results: MutexResult.cases }, {
     initial: FREE,
     owned: { by: ({ owner }) => owner, lost: () => FREE },
     ...(!reentrant && {
@@ -116,3 +118,4 @@ export const mutex = (
       return operation._tag === "Lock" ? [] : [state]
     },
   })
+}

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -36,10 +37,11 @@ import { FencedLeaseMessage } from "./message.ts"
  * ```
  */
 export const fencedLeaseClient = (
-  { resource, server }: { readonly server: string; readonly resource: string },
+  names: { readonly server: string; readonly resource: string },
   term: number,
   requests: Budget = "unbounded",
 ) => {
+  const { resource, server } = knownOptions("fencedLeaseClient", names, ["server", "resource"])
   wholeTicks("the term of a lease", term, 1)
   const most = atMost("requests", requests)
   const client = machine({

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -57,9 +58,14 @@ export interface LeaderLease {
 export const leaderElectionCandidate = (
   self: string,
   store: string,
-  { duration, judgedBy, renewDeadline, retryPeriod, timeout }: LeaderLease,
+  options: LeaderLease,
   updates: Budget = "unbounded",
 ) => {
+  const { duration, judgedBy, renewDeadline, retryPeriod, timeout } = knownOptions(
+    "leaderElectionCandidate",
+    options,
+    ["duration", "renewDeadline", "retryPeriod", "timeout", "judgedBy"],
+  )
   wholeTicks("the duration of a lease", duration, 1)
   wholeTicks("the renewDeadline of a lease", renewDeadline, 1)
   wholeTicks("the retryPeriod of a lease", retryPeriod, 1)

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -41,6 +42,7 @@ export const pessimisticLockClient = (
   term: number,
   most: { readonly requests: Budget; readonly extensions: Budget } = { requests: "unbounded", extensions: "unbounded" },
 ) => {
+  knownOptions("pessimisticLockClient", most, ["requests", "extensions"])
   wholeTicks("the term of a lease", term, 1)
   const requests = atMost("requests", most.requests)
   const extensions = atMost("extensions", most.extensions)

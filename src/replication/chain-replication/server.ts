@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { knownOptions } from "../../model/options.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
@@ -52,12 +53,21 @@ const server = machine({
  *
  * @category Chain replication
  */
-export const chainServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
-  readonly self: string
-  readonly views: string
-  readonly view: ReplicaView
-  readonly object: SequentialObject<any, any, any>
-}) => {
+export const chainServer = (
+  definition: SessionLimit & {
+    readonly self: string
+    readonly views: string
+    readonly view: ReplicaView
+    readonly object: SequentialObject<any, any, any>
+  },
+) => {
+  const { maxSessions, object, self, view: first, views } = knownOptions("chainServer", definition, [
+    "maxSessions",
+    "self",
+    "views",
+    "view",
+    "object",
+  ])
   const { next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>

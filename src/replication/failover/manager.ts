@@ -3,12 +3,13 @@
  *
  * @module
  */
+import { knownOptions } from "../../model/options.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
 import type { ReplicaView } from "../view.ts"
 import { FailoverMessage } from "./message.ts"
-import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
+import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
 
 const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage })
 
@@ -33,12 +34,18 @@ const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage }
  *
  * @category Failover
  */
-export const failoverManager = ({ safeguards = {}, servers, told, view: first }: {
+export const failoverManager = (definition: {
   readonly servers: ReadonlyArray<string>
   readonly view: ReplicaView
   readonly told: ReadonlyArray<string>
   readonly safeguards?: Partial<Safeguards>
 }) => {
+  const { safeguards = {}, servers, told, view: first } = knownOptions(
+    "failoverManager",
+    definition,
+    ["servers", "view", "told", "safeguards"],
+    { safeguards: SAFEGUARD_KEYS },
+  )
   const { comparesViews, handsOver, leadsWithState, tellsRefused } = { ...ALL_SAFEGUARDS, ...safeguards }
   const { broadcast, next, process, send } = manager
   type State = MachineState<typeof manager>

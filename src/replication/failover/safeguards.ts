@@ -36,3 +36,14 @@ export const ALL_SAFEGUARDS: Safeguards = {
   handsOver: true,
   fences: true,
 }
+
+/** The keys of the safeguards, for validating options. */
+export const SAFEGUARD_KEYS: ReadonlyArray<string> = [
+  "waitsForCopies",
+  "waitsForManager",
+  "comparesViews",
+  "tellsRefused",
+  "leadsWithState",
+  "handsOver",
+  "fences",
+]

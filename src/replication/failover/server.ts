@@ -4,6 +4,7 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { knownOptions } from "../../model/options.ts"
 import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
@@ -11,7 +12,7 @@ import { primaryBackupServer, primaryBackupState } from "../primary-backup/serve
 import { latestResponse, type SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
 import { FailoverMessage } from "./message.ts"
-import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
+import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
 
 /**
  * A {@link primaryBackupServer} that also monitors its peers: the primary its replicas, and each replica the primary.
@@ -37,7 +38,7 @@ import { ALL_SAFEGUARDS, type Safeguards } from "./safeguards.ts"
  * @category Failover
  */
 export const failoverServer = (
-  { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first }: SessionLimit & {
+  definition: SessionLimit & {
     readonly self: string
     readonly servers: ReadonlyArray<string>
     readonly manager: string
@@ -47,6 +48,12 @@ export const failoverServer = (
     readonly safeguards?: Partial<Safeguards>
   },
 ) => {
+  const { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first } = knownOptions(
+    "failoverServer",
+    definition,
+    ["maxSessions", "self", "servers", "manager", "view", "object", "heartbeat", "safeguards"],
+    { safeguards: SAFEGUARD_KEYS },
+  )
   const kept = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({

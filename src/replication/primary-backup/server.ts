@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { knownOptions } from "../../model/options.ts"
 import { defer, ignore, type Next } from "../../system/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
@@ -56,12 +57,21 @@ const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage }
  *
  * @category Primary-backup
  */
-export const primaryBackupServer = ({ maxSessions, object, self, view: first, views }: SessionLimit & {
-  readonly self: string
-  readonly views: string
-  readonly view: ReplicaView
-  readonly object: SequentialObject<any, any, any>
-}) => {
+export const primaryBackupServer = (
+  definition: SessionLimit & {
+    readonly self: string
+    readonly views: string
+    readonly view: ReplicaView
+    readonly object: SequentialObject<any, any, any>
+  },
+) => {
+  const { maxSessions, object, self, view: first, views } = knownOptions("primaryBackupServer", definition, [
+    "maxSessions",
+    "self",
+    "views",
+    "view",
+    "object",
+  ])
   const { broadcast, next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>

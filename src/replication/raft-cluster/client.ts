@@ -5,6 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { atMost } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -71,7 +72,13 @@ const client = machine({
  * ```
  */
 export const raftClient = (
-  {
+  definition:
+    & ServiceRequests
+    & RaftSeeking
+    & SessionLimit
+    & { readonly servers: ReadonlyArray<string>; readonly needsSession?: (operation: any) => boolean },
+) => {
+  const {
     hints = true,
     maxSessions,
     needsSession = () => true,
@@ -80,12 +87,11 @@ export const raftClient = (
     patience = 1,
     requests,
     servers,
-  }:
-    & ServiceRequests
-    & RaftSeeking
-    & SessionLimit
-    & { readonly servers: ReadonlyArray<string>; readonly needsSession?: (operation: any) => boolean },
-) => {
+  } = knownOptions(
+    "raftClient",
+    definition,
+    ["operations", "requests", "patience", "numbers", "hints", "maxSessions", "servers", "needsSession"],
+  )
   wholeTicks("the patience of a client", patience, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
   const expires = maxSessions !== undefined

@@ -82,6 +82,30 @@ export interface RaftOptions extends SessionLimit {
   readonly limits?: RaftLimits
 }
 
+/** The keys of {@link RaftOptions}. */
+export const RAFT_KEYS = [
+  "object",
+  "servers",
+  "members",
+  "changes",
+  "learners",
+  "preVote",
+  "checkQuorum",
+  "stickyLeader",
+  "reads",
+  "timing",
+  "takesSnapshots",
+  "limits",
+  "maxSessions",
+] as const
+
+/** The keys of the options that are objects themselves. */
+export const NESTED_RAFT_KEYS = {
+  reads: ["isRead", "lease"],
+  timing: ["heartbeat", "election", "jitter"],
+  limits: ["batchEntries", "batchBytes", "snapshotEntries"],
+} as const
+
 /** The options of one server. */
 export interface ServerOptions extends RaftOptions {
   readonly self: string
@@ -112,7 +136,7 @@ export const settingsOf = (options: ServerOptions) => {
   const { batchBytes = 2 ** 18, batchEntries = 64, snapshotEntries = 256 } = withKnownKeys(
     "the limits of Raft",
     limits,
-    ["batchEntries", "batchBytes", "snapshotEntries"],
+    NESTED_RAFT_KEYS.limits,
   )
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
   return {

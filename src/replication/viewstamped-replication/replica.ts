@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { knownOptions } from "../../model/options.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
@@ -126,7 +127,7 @@ const replica = (others: ReadonlyArray<string>) =>
  * @category Viewstamped Replication
  */
 export const viewstampedReplica = (
-  { clients, heartbeats, maxSessions, object, recovery, replicas, self }: SessionLimit & {
+  definition: SessionLimit & {
     readonly self: string
     readonly replicas: ReadonlyArray<string>
     readonly clients: ReadonlyArray<string>
@@ -135,6 +136,12 @@ export const viewstampedReplica = (
     readonly heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout?: number }
   },
 ) => {
+  const { clients, heartbeats, maxSessions, object, recovery, replicas, self } = knownOptions(
+    "viewstampedReplica",
+    definition,
+    ["maxSessions", "self", "replicas", "clients", "object", "recovery", "heartbeats"],
+    { heartbeats: ["period", "timeout", "viewChangeTimeout"] },
+  )
   refuseWithoutMajority(replicas)
   replicaSet(replicas, [self])
   const f = (replicas.length - 1) / 2

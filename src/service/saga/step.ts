@@ -134,3 +134,6 @@ export const refuseStrangers = (steps: ReadonlyArray<SagaStep>, services: Readon
     reason: `${name} is a step of ${service}, which does not exist; expected one of: ${services.join(", ") || "none"}`,
   })
 }
+
+/** The keys of a step, for validating options. */
+export const STEP_KEYS: ReadonlyArray<string> = ["name", "service", "does", "undoes", "isRetriable"]

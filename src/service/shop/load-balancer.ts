@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
+import { knownOptions } from "../../model/options.ts"
 import { atMost, type Budget } from "../../system/budget.ts"
 import { andThen } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
@@ -74,8 +75,9 @@ const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
 export const loadBalancer = (
   servers: ReadonlyArray<string>,
   balancer: Balancer<any, null>,
-  { recoverAfter = 10, recoveries = 0 }: OrderRecovery = {},
+  recovery: OrderRecovery = {},
 ) => {
+  const { recoverAfter = 10, recoveries = 0 } = knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter"])
   const most = atMost("recoveries", recoveries)
   wholeTicks("recoverAfter", recoverAfter, 1)
   // Without recovery the balancer has nothing to persist, so it may restart with an empty disk.

@@ -4,6 +4,7 @@
  * @module
  */
 import { Predicate, Schema } from "effect"
+import { knownOptions } from "../../model/options.ts"
 import { defer, ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
@@ -106,11 +107,18 @@ const taking = machine({
  */
 export const orderTaking = (
   self: string,
-  { balancer, commitment, goods, keyScope = "client", transactionOf }: OrderTaking & {
+  how: OrderTaking & {
     readonly balancer?: string
     readonly keyScope?: KeyScope
   },
 ) => {
+  const { balancer, commitment, goods, keyScope = "client", transactionOf } = knownOptions("orderTaking", how, [
+    "transactionOf",
+    "goods",
+    "commitment",
+    "balancer",
+    "keyScope",
+  ])
   const { input, next, process, reply, send } = taking
   type State = MachineState<typeof taking>
   type Work = NonNullable<State["working"]>
