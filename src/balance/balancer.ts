@@ -15,6 +15,7 @@
  * @module
  */
 import { Data, type Schema } from "effect"
+import { knownOptions } from "../model/options.ts"
 
 /**
  * A server that can be selected.
@@ -203,6 +204,11 @@ export const balancer = <S extends Membership, C = null>(
     & ([C] extends [null] ? Partial<Pick<Algorithm<S, C>, "chances">> : Pick<Algorithm<S, C>, "chances">),
 ): Balancer<S, C> => {
   const { choose, start } = algorithm
+  knownOptions<Partial<Record<keyof Algorithm<S, C>, unknown>>, keyof Algorithm<S, C>>(
+    "balancer",
+    algorithm,
+    ["name", "state", "start", "choose", "chances", "ignoresWeights", "join", "leave", "release"],
+  )
   const chances = algorithm.chances ?? (() => CERTAIN as ReadonlyArray<Chance<unknown>> as ReadonlyArray<Chance<C>>)
   const join = algorithm.join ?? ((state: S, backend: string): S => ({
     ...state,

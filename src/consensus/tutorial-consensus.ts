@@ -61,7 +61,7 @@ const voter = machine({
 /**
  * A voter of consensus in one round.
  *
- * @param changes - whether it accepts further values after the first. Default: false.
+ * @param options - `changes`: whether it accepts further values after the first. Default: false.
  *
  * @category Tutorial variants
  * @example

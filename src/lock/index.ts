@@ -6,7 +6,7 @@
 export * from "./database-lock.ts"
 export { fencedLease, fencedLeaseClient, FencedLeaseMessage, fencedLeaseServer } from "./fenced-lease.ts"
 export * from "./leader-election.ts"
-export * from "./lease.ts"
+export { type Lease, LeaseTooShort, leastLease, longEnough } from "./lease.ts"
 export * from "./maekawa.ts"
 export {
   optimisticClient,

@@ -82,14 +82,14 @@ export const knownOptions = <A extends object, K extends keyof A & string>(
   nested: NoInfer<{ readonly [option in K]?: Keys }> = {},
 ): A => {
   if (!isRecord(options)) return options
-  const unset: Keys = known.filter((key) => options[key] === undefined)
+  const unset = new Set<string>(known.filter((key) => options[key] === undefined))
   for (const [option, keys = []] of Object.entries<Keys | undefined>(nested)) {
     for (const inner of [options[option]].flat().filter(isRecord)) {
       reportUnknown(
         `${of}.${option}`,
         inner,
         keys,
-        (key) => unset.includes(key) ? `move it out of ${option}` : undefined,
+        (key) => unset.has(key) ? `move it out of ${option}` : undefined,
       )
     }
   }

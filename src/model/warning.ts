@@ -10,5 +10,6 @@ const printed = new Set<string>()
 export const warn = (text: string): void => {
   if (printed.has(text)) return
   printed.add(text)
+  // oxlint-disable-next-line no-console -- constructors run outside Effect, and in browsers too
   console.warn(`touchstone: warning: ${text}`)
 }

@@ -111,7 +111,7 @@ import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
-import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions } from "./raft-cluster/options.ts"
+import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, validateLimits } from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
 import { refuseUnknown, replicaSet } from "./replica-set.ts"
@@ -166,6 +166,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       readonly recording?: R
     },
 ) => {
+  validateLimits(definition)
   const {
     clients,
     clock,

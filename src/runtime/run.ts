@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect, Exit, Layer, Scope } from "effect"
+import { Effect, Exit, Layer, Scope, Struct } from "effect"
 import { join } from "node:path"
 import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
@@ -28,18 +28,8 @@ export interface RunOptions<N extends string = string, S = any, R = any>
   readonly directory: string
 }
 
-const OTHER_OPTIONS = [
-  "peers",
-  "directory",
-  "listen",
-  "messageBytes",
-  "connections",
-  "peerTimeout",
-  ...SECURITY_OPTIONS,
-  "inputs",
-  "reply",
-  "changed",
-] as const
+const TCP_OPTIONS = ["peers", "listen", "messageBytes", "connections", "peerTimeout", ...SECURITY_OPTIONS] as const
+const APPLICATION_OPTIONS = ["inputs", "reply", "changed"] as const
 
 /**
  * Rejects a misspelt name in `peers`: an unknown one, while a process has no address. Either alone is legitimate, since
@@ -127,7 +117,9 @@ export const run = async <const L extends Processes, const N extends L[number]["
 ): Promise<RunningNode<StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>> => {
   const { directory, name } = withKnownKeys(`the options of ${options.name}`, options, [
     ...NODE_OPTIONS,
-    ...OTHER_OPTIONS,
+    "directory",
+    ...TCP_OPTIONS,
+    ...APPLICATION_OPTIONS,
   ])
   const own = NODE_OPTIONS.flatMap((option) => Object.hasOwn(options, option) ? [[option, options[option]]] : [])
   const scope = Scope.makeUnsafe()
@@ -139,9 +131,9 @@ export const run = async <const L extends Processes, const N extends L[number]["
   const started = Effect.gen(function*() {
     yield* checkPeers(system.definition, options.peers)
     const ports = Layer.mergeAll(
-      tcpTransport({ ...options, system: system.definition.name }),
+      tcpTransport({ ...Struct.pick(options, TCP_OPTIONS), system: system.definition.name }),
       sqliteStore(join(directory, `${encodeURIComponent(name)}.sqlite`), { acceptDataLoss: options.acceptDataLoss }),
-      environment(options),
+      environment(Struct.pick(options, APPLICATION_OPTIONS)),
     )
     return yield* Effect.provideContext(
       start(system, Object.fromEntries(own) as NodeOptions<N>),

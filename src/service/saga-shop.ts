@@ -70,7 +70,7 @@ const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: (
  * A shop with one order: a database with an outbox, `outbox.service`; an orchestrator, `orders`; and the given
  * services, such as `saga.stock` and `saga.payment`.
  *
- * @param definition - the `steps` of the order; the initial data of the `services` by name; the `network`; and the
+ * @param options - the `steps` of the order; the initial data of the `services` by name; the `network`; and the
  *   `faults` (default: none).
  * @throws InvalidSaga when the steps do not form a valid saga, or name an unknown service.
  *

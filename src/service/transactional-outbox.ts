@@ -98,13 +98,17 @@ export const outboxService = (
     readonly period?: number
   },
 ) => {
-  const { consumer, eventOf = (order) => order, orders, period = 1, self } = knownOptions("outboxService", definition, [
-    "self",
-    "consumer",
-    "orders",
-    "eventOf",
-    "period",
-  ])
+  const { consumer, eventOf = (order: Schema.Json) => order, orders, period = 1, self } = knownOptions(
+    "outboxService",
+    definition,
+    [
+      "self",
+      "consumer",
+      "orders",
+      "eventOf",
+      "period",
+    ],
+  )
   wholeTicks("the period of a relay", period, 1)
   const { due, input, next, process, send, setTimer } = service
   const keyOf = (id: number) => `${self} ${id}`

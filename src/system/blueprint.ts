@@ -128,7 +128,7 @@ export interface Blueprint {
 }
 
 /** What is known of a system before its processes are asked. */
-type Planned = Omit<Blueprint, "ghosts" | "drifts" | "budgets" | "remembersArrivals" | "remembersIgnored" | "isPatient">
+type Planned = Pick<Blueprint, "definition" | "names" | "processes" | "faults" | "detector" | "clock">
 
 /** All combinations of arguments. */
 export const bindings = (parameters: Parameters, of: string): ReadonlyArray<{ readonly [name: string]: unknown }> =>

@@ -33,7 +33,7 @@ const refuses = (node: ts.Node): boolean =>
 /** What is no part of what a protocol does: types, imports, Schemas, and which arguments are refused. */
 const isSilent = (node: ts.Node): boolean =>
   ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || refuses(node) ||
-  ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) ||
+  ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || calledName(node) === "knownOptions" ||
   ts.isGetAccessor(node) && node.name.getText() === "message" ||
   ts.isCallExpression(node) && node.expression.getText().startsWith("Schema.")
 

@@ -13,6 +13,7 @@
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
+import { withoutView } from "../../../src/model/numbers.ts"
 import { show } from "../../../src/model/show.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { AlikeNames } from "./alike-names.ts"
@@ -81,6 +82,8 @@ export class Oracle {
    */
   constructor(model: Model<any>, options: OracleOptions = {}) {
     validate(options)
+    // A log has the actual numbers, not their representatives under a view.
+    if (model.numbers !== undefined) model = withoutView(model)
     options.unloggedActions?.forEach((action) => new Expected(model, { action }))
     this.#model = model
     this.#options = options

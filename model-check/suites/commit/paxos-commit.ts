@@ -56,7 +56,7 @@ interface Circumstances extends Timing {
   readonly detector?: "failStop"
 }
 
-const systemOf = (constants: Constants, { asks = 1, ballots = 2, ...circumstances }: Circumstances) =>
+const systemOf = (constants: Constants, { asks = 1, ballots = 2, timers: _timers, ...circumstances }: Circumstances) =>
   paxosCommit({ network: unordered(), ...constants, ...circumstances, ballots, maxDecisionRequests: asks })
 
 type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>

@@ -46,7 +46,7 @@ interface Circumstances extends Timing, Omit<Parameters<typeof threePhaseCommit>
   readonly network?: Network
 }
 
-const systemOf = ({ participants }: Constants, circumstances: Circumstances) =>
+const systemOf = ({ participants }: Constants, { timers: _timers, ...circumstances }: Circumstances) =>
   threePhaseCommit({ participants, network: unordered(), ...circumstances })
 
 type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>

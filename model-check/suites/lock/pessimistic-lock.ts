@@ -112,9 +112,10 @@ const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> 
  * notices where messages keep their order.
  */
 const starves = (constants: Constants): Model<any> => {
+  const { term, ...sizes } = constants
   const { definition } = pessimisticLock({
-    ...constants,
-    lease: { term: constants.term, lease: leastLease(constants.term, {}) },
+    ...sizes,
+    lease: { term, lease: leastLease(term, {}) },
     network: fifo({ delay: { min: 1, max: 1 } }),
     clock: {},
   })

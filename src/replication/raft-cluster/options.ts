@@ -106,6 +106,11 @@ export const NESTED_RAFT_KEYS = {
   limits: ["batchEntries", "batchBytes", "snapshotEntries"],
 } as const
 
+/** Rejects every unknown key of `limits`, where an unknown option would get only a warning. */
+export const validateLimits = ({ limits = {} }: RaftOptions): void => {
+  withKnownKeys("the limits of Raft", limits, NESTED_RAFT_KEYS.limits)
+}
+
 /** The options of one server. */
 export interface ServerOptions extends RaftOptions {
   readonly self: string
@@ -133,11 +138,7 @@ const flag = (name: string, value: unknown = true): boolean => {
 export const settingsOf = (options: ServerOptions) => {
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
-  const { batchBytes = 2 ** 18, batchEntries = 64, snapshotEntries = 256 } = withKnownKeys(
-    "the limits of Raft",
-    limits,
-    NESTED_RAFT_KEYS.limits,
-  )
+  const { batchBytes = 2 ** 18, batchEntries = 64, snapshotEntries = 256 } = limits
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
   return {
     self: options.self,

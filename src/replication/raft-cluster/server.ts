@@ -10,7 +10,7 @@ import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
 import { membership } from "./membership.ts"
-import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf } from "./options.ts"
+import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf, validateLimits } from "./options.ts"
 import { reads } from "./reads.ts"
 import { replication } from "./replication.ts"
 import { snapshots } from "./snapshots.ts"
@@ -46,6 +46,7 @@ export const raftServer = (
     readonly leaderHints?: boolean
   },
 ) => {
+  validateLimits(definition)
   knownOptions("raftServer", definition, [...RAFT_KEYS, "self", "clients", "terms", "leaderHints"], NESTED_RAFT_KEYS)
   const settings = settingsOf(definition)
   const { lastTerm, lease, maxSessions, members, object } = settings

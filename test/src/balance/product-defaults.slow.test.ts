@@ -21,14 +21,16 @@ describe("with the numbers that the documentation of a product gives", () => {
   })
 
   it("backends are believed healthy, ejected and panicked about as promised: HAProxy's 3 and 2, Envoy's 5 failures, 10 % and 50 %", () => {
-    const thresholds = { fall: 3, rise: 2, failures: 5, percent: 10, panic: 50 }
+    const [probes, outliers] = [{ fall: 3, rise: 2 }, { failures: 5, percent: 10 }]
     const system = withHealthChecks({
       balancer: roundRobin,
       backends: backends(Object.fromEntries(names("b", 10).map((name) => [name, 1]))),
       inFlight: 10,
-      check: healthCheck(thresholds),
-      ejection: outlierEjection(thresholds),
-      ...thresholds,
+      check: healthCheck(probes),
+      ejection: outlierEjection(outliers),
+      ...probes,
+      ...outliers,
+      panic: 50,
     })
     expect(walked(system.model(healthy(system)))).toEqual(NOTHING_WRONG)
   })

@@ -4,6 +4,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { checkResult, outcomeText } from "../../../../model-check/index.ts"
 import { fuzz } from "../../../../model-check/testing/testing.ts"
 import { fault, type Model, range, variables } from "../../../../src/index.ts"
+import { capturedWarnings } from "../../../warnings.ts"
 
 const fuzzed = (model: Model<any>, options: CheckOptions) =>
   Effect.runSync(check(model, { search: "walk", ...options }))
@@ -57,11 +58,17 @@ describe("the walks that reach a property", () => {
     expect(text).toContain("warning: no walk reached far; try more --walks or a larger --depth")
   })
 
-  it("must exist for a fuzz test to pass, unless it replays one walk", () => {
-    const { message } = Effect.runSync(Effect.flip(fuzz(counter, { walks: 7, depth: 5 })))
+  it("cause a warning from a fuzz test if they are missing", () => {
+    const warnings = capturedWarnings()
+    expect(Effect.runSync(fuzz(counter, { walks: 7, depth: 5 })).walks).toBe(7)
+    expect(warnings).toEqual(["touchstone: warning: counter: no walk reached far; try more walks or a larger depth"])
+  })
+
+  it("must exist for a fuzz test with mustReach to pass, unless it replays one walk", () => {
+    const { message } = Effect.runSync(Effect.flip(fuzz(counter, { walks: 7, depth: 5, mustReach: true })))
     expect(message).toBe("counter: no walk reached far; try more walks or a larger depth")
-    expect(Effect.runSync(fuzz(counter, { walks: 7, depth: 20 })).walks).toBe(7)
-    expect(Effect.runSync(fuzz(counter, { replay: [0, 0] })).walks).toBe(1)
+    expect(Effect.runSync(fuzz(counter, { walks: 7, depth: 20, mustReach: true })).walks).toBe(7)
+    expect(Effect.runSync(fuzz(counter, { replay: [0, 0], mustReach: true })).walks).toBe(1)
   })
 })
 
