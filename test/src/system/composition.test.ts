@@ -25,6 +25,7 @@ import {
   systemOf,
 } from "../../random-system.ts"
 import { models, replay } from "../../replay.ts"
+import { capturedWarnings } from "../../warnings.ts"
 
 /** What is larger takes too long. */
 const MOST_STATES = 500
@@ -232,6 +233,8 @@ describe("a process whose roles have wires between them", () => {
   }
 
   it("does what the same process does that is written by hand", () => {
+    // The handwritten process discards the replies that it passes on.
+    capturedWarnings()
     const chatty = systemDescription.map((description): SystemDescription => ({
       ...toOthers({
         ...description,
