@@ -60,6 +60,7 @@ it.each([
   const { status, stderr, stdout } = spawnSync(process.execPath, args, {
     cwd: folder,
     encoding: "utf8",
+    timeout: 500_000,
     env: { ...process.env, FORCE_COLOR: "0" },
   })
   expect(stdout + stderr).toMatch(expected)

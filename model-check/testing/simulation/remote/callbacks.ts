@@ -116,13 +116,7 @@ export class Callbacks {
     const { network, remote } = this.#boundary
     if (owner.status === "crashed") return undefined
     const lane = this.#backlogs.get(owner) ?? []
-    if (!owner.isPaused && lane.length === 0) {
-      network.assume(
-        `The events of ${remote.name} reach their listeners immediately. To schedule their delivery, subscribe with a ` +
-          "call and { callbacks: true }.",
-      )
-      return listener()
-    }
+    if (!owner.isPaused && lane.length === 0) return listener()
     this.#backlogs.set(owner, lane)
     return network.schedule({
       kind: "task",

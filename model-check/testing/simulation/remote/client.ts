@@ -293,6 +293,13 @@ export class Client implements ProxyConnection {
       if (typeof listeners === "function") {
         return callbacks.registered(Reflect.apply(listeners, target, [args[0]]), arg, caller)
       }
+      // Even a listener that never runs here could have received a delayed event.
+      if (ADDS_LISTENER.test(key)) {
+        network.assume(
+          `The events of ${this.remote.name} reach their listeners immediately. To schedule their delivery, subscribe ` +
+            "with a call and { callbacks: true }.",
+        )
+      }
       if (!network.isScheduling || caller === undefined) return arg
       if (network.isIsolated && arg === args.at(-1)) throw network.abort(sharesFunction(name))
       return callbacks.wrap(ADDS_LISTENER.test(key) || FINDS_LISTENER.test(key) ? "listener" : "hook", arg, caller)

@@ -10,11 +10,11 @@ import { types } from "node:util"
 export const isObject = (value: unknown): value is object =>
   typeof value === "function" || (typeof value === "object" && value !== null)
 
-/** Memoises a predicate on the source text of functions. */
+/** Memoises a predicate on the source text of constructors. */
 const sourceMatches = (pattern: RegExp): (code: unknown) => boolean => {
   const known = new WeakMap<object, boolean>()
   return (code) => {
-    if (typeof code !== "function") return false
+    if (typeof code !== "function" || code.prototype === undefined) return false
     if (!known.has(code)) known.set(code, pattern.test(Function.prototype.toString.call(code)))
     return known.get(code)!
   }

@@ -64,7 +64,7 @@ describe("a lazy query", () => {
   ])("keeps a condition that is added %s", async (_, use) => {
     for (const ordered of [true, false]) {
       expect(await statements(use, {}, ordered)).toEqual(["1"])
-      expect(await statements(use, { lost: 2, crash: 1 }, ordered)).toEqual(["", "1"])
+      expect(await statements(use, { lost: 1, crash: 1 }, ordered)).toEqual(["", "1"])
     }
   })
 
