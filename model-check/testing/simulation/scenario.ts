@@ -7,6 +7,8 @@ import type { Effect } from "effect"
 import type { JudgedObject } from "../../oracle/histories/consistency.ts"
 import type { Disk, NodeContext, SimulatedNode } from "./cluster/node.ts"
 import type { FaultProfile } from "./fault-profile.ts"
+import type { PostgresPool } from "./postgres/driver.ts"
+import type { PostgresOptions } from "./postgres/pool.ts"
 import type { RecordedCall } from "./recording.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
 import type { FetchOptions } from "./remote/fetch.ts"
@@ -75,6 +77,11 @@ export interface World {
    * @returns the same `fetch`, for a client that takes it as an option.
    */
   readonly fetch: (handler: FetchHandler, options?: FetchOptions) => typeof fetch
+  /**
+   * Schedules the statements of a `pg` Pool, which run on its real server, and returns the same pool. Each process gets
+   * connections of its own. A crash or a lost message closes them, which rolls their transactions back.
+   */
+  readonly postgres: <Pool extends PostgresPool>(pool: Pool, options?: PostgresOptions) => Pool
   /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
   /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */

@@ -12,6 +12,7 @@ import type { NodeContext, SimulatedNode } from "./cluster/node.ts"
 import { runFiber } from "./control/fibers.ts"
 import type { Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
+import { interceptPool } from "./postgres/pool.ts"
 import { Recording } from "./recording.ts"
 import { Client } from "./remote/client.ts"
 import type { Network } from "./remote/connection.ts"
@@ -127,6 +128,12 @@ export class Population {
       this.#validated(() => {
         checkTypes("fetch", options, { origin: "string", name: "string", volatile: "boolean" })
         return serve(this.#network, (name) => this.#remoteNamed(name), handler, options)
+      }),
+    postgres: (pool, options = {}) =>
+      this.#validated(() => {
+        checkTypes("postgres", options, { name: "string", volatile: "boolean" })
+        interceptPool(this.#network, (name) => this.#remoteNamed(name), pool, options)
+        return pool
       }),
     record: (object) =>
       this.#validated(() => {

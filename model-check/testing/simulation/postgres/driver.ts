@@ -1,0 +1,68 @@
+/**
+ * The parts of the package `pg` that the simulation uses. Its classes come from the user's pool, so it is no dependency.
+ *
+ * @module
+ */
+import type { EventEmitter } from "node:events"
+
+/**
+ * A `Pool` of the package `pg`.
+ *
+ * @category Scenarios
+ */
+export interface PostgresPool {
+  readonly totalCount: number
+  connect(): Promise<unknown>
+}
+
+/** A statement with its parameters. Other fields are passed on. */
+export interface QueryConfig {
+  readonly text?: string | undefined
+  readonly name?: string | undefined
+  readonly values?: ReadonlyArray<unknown> | undefined
+  readonly types?: object
+  readonly query_timeout?: number | undefined
+  readonly callback?: Callback | undefined
+}
+
+/** The result of one statement. */
+export interface QueryResult {
+  readonly command: string | null
+  readonly rowCount: number | null
+  readonly rows: ReadonlyArray<any>
+}
+
+/** A Node-style callback. */
+export type Callback = (error: Error | null | undefined, ...results: Array<any>) => void
+
+/** A real connection, checked out of a pool. */
+export interface PoolClient extends EventEmitter {
+  readonly processID: number
+  query(config: QueryConfig | string): Promise<QueryResult>
+  release(isBroken?: boolean): void
+}
+
+/** A pool as it is at run time. */
+export interface Pool extends EventEmitter {
+  readonly options: object
+  readonly Client: new(options: object) => EventEmitter
+  connect(callback?: Callback): Promise<PoolClient>
+  query(config: QueryConfig): Promise<QueryResult>
+  end(callback?: Callback): unknown
+}
+
+/** Whether a value is a pool of `pg`, of any copy of the package. */
+export const isPool = (value: unknown): value is Pool => {
+  const { Client, connect, options } = Object(value)
+  return typeof Client === "function" && typeof connect === "function" && typeof options === "object"
+}
+
+/** A new pool with the options of another, and some changes. */
+export const poolLike = (pool: Pool, changes: object): Pool => {
+  // A subclass may take other arguments, and its methods have already run on the user's pool.
+  let prototype = Object.getPrototypeOf(pool)
+  while ("connect" in Object.getPrototypeOf(prototype)) prototype = Object.getPrototypeOf(prototype)
+  // The password is not enumerable.
+  const options = Object.getOwnPropertyNames(pool.options).map((key) => [key, Reflect.get(pool.options, key)])
+  return new prototype.constructor({ ...Object.fromEntries(options), Client: pool.Client, ...changes })
+}

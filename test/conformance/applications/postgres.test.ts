@@ -1,0 +1,215 @@
+/**
+ * `world.postgres` on a real PostgreSQL, directly and under three query builders.
+ *
+ * @module
+ */
+import { eq } from "drizzle-orm"
+import { drizzle } from "drizzle-orm/node-postgres"
+import { integer, pgTable } from "drizzle-orm/pg-core"
+import knex from "knex"
+import { Kysely, PostgresDialect } from "kysely"
+import assert from "node:assert"
+import { Client, DatabaseError, Pool, type PoolClient, type PoolConfig, Query } from "pg"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
+import { postgresServer } from "../servers/postgres.ts"
+
+const used = new AsyncDisposableStack()
+let address: PoolConfig
+let pool: Pool
+const newPool = (options?: PoolConfig) => used.adopt(new Pool({ ...address, ...options }), (own) => own.end())
+beforeAll(async () => {
+  address = { host: "127.0.0.1", port: used.use(await postgresServer()).port, user: "postgres" }
+  pool = newPool()
+  await pool.query("create table account (id int primary key, balance int)")
+})
+afterAll(() => used.disposeAsync())
+
+const RESET = "delete from account; insert into account values (0, 50), (1, 50)"
+const LIMITS = { maxSeconds: 500, stallSeconds: 100 }
+
+/** Runs the processes on two accounts of 50, and collects the final balances. */
+const explore = async (bodies: Array<() => unknown>, options: SimulationOptions = {}, own = pool) => {
+  const outcomes = new Set<string>()
+  const result = await simulate(async (world) => {
+    await world.postgres(own).query(RESET)
+    bodies.forEach((body, index) => world.process("abc"[index]!, body))
+    return async () => {
+      const { rows } = await own.query("select balance from account order by id")
+      outcomes.add(rows.map(({ balance }) => balance).join())
+    }
+  }, { isolated: true, ...LIMITS, ...options })
+  return { ...result, outcomes: [...outcomes].toSorted() }
+}
+
+const transaction = async (body: (client: PoolClient) => Promise<unknown>, own = pool) => {
+  const client = await own.connect()
+  try {
+    await client.query("begin")
+    await body(client)
+    await client.query("commit")
+  } catch (error) {
+    await client.query("rollback")
+    throw error
+  } finally {
+    client.release()
+  }
+}
+
+const add = (client: Pool | PoolClient, id: number, amount: number) =>
+  client.query("update account set balance = balance + $2 where id = $1", [id, amount])
+const transfer = (from: number, amount: number) => () =>
+  transaction((client) => add(client, from, -amount).then(() => add(client, 1 - from, amount)))
+
+const account = pgTable("account", { id: integer().primaryKey(), balance: integer().notNull() })
+
+/** Each creates its client once, as a module would. */
+const WITHDRAWALS = {
+  pg: (locks: boolean) => () =>
+    transaction(async (client) => {
+      const { rows } = await client.query(`select balance from account where id = 0 ${locks ? "for update" : ""}`)
+      await client.query("update account set balance = $1 where id = 0", [rows[0].balance - 10])
+    }),
+  Drizzle: (locks: boolean) => {
+    const db = drizzle(pool)
+    return () =>
+      db.transaction(async (tx) => {
+        const query = tx.select().from(account).where(eq(account.id, 0))
+        const [row] = await (locks ? query.for("update") : query)
+        await tx.update(account).set({ balance: row!.balance - 10 }).where(eq(account.id, 0))
+      })
+  },
+  Kysely: (locks: boolean) => {
+    const db = new Kysely<{ account: { id: number; balance: number } }>({ dialect: new PostgresDialect({ pool }) })
+    return () =>
+      db.transaction().execute(async (tx) => {
+        const query = tx.selectFrom("account").selectAll().where("id", "=", 0)
+        const { balance } = await (locks ? query.forUpdate() : query).executeTakeFirstOrThrow()
+        await tx.updateTable("account").set({ balance: balance - 10 }).where("id", "=", 0).execute()
+      })
+  },
+  Knex: (locks: boolean) => {
+    const db = knex({ client: "pg", connectionPool: pool })
+    return () =>
+      db.transaction(async (tx) => {
+        const query = tx("account").where({ id: 0 }).first()
+        const { balance } = await (locks ? query.forUpdate() : query)
+        await tx("account").where({ id: 0 }).update({ balance: balance - 10 })
+      })
+  },
+}
+
+describe.each(Object.entries(WITHDRAWALS))("two withdrawals with %s", (_, withdrawal) => {
+  it("can lose an update", async () => {
+    const withdraw = withdrawal(false)
+    expect(await explore([withdraw, withdraw])).toMatchObject({ verdict: "holds", outcomes: ["30,50", "40,50"] })
+  })
+
+  it("lose none with a row lock", async () => {
+    const withdraw = withdrawal(true)
+    expect(await explore([withdraw, withdraw])).toMatchObject({ verdict: "holds", outcomes: ["30,50"] })
+  })
+})
+
+it("queues three transactions on one row", async () => {
+  const withdraw = WITHDRAWALS.pg(true)
+  const { outcomes, violation } = await explore([withdraw, withdraw, withdraw], { maxExecutions: 300 })
+  expect({ outcomes, violation }).toEqual({ outcomes: ["20,50"], violation: undefined })
+})
+
+it("rolls back the transaction of a crashed process, and frees its locks", async () => {
+  expect(await explore([transfer(0, 10), () => add(pool, 0, 1)], { faults: { crash: 1 } }))
+    .toMatchObject({ verdict: "holds", outcomes: ["40,60", "41,60", "51,50"] })
+})
+
+it("frees the advisory locks of a crashed process", async () => {
+  const locked = async () => {
+    await pool.query("select pg_advisory_lock(1)")
+    await add(pool, 0, 1)
+    await pool.query("select pg_advisory_unlock(1)")
+  }
+  expect(await explore([locked, locked], { faults: { crash: 1 } }))
+    .toMatchObject({ verdict: "holds", outcomes: ["51,50", "52,50"] })
+})
+
+it("breaks the connection of a lost message, so a retry transfers twice only if the commit's reply is lost", async () => {
+  expect(await explore([() => transfer(0, 10)().catch(transfer(0, 10))], { faults: { lost: 1 } }))
+    .toMatchObject({ verdict: "holds", outcomes: ["30,70", "40,60"] })
+})
+
+it("aborts either transaction of a deadlock with PostgreSQL's error", async () => {
+  const givingUp = (body: () => Promise<void>) => () =>
+    body().catch((error) => assert(error instanceof DatabaseError && error.code === "40P01"))
+  expect(await explore([givingUp(transfer(0, 10)), givingUp(transfer(1, 1))]))
+    .toMatchObject({ verdict: "holds", outcomes: ["40,60", "41,59", "51,49"] })
+})
+
+it("shows statements with their source lines, and leaves no transaction open after a violation", async () => {
+  const { report } = await explore([transfer(0, 10), transfer(1, 1)])
+  expect(report).toMatch(/a → postgres: update account .* \[ 0, -10 \] +\S*postgres\.test\.ts:\d+/)
+  expect(report).toMatch(/throws.*deadlock detected/)
+  const open = "select from pg_stat_activity where state like 'idle in transaction%'"
+  expect((await pool.query(open)).rowCount).toBe(0)
+})
+
+it("finds the deadlock of a transaction that queries its own exhausted pool", async () => {
+  const small = newPool({ max: 1 })
+  const { violation } = await explore([() => transaction(() => add(small, 0, 1), small)], {}, small)
+  expect(violation?.kind).toBe("deadlock")
+})
+
+it("times queries out in virtual time, although they may take effect", async () => {
+  const impatient = newPool({ query_timeout: 30_000 })
+  const retrying = () => add(impatient, 0, 1).catch(() => add(impatient, 0, 1))
+  expect(await explore([retrying], { faults: { late: 1 } }, impatient))
+    .toMatchObject({ verdict: "holds", outcomes: ["51,50", "52,50"] })
+})
+
+it("gives a single process the results that pg gives", async () => {
+  const own = newPool({ onConnect: (client) => client.query("set application_name = 'mine'") })
+  const program = async () => {
+    const client = await own.connect()
+    client.setTypeParser(20, BigInt)
+    const results = [
+      await client.query("select current_setting('application_name'), 1::int8, '\\x01'::bytea, $1::json", [{ a: 1 }]),
+      await client.query({ name: "twice", text: "select 2 * $1::int", values: [1], rowMode: "array" }),
+      await client.query({ name: "twice", values: [2] } as never),
+      await new Promise((resolve) => own.query("select 1; select 2", (_, result) => resolve(result))),
+      await own.query("select 1 / 0").catch(({ code, message }) => ({ rows: [code, message] })),
+    ]
+    await client.query("select now(), now()::text, gen_random_uuid()")
+    client.release()
+    return results.flat().map((result) => Object(result).rows)
+  }
+  const expected = await program()
+  const same = async () => assert.deepStrictEqual(await program(), expected)
+  expect((await explore([same, () => add(own, 0, 1)], {}, own)).report).toMatch(/^holds/)
+})
+
+it("accepts a scenario that uses the pool before world.postgres, and in its teardown", async () => {
+  const own = newPool()
+  const { report } = await simulate(async (world) => {
+    await own.query(RESET)
+    world.postgres(own)
+    world.teardown(() => own.query(RESET))
+    for (const name of ["a", "b"]) world.process(name, () => add(own, 0, 1))
+  }, LIMITS)
+  expect(report).toMatch(/^holds/)
+})
+
+it("rejects a scenario that does not reset its data", async () => {
+  await expect(simulate((world) => {
+    world.postgres(pool)
+    const increment = () => pool.query("update account set balance = balance + 1 returning balance")
+    for (const name of ["a", "b"]) world.process(name, increment)
+  }, LIMITS)).rejects.toMatchObject({ reason: "unrepeatable" })
+})
+
+it.each<[string, () => Promise<unknown>, RegExp]>([
+  ["LISTEN", () => explore([() => pool.query("listen jobs")]), /cannot simulate LISTEN/],
+  ["a cursor", () => explore([() => transaction(async (client) => client.query(new Query("select 1")))]), /a cursor/],
+  ["a Client", () => explore([], {}, new Client(address) as never), /needs a Pool of the package pg/],
+  ["a missing database", () => explore([], {}, newPool({ database: "none" })), /cannot connect.*"none" does not/],
+])("rejects %s", async (_, run, message) => {
+  await expect(run()).rejects.toThrow(message)
+})
