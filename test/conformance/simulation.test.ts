@@ -71,7 +71,7 @@ const transfer: Transaction = async (db, id) => {
 it.each<[string, string, Transaction, number, RegExp]>([
   ["a lost update", "read committed", withdraw(""), 80, /90 == 80/],
   ["no lost update", "serializable", withdraw(""), 80, /^holds/],
-  ["no lost update with a row lock", "read committed", withdraw("for update"), 80, /^holds/],
+  ["no lost update with a row lock", "read committed", withdraw("for update"), 80, /^holds.*\(29 executions/],
   ["write skew", "repeatable read", overdraw, 20, /-60 == 20/],
   ["no write skew", "serializable", overdraw, 20, /^holds/],
   ["a deadlock", "read committed", transfer, 100, /deadlock\n {2}a waits for db.query\('update.*\n {2}b waits for/],

@@ -69,7 +69,8 @@ export class Assumptions {
     this.#sentences.add(sentence)
   }
 
-  started({ processes, remotes }: Population): void {
+  started({ caveats, processes, remotes }: Population): void {
+    for (const caveat of caveats) this.add(caveat)
     this.#hasSeveralProcesses ||= processes.length > 1
     for (const name of remotes.keys()) this.#declared.add(name)
   }

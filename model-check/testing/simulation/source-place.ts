@@ -12,14 +12,17 @@ const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
 /** Enough frames to get through the simulation and a library to the user's code. */
 const FRAMES = 40
 
-/** The current stack, deep enough to reach the user's code. */
-export const captureStack = (): string => {
+/** The current stack, deep enough to reach the user's code. V8 formats it only when it is read, which is slow. */
+export const captureLazily = (): { readonly stack?: string } => {
   const limit = Error.stackTraceLimit
   Error.stackTraceLimit = FRAMES
-  const { stack = "" } = new Error()
+  const error = new Error()
   Error.stackTraceLimit = limit
-  return stack
+  return error
 }
+
+/** The current stack as text. */
+export const captureStack = (): string => captureLazily().stack ?? ""
 
 /** vitest transforms the files of a test, and applies its source maps only to the stacks that it prints itself. */
 const sourceMapped = (stack: string): string => {

@@ -6,7 +6,7 @@
 import { promiseHooks } from "node:v8"
 import { type Actor, currentActor, type Environment, type PendingEvent } from "./actor.ts"
 import type { Choice } from "./agenda.ts"
-import { captureStack, placeIn } from "./source-place.ts"
+import { captureLazily, captureStack, placeIn } from "./source-place.ts"
 
 /** One step, as the report shows it. */
 export interface TracedStep {
@@ -43,7 +43,10 @@ const textOf = ({ action, actor, event }: Taken): string => {
 export class Trace {
   readonly steps: Array<TracedStep> = []
   /** The unsettled promises that actors created, oldest first. `await` creates one too. */
-  readonly #unsettled = new Map<Promise<unknown>, { readonly actor: Actor; readonly stack: string }>()
+  readonly #unsettled = new Map<
+    Promise<unknown>,
+    { readonly actor: Actor; readonly origin: ReturnType<typeof captureLazily> }
+  >()
   /** Periodic steps have the same stack, which is slow to parse. */
   readonly #places = new Map<string | undefined, string | undefined>()
   readonly #environment: Environment
@@ -55,7 +58,7 @@ export class Trace {
       init: (promise) => {
         const actor = currentActor()
         if (actor?.environment === environment && !actor.isDaemon) {
-          this.#unsettled.set(promise, { actor, stack: captureStack() })
+          this.#unsettled.set(promise, { actor, origin: captureLazily() })
         }
       },
       settled: (promise) => void this.#unsettled.delete(promise),
@@ -95,7 +98,9 @@ export class Trace {
 
   /** The stack of the latest `await` of an actor that has not completed, preferring the user's own code. */
   awaitOf(actor: Actor): string | undefined {
-    const stacks = [...this.#unsettled.values()].filter((promise) => promise.actor === actor).map(({ stack }) => stack)
-    return stacks.findLast((stack) => placeIn(stack)?.includes("node_modules") === false)
+    const origins = [...this.#unsettled.values()].filter((promise) => promise.actor === actor).map(({ origin }) =>
+      origin
+    )
+    return origins.findLast(({ stack }) => placeIn(stack)?.includes("node_modules") === false)?.stack
   }
 }

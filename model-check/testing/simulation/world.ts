@@ -12,6 +12,7 @@ import type { NodeContext, SimulatedNode } from "./cluster/node.ts"
 import { runFiber } from "./control/fibers.ts"
 import type { Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
+import { pgliteCaveats } from "./pglite.ts"
 import { interceptPool } from "./postgres/pool.ts"
 import { Recording } from "./recording.ts"
 import { Client } from "./remote/client.ts"
@@ -62,6 +63,8 @@ export class Population {
   /** The current incarnation of each process. */
   readonly processes: Array<Actor> = []
   readonly remotes = new Map<string, Actor>()
+  /** The assumptions that follow from the setup alone. */
+  readonly caveats: Array<string> = []
   readonly recordings: Array<Recording> = []
   /**
    * The history of everything but the processes. All remotes share it, because two of them may be clients of the same
@@ -122,6 +125,7 @@ export class Population {
         if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
         const remote = this.#remoteNamed(name)
         if (options.blocked !== undefined) remote.isReal = true
+        this.caveats.push(...pgliteCaveats(name, target))
         return new Client(this.#network, remote, options).proxy(target, name)
       }),
     fetch: (handler, options = {}) =>

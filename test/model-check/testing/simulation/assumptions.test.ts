@@ -33,6 +33,7 @@ describe("the report", () => {
     ["{ faults: { late: 1 } }", calling(nothing, [(call) => Promise.race([call(), sleep(5)])])],
     ["{ faults: { pause: 1 } }", sleepers],
     ["A call of db is atomic", calling(() => readDisk().then(readDisk), [once, once])],
+    ["db is PGlite", calling(Object.assign(async () => {}, { $client: { execProtocolRaw: nothing } }), [once])],
     ["cache is never called", (world) => (world.remote("cache", nothing), calling(nothing, [once])(world))],
     ["fibers of db are atomic", calling(() => immediate(), [once]), { search: "swarm", maxExecutions: 1 }],
   ])("names an assumption: %s", async (text, scenario, options) => {
