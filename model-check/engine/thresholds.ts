@@ -229,6 +229,11 @@ export const REORDER_GROWTH = 2
 export const FIRST_FULL_ROUND = 8
 /** The iterations of the FORCE heuristic, which orders the levels. */
 export const FORCE_ITERATIONS = 30
+/** A property is postponed once one of its checks has more cases than this. Each retry allows this factor more. */
+export const FIRST_ALLOWANCE = 256
+export const ALLOWANCE_GROWTH = 4
+/** A search by layers retries it at this depth, and whenever the depth has grown by that factor. */
+export const FIRST_RETRY_DEPTH = 16
 
 // Budgets. Unlike the thresholds above, these can change a report.
 

@@ -63,10 +63,29 @@ const violated = (report: Judged): ReadonlyArray<string> =>
 const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
   details.length === 0 ? verdict : `${verdict} (${details.join(", ")})`
 
+/** The properties without a verdict. */
+export const incomplete = (report: Judged): ReadonlyArray<string> =>
+  report.properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
+
+/** The properties that an exhaustive symbolic search has left undecided, although the expectation needs their verdicts. */
+const missingVerdicts = ({ stopped, undecided = [] }: Judged, expected: Expected): ReadonlyArray<string> =>
+  stopped === undefined ? undecided.filter((name) => !mayBeUndecided(expected, name)) : []
+
+const mayBeUndecided = (expected: Expected, name: string): boolean =>
+  expected.undecided?.includes(name) === true && (expected.verdict === "holds" || expected.property !== name)
+
+/** The verdict without the properties that may stay undecided. */
+const effectiveVerdict = (report: Judged, expected: Expected): Verdict => {
+  const open = incomplete(report)
+  const isExcused = report.stopped === undefined && open.length > 0 &&
+    open.every((name) => mayBeUndecided(expected, name))
+  return report.verdict === "incomplete" && isExcused ? "holds" : report.verdict
+}
+
 /**
  * Lists the differences between a report and the expected result, one sentence each; empty if they agree. Random walks
- * cannot prove `holds`, so they meet that expectation if all of them finish without a violation. Properties that
- * symbolic search leaves undecided are not compared.
+ * cannot prove `holds`, so they meet that expectation if all of them finish without a violation. A property that
+ * an exhaustive search leaves undecided is a difference, unless `expected.undecided` names it.
  *
  * @example
  * ```ts
@@ -81,18 +100,27 @@ const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
  *
  * @category Reports
  */
-export const differences = (report: Judged, expected: Expected): ReadonlyArray<string> => {
+export const differences = (report: Judged, expected: Expected): ReadonlyArray<string> => [
+  ...contradictions(report, expected),
+  ...missingVerdicts(report, expected).map((name) =>
+    `symbolic search cannot decide ${name}; use breadth-first search${
+      expected.verdict === "violated" && expected.property === name
+        ? ""
+        : ", or list it in the configuration's expected.undecided"
+    }`
+  ),
+]
+
+/** The differences in the verdict, the counts and the names. */
+const contradictions = (report: Judged, expected: Expected): ReadonlyArray<string> => {
+  const unknown = expected.undecided?.find((name) => !report.properties.some((property) => property.name === name))
+  if (unknown !== undefined) return [`expected.undecided names ${unknown}, which is not a property of the model`]
   if (report.stopped === "max-walks" && report.verdict === "incomplete" && expected.verdict === "holds") {
     return expected.fuzz === undefined ? [] : report.properties
       .filter(({ kind, verdict }) => kind === "reachable" && verdict !== "holds")
       .map(({ name }) => `no walk reached ${name}`)
   }
-  // A property that the chosen search cannot decide contradicts no expectation.
-  const { undecided = [] } = report
-  const isOtherwiseHeld = report.stopped === undefined &&
-    report.properties.every(({ name, verdict }) => verdict === "holds" || undecided.includes(name))
-  if (isOtherwiseHeld && expected.verdict === "violated" && undecided.includes(expected.property)) return []
-  if ((isOtherwiseHeld && undecided.length > 0 ? "holds" : report.verdict) !== expected.verdict) {
+  if (effectiveVerdict(report, expected) !== expected.verdict) {
     const stopped = report.stopped === undefined || report.stopped === "violation" ? [] : [`stopped: ${report.stopped}`]
     const wanted = expected.verdict === "holds" ? [] : [expected.property]
     return [
@@ -148,9 +176,10 @@ const isFullyFuzzed = ({ expected, report }: JudgedOutcome): boolean =>
   isFuzzed(expected) && report.stopped === "max-walks"
 
 /** The exit code for the outcome of one configuration. */
-export const statusOf = (outcome: JudgedOutcome): number =>
-  isAsExpected(outcome)
-    ? ExitStatus.asExpected
-    : outcome.error === undefined && (outcome.report.verdict !== "incomplete" || isFullyFuzzed(outcome))
-    ? ExitStatus.notAsExpected
-    : ExitStatus.notCarriedOut
+export const statusOf = (outcome: JudgedOutcome): number => {
+  const { error, expected, report } = outcome
+  if (isAsExpected(outcome)) return ExitStatus.asExpected
+  const hasVerdict = error === undefined &&
+    (effectiveVerdict(report, expected) !== "incomplete" || isFullyFuzzed(outcome))
+  return hasVerdict && contradictions(report, expected).length > 0 ? ExitStatus.notAsExpected : ExitStatus.notCarriedOut
+}

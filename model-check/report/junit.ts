@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { differences, isAsExpected } from "./judgement.ts"
+import { differences, incomplete, isAsExpected } from "./judgement.ts"
 import { escaped } from "./markup.ts"
 import { nameOf, type OutcomeInWords, plain, renderedText } from "./text.ts"
 
@@ -34,11 +34,13 @@ const testCase = (reported: Reported): string => {
   const { error, outcome } = reported
   const { configuration, report, suite } = outcome
   const whole = escaped(`${renderedText(outcome, plain)}${error === undefined ? "" : `\n${error}`}`)
-  const failure = isAsExpected(outcome)
-    ? ""
+  const undecided = report.stopped === undefined ? incomplete(report) : []
+  const note = undecided.length === 0 ? "" : element("system-out", {}, escaped(`undecided: ${undecided.join(", ")}`))
+  const inside = isAsExpected(outcome)
+    ? note
     : element(error === undefined ? "failure" : "error", { message: complaintOf(reported) }, whole)
   return `    ${
-    element("testcase", { classname: classOf(suite), name: configuration, time: report.seconds.toFixed(3) }, failure)
+    element("testcase", { classname: classOf(suite), name: configuration, time: report.seconds.toFixed(3) }, inside)
   }\n`
 }
 

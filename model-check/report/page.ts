@@ -13,6 +13,7 @@ import { legible, legibleData } from "./string.ts"
 import {
   belowTrace,
   count,
+  coverageTable,
   nameOf,
   type OutcomeInWords,
   plain,
@@ -63,12 +64,10 @@ const row = (cells: ReadonlyArray<string>, tag = "td"): string =>
     cells.map((cell, at) => `<${tag}${at === 0 ? "" : " class=\"number\""}>${escaped(cell)}</${tag}>`).join("")
   }</tr>`
 
-const coverageOf = ({ report: { coverage } }: OutcomeInWords): string =>
-  coverage.length === 0 ?
-    "" :
-    `<h3>coverage</h3><table class="coverage">${row(["action", "enabled", "new states"], "th")}${
-      coverage.map(({ enabled, fresh, name }) => row([name, count(enabled), count(fresh)])).join("")
-    }</table>`
+const coverageOf = ({ report }: OutcomeInWords): string => {
+  const rows = coverageTable(report).map((cells, at) => row(cells, at === 0 ? "th" : "td"))
+  return rows.length === 0 ? "" : `<h3>coverage</h3><table class="coverage">${rows.join("")}</table>`
+}
 
 /** All that is told in words, but for the traces, which are below. */
 const wordsOf = ({ error, outcome }: Reported): string => {

@@ -101,9 +101,11 @@ export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<Readonl
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
-const reasonOf = ({ outside = 0, properties, remarks = [], stopped }: ReportInWords): string => {
+const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }: ReportInWords): string => {
   if (stopped !== undefined) return STOPPED[stopped]
-  if (outside > 0) return "a state that was not reached within the constraint may be reachable beyond it"
+  if (outside > 0 && undecided === undefined) {
+    return "a state that was not reached within the constraint may be reachable beyond it"
+  }
   // The search was complete, so a bound of the model left a property open. A remark names the bound.
   const open = properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
   return remarks.find((remark) => open.some((name) => remark.startsWith(`${name} is undecided`))) ??
@@ -386,12 +388,22 @@ const remarkLines = ({ remarks = [] }: ReportInWords): ReadonlyArray<string> =>
 const assumptionLines = ({ assumptions = [] }: ReportInWords): ReadonlyArray<string> =>
   assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
-/** How often each action was enabled, and how many new states it gave. */
-const coverageLines = ({ coverage }: ReportInWords): ReadonlyArray<string> =>
-  columns(
-    ["  action", "enabled", "new states"],
-    coverage.map(({ enabled, fresh, name }) => [`  ${name}`, count(enabled), count(fresh)]),
-  ).split("\n")
+/** How often each action was enabled, and how many new states it gave; the first row is the head. Empty if unknown. */
+export const coverageTable = (
+  { coverage, distinctExact, stopped }: ReportInWords,
+): ReadonlyArray<ReadonlyArray<string>> => {
+  // Symbolic search counts steps only once it has all states, and never knows which action reached a state first.
+  const isSymbolic = distinctExact !== undefined
+  const isUncounted = isSymbolic && stopped !== undefined && coverage.every(({ enabled }) => enabled === 0)
+  if (coverage.length === 0 || isUncounted) return []
+  const rows = coverage.map(({ enabled, fresh, name }) => [name, count(enabled), count(fresh)])
+  return [["action", "enabled", "new states"], ...rows].map((row) => isSymbolic ? row.slice(0, 2) : row)
+}
+
+const coverageLines = (report: ReportInWords): ReadonlyArray<string> => {
+  const [head, ...rows] = coverageTable(report)
+  return head === undefined ? [] : ["", ...indented(columns(head, rows).split("\n"), 2)]
+}
 
 /** The costliest functions of the model. */
 const profileLines = ({ profile }: ReportInWords): ReadonlyArray<string> => {
@@ -436,7 +448,7 @@ export interface Telling {
 export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Telling = {}): string => {
   const { detailed = false, longest = Infinity } = telling
   const { constants, error, expected, report } = outcome
-  const { collisionProbability, coverage, stopped } = report
+  const { collisionProbability, stopped } = report
   const complete = stopped === undefined
   const shown = showConstants(constants)
   const isCut = report.properties.some((property) =>
@@ -466,7 +478,7 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
     ...(error === undefined ? differences(report, expected) : [])
       .map((difference) => `  ${paint("red", `NOT AS EXPECTED: ${difference}`)}`),
     ...(isAsExpected(outcome) && expected.verdict === "violated" ? [`  ${paint("green", "as expected")}`] : []),
-    ...(detailed && coverage.length > 0 ? ["", ...coverageLines(report)] : []),
+    ...(detailed ? coverageLines(report) : []),
     ...profileLines(report),
     "",
   ].join("\n")

@@ -36,22 +36,30 @@ export type Expected =
     readonly fuzz?: Fuzzing
     /** Explores the configuration with symbolic search instead of the default, because it is too large to enumerate. */
     readonly search?: "symbolic"
+    /** The properties that an exhaustive search may leave undecided, such as liveness under symbolic search. */
+    readonly undecided?: ReadonlyArray<string>
   }
   /** The named property is violated, and the shortest counterexample has `steps` steps. */
-  | { readonly verdict: "violated"; readonly property: string; readonly steps?: number }
+  | {
+    readonly verdict: "violated"
+    readonly property: string
+    readonly steps?: number
+    /** The other properties that an exhaustive symbolic search may leave undecided. */
+    readonly undecided?: ReadonlyArray<string>
+  }
 
 /** Whether a configuration with this expected result is fuzzed instead of explored. */
 export const isFuzzed = (expected: Expected): boolean => expected.verdict === "holds" && expected.fuzz !== undefined
 
 /** The expected result when constants are overridden: pinned counts apply only to the configuration's own constants. */
-export const withoutCounts = (expected: Expected): Expected =>
-  expected.verdict === "holds"
-    ? {
-      verdict: "holds",
-      ...expected.fuzz !== undefined && { fuzz: expected.fuzz },
-      ...expected.search !== undefined && { search: expected.search },
-    }
-    : { verdict: "violated", property: expected.property }
+export const withoutCounts = (expected: Expected): Expected => {
+  if (expected.verdict === "violated") {
+    const { steps: _, ...rest } = expected
+    return rest
+  }
+  const { depth: _, distinct: __, generated: ___, ...rest } = expected
+  return rest
+}
 
 /** The keys of an {@link Expected} of either verdict. */
 export const EXPECTED_KEYS = [

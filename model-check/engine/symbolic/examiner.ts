@@ -1,8 +1,8 @@
 /**
  * Evaluates a model's actions and properties on sets of states.
  *
- * A property whose function has too many distinct sequences of reads is abandoned. It is then *undecided*, and the search
- * continues without it.
+ * A property whose function has many distinct sequences of reads is *postponed*, so that cheaper ones are decided first.
+ * With too many it is abandoned. It is then *undecided*, and the search continues without it.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { type EndPredicate, type Predicate, Predicates } from "../check/predicat
 import { Refinement } from "../check/refinement.ts"
 import type { Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { PROPERTY_CALLS, PROPERTY_CASES } from "../thresholds.ts"
+import { ALLOWANCE_GROWTH, FIRST_ALLOWANCE, PROPERTY_CALLS, PROPERTY_CASES } from "../thresholds.ts"
 import { CaseAnalysis, type Check } from "./case-analysis.ts"
 import { EMPTY, type Task } from "./diagrams.ts"
 import type { State, StateSets } from "./state-sets.ts"
@@ -56,6 +56,10 @@ export class Examiner {
   readonly undecided = new Map<string, string>()
   /** The properties that are no longer evaluated. */
   readonly skipped = new Set<string>()
+  /** The properties that are not evaluated until {@link retry}, and have missed some states or steps. */
+  readonly postponed = new Set<string>()
+  /** The properties that are never postponed. */
+  readonly urgent = new Set<string>()
 
   readonly #transitions: Transitions
   readonly #sets: StateSets
@@ -66,6 +70,10 @@ export class Examiner {
   /** Per property: the paths learned so far, and the cases of the current analysis. */
   readonly #calls = new Map<string, number>()
   readonly #caseCounts = new Map<string, number>()
+  /** The cases of each check in the current analysis, and how many it may have before its property is postponed. */
+  readonly #checkCases = new Map<Check, number>()
+  #allowance = FIRST_ALLOWANCE
+  readonly #properties: number
   /** The initial state or the instance that is being examined, for the trace of an error. */
   #initial: State | undefined
   #instance = -1
@@ -77,11 +85,15 @@ export class Examiner {
     this.#cases = new CaseAnalysis(transitions, sets)
     this.predicates = new Predicates(transitions, model)
     const properties = Object.entries(model.properties)
+    this.#properties = properties.length
     this.#refinements = properties.flatMap(([name, property]) =>
       property.about === "behaviours" ? [new Refinement(transitions, name, property, 0)] : []
     )
     for (const [name, property] of properties) {
-      if (property.about === "cycles" || property.about === "graph") this.undecided.set(name, NEEDS_GRAPH)
+      if (property.about === "cycles" || property.about === "graph") {
+        this.undecided.set(name, NEEDS_GRAPH)
+        this.skipped.add(name)
+      }
       if (property.about === "behaviours" && property.liveness === true) {
         this.undecided.set(name, `${NEEDS_GRAPH}, so it checks only the safety part of the refinement`)
       }
@@ -105,12 +117,20 @@ export class Examiner {
     this.#checks.clear()
   }
 
+  /** Reopens the postponed properties with a larger allowance, if there are any. The caller must examine all states again. */
+  retry(growth = ALLOWANCE_GROWTH): boolean {
+    if (this.postponed.size === 0) return false
+    this.postponed.clear()
+    this.#allowance *= growth
+    return true
+  }
+
   /** Checks an initial state against the constraint and the refinements. */
   initial(state: State, index: number): void {
     this.#initial = state
     this.predicates.refuseOutside(this.#sets.settled(state), index)
     for (const refinement of this.#refinements) {
-      if (!this.#isOpen(refinement.property) || refinement.initial(this.#sets.settled(state))) continue
+      if (!this.isOpen(refinement.property) || refinement.initial(this.#sets.settled(state))) continue
       this.findings.set(refinement.property, { state, instance: -1 })
     }
     this.#initial = undefined
@@ -144,7 +164,7 @@ export class Examiner {
 
   /** The deadlock properties that are still evaluated. */
   get ends(): ReadonlyArray<EndPredicate> {
-    return this.predicates.ends.filter(({ property }) => this.#isOpen(property))
+    return this.predicates.ends.filter(({ property }) => this.isOpen(property))
   }
 
   /** Evaluates a deadlock property on the states that have no way out. */
@@ -163,7 +183,7 @@ export class Examiner {
     // A property counts as exercised once its function has run, so the first call must be for a real step.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
-      const isOver = (): boolean => tested.has(predicate.property) || !this.#isOpen(predicate.property)
+      const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
       if (!isOver()) {
         yield* this.#run(set, instances.map(([instance]) => ({ ...this.#stepCheck(predicate, instance), isOver })))
       }
@@ -171,7 +191,7 @@ export class Examiner {
 
     // To a predicate, a step that writes nothing that it reads looks like a stuttering step. If it accepts stuttering in
     // every state of the set, only the other steps need to be examined.
-    const predicates = steps.filter(({ property }) => tested.has(property) && this.#isOpen(property))
+    const predicates = steps.filter(({ property }) => tested.has(property) && this.isOpen(property))
     const rejectStutter = new Set<Predicate>()
     yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
     yield* this.#run(
@@ -203,11 +223,13 @@ export class Examiner {
 
   *#run(set: number, checks: ReadonlyArray<Check>): Task {
     this.#caseCounts.clear()
+    this.#checkCases.clear()
     yield* this.#cases.run(set, checks)
   }
 
-  #isOpen(property: string): boolean {
-    return !this.findings.has(property) && !this.skipped.has(property)
+  /** Whether a property is being evaluated. */
+  isOpen(property: string): boolean {
+    return !this.findings.has(property) && !this.skipped.has(property) && !this.postponed.has(property)
   }
 
   #abandon(property: string): void {
@@ -222,11 +244,21 @@ export class Examiner {
     if (total > budget) this.#abandon(property)
   }
 
+  /** Counts a case of a check. Counting per check spares a property that merely has many cheap arguments. */
+  #countCase(check: Check, property: string): void {
+    this.#charge(property, this.#caseCounts, PROPERTY_CASES)
+    const cases = (this.#checkCases.get(check) ?? 0) + 1
+    this.#checkCases.set(check, cases)
+    if (cases <= this.#allowance || this.urgent.has(property) || !this.isOpen(property)) return
+    const isLast = this.skipped.size === this.#properties - 1
+    if (!isLast) this.postponed.add(property)
+  }
+
   /** A check that depends on the trees of these questions, on behalf of a property if one is given. */
   #check(questions: ReadonlyArray<Question>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.questions
     const fields = new Set<number>()
-    return {
+    const check: Check = {
       fields,
       refresh: () => {
         for (const { tree } of questions) for (const read of trees.reads(tree)) fields.add(read >> 1)
@@ -234,10 +266,11 @@ export class Examiner {
       run: () => {
         this.#instance = instance
         run()
-        if (property !== undefined) this.#charge(property, this.#caseCounts, PROPERTY_CASES)
+        if (property !== undefined) this.#countCase(check, property)
       },
-      isOver: () => property !== undefined && !this.#isOpen(property),
+      isOver: () => property !== undefined && !this.isOpen(property),
     }
+    return check
   }
 
   #persistent(question: Question, property: string | undefined, run: () => void): Check {
@@ -346,7 +379,7 @@ export class Examiner {
     const check = this.#check([question], property, () => {
       const outcome = this.#answer(question)
       if (outcome === DISABLED) return
-      while (this.#isOpen(property)) {
+      while (this.isOpen(property)) {
         if (mappings.some(({ direct }) => direct)) return this.#abandon(property)
         const tree = refinement.stepTree(outcome)
         if (tree === undefined) return

@@ -8,10 +8,13 @@
  * Saturation does not know the depth of a state. A breadth-first search over *layers* therefore provides the traces. It also
  * replaces saturation under a constraint or a depth limit.
  *
+ * Expensive properties are postponed until the others are decided. In case the exploration never ends, it also retries them
+ * at growing intervals.
+ *
  * @module
  */
 import { isModelError, NoInitialState } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { CHANGE, STUTTER } from "../abi.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
@@ -20,7 +23,7 @@ import { Memory } from "../memory.ts"
 import type { Stopped } from "../report.ts"
 import { faulty } from "../step/step-kind.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
-import { FIRST_FULL_ROUND, REORDER_GROWTH } from "../thresholds.ts"
+import { ALLOWANCE_GROWTH, FIRST_FULL_ROUND, FIRST_RETRY_DEPTH, REORDER_GROWTH } from "../thresholds.ts"
 import { cardinality, matches, rounded } from "./counting.ts"
 import { Cubes } from "./cubes.ts"
 import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
@@ -42,7 +45,7 @@ export interface Evidence {
 /** The counts of a symbolic search. */
 export class Totals {
   distinct = 0n
-  /** Per action: how often it was enabled. These, `stuttering` and `outside` are counted when the search ends. */
+  /** Per action: how often it was enabled. These, `stuttering` and `outside` are counted once all states are found. */
   enabled: ReadonlyArray<number> = []
   stuttering = 0
   outside = 0
@@ -59,8 +62,8 @@ export class Reachability {
   readonly examiner: Examiner
   readonly evidence = new Map<string, Evidence>()
   readonly totals = new Totals()
-  /** Whether an error would come with a shortest trace, which is the case except during walks and saturation. */
-  hasTraces = true
+  /** The properties that nothing in the whole state space decides. Their verdicts stand if a limit comes later. */
+  readonly cleared = new Set<string>()
 
   readonly #model: Model<any>
   readonly #options: SearchOptions
@@ -74,8 +77,11 @@ export class Reachability {
   #ordered = 0
   /** Relations by name, with the version of the cubes from which they were built. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
-  /** The states found so far. */
+  /** The states found so far, and those among them whose steps count. Saturation sets the latter when it ends. */
   #reached = EMPTY
+  #expanded = EMPTY
+  /** Whether the set that is being examined is the initial states or the next layer. */
+  #isInLayer = true
 
   /** @throws a ModelError. */
   constructor(model: Model<any>, options: SearchOptions) {
@@ -95,7 +101,12 @@ export class Reachability {
     this.#cubes = new Cubes(transitions, sets)
     this.#layers = new Layers(transitions, sets, this.#cubes)
     this.#warmUp = new WarmUp(transitions, this.examiner.predicates, sets)
-    this.diagrams.hold(() => [this.#reached])
+    this.diagrams.hold(() => [this.#reached, this.#expanded])
+  }
+
+  /** Whether an error would come with a shortest trace, and after every violation that precedes it. */
+  get hasTraces(): boolean {
+    return this.#isInLayer && this.examiner.postponed.size === 0
   }
 
   /**
@@ -106,7 +117,7 @@ export class Reachability {
    */
   *run(seeksError: boolean): Task {
     const { examiner } = this
-    const { constraint, initial } = this.#model
+    const { constraint, initial, properties } = this.#model
     for (const index of initial.keys()) {
       this.#initial.push(this.#sets.unpack(this.transitions.initial(this.#model, index)))
     }
@@ -114,27 +125,51 @@ export class Reachability {
     this.memory.limit = this.#options.memory ?? Infinity
     this.memory.ensure(0)
 
-    this.hasTraces = false
+    if (seeksError) { for (const name of Object.keys(properties)) examiner.urgent.add(name) }
+    this.#isInLayer = false
     try {
       yield* this.#warmUp.run(() => this.#initial[this.#warmUp.draw(initial.length)])
     } catch (error) {
       if (!seeksError || !isModelError(error)) throw error
     }
     const saturates = !seeksError && constraint === undefined && this.#options.maxDepth === undefined
-    const isSaturated = saturates && (yield* this.#saturate())
-    if (this.totals.stopped !== undefined) return
-    this.hasTraces = true
-
-    if (isSaturated) {
-      yield* this.#count(this.#reached)
-      if (examiner.findings.size === 0) return
-      // All other properties are settled.
-      for (const name of Object.keys(this.#model.properties)) {
-        if (!examiner.findings.has(name)) examiner.skipped.add(name)
-      }
+    if (saturates && (yield* this.#saturate())) {
+      this.#expanded = this.#reached
+      this.#clear(({ about }) => about === "states")
+      yield* this.#count(this.#expanded)
+      yield* this.#examineSteps(this.#expanded)
+    } else if (this.totals.stopped === undefined || this.#isViolated) yield* this.#searchLayers(false)
+    else return
+    for (;;) {
+      this.#clear(() => true)
+      if (this.#untraced.length > 0) yield* this.#searchLayers(!this.#isViolated)
+      if (!(yield* this.#retry())) return
     }
-    examiner.findings.clear()
-    yield* this.#searchLayers(isSaturated)
+  }
+
+  /** Stops evaluating the properties that were examined on all that is explored, without a finding. */
+  #clear(isExamined: (property: Property) => boolean): void {
+    const { examiner, totals: { outside, stopped } } = this
+    for (const [name, property] of Object.entries(this.#model.properties)) {
+      if (!isExamined(property) || !examiner.isOpen(name)) continue
+      examiner.skipped.add(name)
+      // A state that is not reachable within the constraint may be reachable beyond it.
+      if (stopped === undefined && (property.sought === "counterexample" || outside === 0)) this.cleared.add(name)
+    }
+  }
+
+  /** Examines the postponed properties on all that is explored. Returns false if there are none. */
+  *#retry(): Task<boolean> {
+    if (!this.examiner.retry()) return false
+    this.#isInLayer = false
+    yield* this.examiner.states(this.#reached)
+    yield* this.#examineSteps(this.#expanded)
+    return true
+  }
+
+  /** The properties that have a finding, but no trace yet. */
+  get #untraced(): ReadonlyArray<string> {
+    return [...this.examiner.findings.keys()].filter((name) => !this.evidence.has(name))
   }
 
   *#examineInitial(): Task {
@@ -222,7 +257,7 @@ export class Reachability {
     return this.diagrams.difference(yield* image(this.diagrams, this.#reached, relation), this.#reached)
   }
 
-  /** Runs rounds. Returns true when all reachable states are examined, and false at a violation or a limit. */
+  /** Runs rounds. Returns true when all reachable states are found, and false at a violation or a limit. */
   *#saturate(): Task<boolean> {
     const { diagrams, examiner } = this
     const { layout } = this.transitions
@@ -253,17 +288,22 @@ export class Reachability {
         sets.admit(set)
         // The earlier states need no second examination, but the whole set may have the smaller diagram.
         added = diagrams.difference(set, examined)
-        if (diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
+        const isRetried = Number.isInteger(Math.log2(round)) && examiner.retry()
+        if (isRetried || diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
         yield* examiner.states(added)
-        if (this.#isViolated || !(yield* this.#isWithinLimit())) return false
+        if (this.#isViolated) return false
+        if (!(yield* this.#isWithinLimit())) {
+          if (examiner.retry(Infinity)) yield* examiner.states(set)
+          return false
+        }
         yield* examiner.actions(added)
       }
       const isClosed = overflowed.length === 0 && (set === examined || version === this.#cubes.version)
-      if (isClosed || round === fullRound) {
+      if (isClosed) return true
+      if (round === fullRound) {
         fullRound *= 2
         yield* this.#examineSteps(set)
       }
-      if (isClosed) return !this.#isViolated
       yield* this.#warmUp.run(() => sets.pick(set, new Int32Array(layout.fieldCount), this.#warmUp.draw))
     }
     return false
@@ -273,27 +313,33 @@ export class Reachability {
    * Searches breadth-first, and stops after the first level that has a violation.
    *
    * @param onlyTraces - set if the actions are complete and the counts are known. The search then ends as soon as every
-   *   property that is not skipped has its trace.
+   *   finding has its trace.
    */
   *#searchLayers(onlyTraces: boolean): Task {
     const { diagrams, examiner, totals } = this
     const { maxDepth = Infinity } = this.#options
-    const isTraced = (): boolean =>
-      onlyTraces &&
-      Object.keys(this.#model.properties).every((name) => this.evidence.has(name) || examiner.skipped.has(name))
+    const untraced = this.#untraced
+    const isTraced = (): boolean => onlyTraces && !untraced.some((name) => examiner.isOpen(name))
+    for (const name of onlyTraces ? untraced : [...examiner.findings.keys()]) {
+      examiner.findings.delete(name)
+      examiner.urgent.add(name)
+    }
+    if (!onlyTraces) [totals.stopped, totals.outside, this.#expanded] = [undefined, 0, EMPTY]
+    this.#layers.expanded.length = 0
+    this.#isInLayer = true
     if (this.#reached === EMPTY) this.#reorder()
     yield* this.#examineInitial()
     this.#extend()
-    let layer = this.#reached = yield* this.#initialSet()
-    let within = EMPTY
-    let expanded = EMPTY
-    diagrams.hold(() => [layer, within, expanded])
-    for (let depth = 1; layer !== EMPTY; depth++) {
+    let layer = yield* this.#initialSet()
+    let [reached, within] = [layer, EMPTY]
+    const release = diagrams.hold(() => [layer, reached, within])
+    for (let depth = 1, retryDepth = FIRST_RETRY_DEPTH; layer !== EMPTY; depth++) {
       this.#sets.admit(layer)
       yield* examiner.states(layer)
       this.#gatherEvidence()
-      if (isTraced()) return
+      if (isTraced()) return release()
       if (!onlyTraces) {
+        this.#reached = reached
         totals.depth = depth
         const isWithinLimit = yield* this.#isWithinLimit()
         if (this.#isViolated) totals.stopped = "violation"
@@ -304,17 +350,30 @@ export class Reachability {
       if (!onlyTraces) {
         totals.outside = rounded(totals.outside + rounded(yield* this.#size(diagrams.difference(layer, within))))
         yield* examiner.actions(within)
-        expanded = diagrams.union(expanded, within)
+        this.#expanded = diagrams.union(this.#expanded, within)
       }
       yield* this.#examineSteps(within)
       this.#gatherEvidence()
-      if (isTraced()) return
+      if (isTraced()) return release()
+      if (!onlyTraces && depth === retryDepth) {
+        retryDepth *= ALLOWANCE_GROWTH
+        yield* this.#retry()
+        this.#isInLayer = true
+        if (this.#untraced.length > 0) {
+          // The finding may lie in an earlier layer.
+          release()
+          return yield* this.#searchLayers(false)
+        }
+      }
       this.#layers.expanded.push(within)
-      layer = diagrams.difference(yield* image(diagrams, within, yield* this.#moves()), this.#reached)
-      this.#reached = diagrams.union(this.#reached, layer)
+      layer = diagrams.difference(yield* image(diagrams, within, yield* this.#moves()), reached)
+      reached = diagrams.union(reached, layer)
     }
+    release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    yield* this.#count(expanded)
+    // A postponed property may have stopped this search before it came to the findings of an earlier one.
+    for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
+    yield* this.#count(this.#expanded)
   }
 
   *#withinConstraint(set: number): Task<number> {
@@ -338,6 +397,8 @@ export class Reachability {
   *#count(expanded: number): Task {
     const { diagrams, totals } = this
     const { actions, instances } = this.transitions
+    totals.enabled = []
+    totals.stuttering = 0
     if (expanded === EMPTY) return
     this.#extend()
     const byAction = Map.groupBy(instances, ({ action }) => action)

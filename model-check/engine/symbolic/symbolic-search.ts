@@ -109,7 +109,7 @@ export class SymbolicSearch implements Search {
 
   report(): Report {
     const model = this.#model
-    const { evidence, examiner, memory, totals, transitions: { actions, milestones } } = this.#reachability
+    const { cleared, evidence, examiner, memory, totals, transitions: { actions, milestones } } = this.#reachability
     const stopped = this.#stopped ?? totals.stopped
     const isComplete = this.#isOver && stopped === undefined
     const undecided = [...examiner.undecided].filter(([name]) => !evidence.has(name))
@@ -119,9 +119,9 @@ export class SymbolicSearch implements Search {
         const { parameters, trace } = found
         return { name, kind, verdict: sought === "example" ? "holds" : "violated", parameters, trace }
       }
-      // A state that is not reachable within the constraint may be reachable beyond it.
-      const isDecided = isComplete && !examiner.undecided.has(name) &&
-        (sought === "counterexample" || totals.outside === 0)
+      // As in explicit search, a violation or an error that stops the search leaves the other properties open.
+      const isDecided = cleared.has(name) && !examiner.undecided.has(name) && stopped !== "violation" &&
+        stopped !== "error"
       return { name, kind, verdict: !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds" }
     })
     const holds = isComplete && properties.every(({ verdict }) => verdict === "holds")

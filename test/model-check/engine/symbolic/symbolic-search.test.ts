@@ -142,14 +142,23 @@ describe("a liveness property", () => {
     }
   })
 
-  it("alone is no difference from the expected result", () => {
-    const report = checked(model)
-    expect(differences(report, { verdict: "holds", distinct: 4, depth: 4 })).toEqual([])
-    expect(differences(report, { verdict: "violated", property: "ends", steps: 1 })).toEqual([])
-    expect(differences(report, { verdict: "holds", distinct: 5 })).toEqual(["4 distinct states, expected 5"])
-    expect(differences(report, { verdict: "violated", property: "small" })).toHaveLength(1)
-    expect(differences(checked(model, { maxStates: 2 }), { verdict: "holds" })).toHaveLength(1)
+  it("is a difference unless the expected result names it", () => {
+    const [report, undecided] = [checked(model), ["ends"]]
+    expect(differences(report, { verdict: "holds" })).toEqual([
+      "verdict incomplete, expected holds",
+      "symbolic search cannot decide ends; use breadth-first search, or list it in the configuration's expected.undecided",
+    ])
+    expect(differences(report, { verdict: "holds", distinct: 4, depth: 4, undecided })).toEqual([])
+    expect(differences(report, { verdict: "holds", distinct: 5, undecided })).toEqual(["4 distinct states, expected 5"])
+    expect(differences(report, { verdict: "holds", undecided: ["ends", "end"] }))
+      .toEqual(["expected.undecided names end, which is not a property of the model"])
+    expect(differences(checked(model, { maxStates: 2 }), { verdict: "holds", undecided })).toHaveLength(1)
   })
+})
+
+it("shows only the action counts that it knows", () => {
+  expect(outcomeText(outcomeOf(switches(3)), plain, true)).toContain("  action  enabled\n  set          12\n")
+  expect(outcomeText(outcomeOf(switches(3), { maxStates: 2 }), plain, true)).not.toContain("enabled")
 })
 
 describe("errors", () => {
