@@ -7,6 +7,7 @@ import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
 import { MOST_THREADS } from "../../engine/threads/shared-memory.ts"
 import { parseByteSize } from "../../report/byte-size.ts"
+import { parseShard } from "./shard.ts"
 
 /** Each worker takes about 100 MiB, so a mistyped number could exhaust the memory. */
 const MOST_WORKERS = 256
@@ -54,6 +55,15 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDefault({}),
   ),
   all: toggle("all", "includes long-running configurations, which otherwise run only if named"),
+  shard: Flag.String("shard").pipe(
+    Flag.filterMap(
+      (text) => Option.fromUndefinedOr(parseShard(text)),
+      (text) => `i/n with i from 1 to n, such as 1/4, not ${text}`,
+    ),
+    Flag.withMetavar("i/n"),
+    Flag.withDescription("checks one of n parts of the selection, such as 1/4, to spread it over several machines"),
+    Flag.optional,
+  ),
   search: Flag.Literals("search", ["bfs", "dfs", "dfid", "symbolic", "walk"]).pipe(
     Flag.withDescription(
       "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, symbolic (decision diagrams, for very large state spaces; no liveness), or guided random walks (fuzzing, which never proves a property)",

@@ -32,6 +32,7 @@ import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
 import { watchMemory } from "./memory-share.ts"
 import { console, isFirst, nextPosition, publish, Publisher, shareOf, stopping } from "./publisher.ts"
+import { shardOf } from "./shard.ts"
 import { threadsFor, workersFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 
@@ -47,11 +48,7 @@ const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "e
 /** Depth-first search promises neither the depth nor, unless it is iterative, shortest counterexamples. */
 const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected => {
   if (search === "bfs" || search === "symbolic") return expected
-  if (expected.verdict === "violated") {
-    return search === "dfid"
-      ? expected
-      : { verdict: "violated", property: expected.property }
-  }
+  if (expected.verdict === "violated") return search === "dfid" ? expected : withoutCounts(expected)
   const { depth: _, ...counts } = expected
   return counts
 }
@@ -244,11 +241,23 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (watch && loadedFiles.size === 0) {
     return yield* new Refused("--watch requires a model file to watch; name one")
   }
+  const shard = Option.getOrElse(flags.shard, () => ({ index: 1, count: 1 }))
+  const own = shardOf({ planned, whole }, shard)
+  if (isFirst && own.planned.length === 0) {
+    yield* Console.error(
+      `touchstone: shard ${shard.index}/${shard.count} has none of the ${planned.length} selected configurations`,
+    )
+  }
+  for (const name of isFirst ? own.split : []) {
+    yield* Console.error(
+      `touchstone: ${name} is split over several shards, so it is not checked for parts that no configuration exercises`,
+    )
+  }
   publish({
     _tag: "Chosen",
-    names: planned.map(({ configuration, suite }) => `${suite}/${configuration}`),
+    names: own.planned.map(({ configuration, suite }) => `${suite}/${configuration}`),
     leftOut,
-    whole,
+    whole: own.whole,
     files: loadedTexts,
   })
   const how: CheckOptions = {
@@ -269,9 +278,11 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     ...(Option.isSome(flags.maxSeconds) && { maxSeconds: flags.maxSeconds.value }),
     ...(Option.isSome(flags.memory) && { memory: flags.memory.value }),
   }
-  for (let position = yield* nextPosition(0); position !== undefined; position = yield* nextPosition(position + 1)) {
-    const next = planned[position]
+  for (let at = yield* nextPosition(0); at !== undefined; at = yield* nextPosition(at + 1)) {
+    const next = own.planned[at]
     if (next === undefined) break
+    // Search threads look the configuration up in the whole selection.
+    const position = planned.indexOf(next)
     const current = selected[position] ?? (yield* built(next))
     const omitted = Option.isSome(flags.checkpoint) ? witnessesAddedSince(flags.checkpoint.value, current) : []
     for (const name of omitted) {

@@ -66,12 +66,13 @@ export interface Selected {
 
 /** A configuration to check, whose model has not been built. Building all shipped models takes seconds. */
 export interface Planned extends Omit<Selected, "model"> {
+  readonly isLong: boolean
   readonly build: () => Model<any>
 }
 
 /** A suite whose holding configurations are all selected, except perhaps long-running ones. */
 export interface WholeSuite extends Pick<Suite, "name" | "unreachable"> {
-  /** Whether a long-running configuration is skipped. */
+  /** Whether a holding configuration is skipped, because it is long-running or in another shard. */
   readonly isPart: boolean
 }
 
@@ -290,6 +291,7 @@ export const plan = Effect.fn("plan")(function*(
     configuration: configuration.name,
     constants,
     expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
+    isLong: configuration.long === true,
     build: () => configuration.model(constants),
     show,
   }))
@@ -304,12 +306,14 @@ export const plan = Effect.fn("plan")(function*(
 })
 
 /** Builds the model of a configuration. */
-export const built = ({ build, ...about }: Planned): Effect.Effect<Selected, Refused> =>
-  Effect.try({
+export const built = (planned: Planned): Effect.Effect<Selected, Refused> => {
+  const { build, isLong: _, ...about } = planned
+  return Effect.try({
     try: () => ({ ...about, model: build() }),
     catch: (cause) =>
       new Refused(`${about.suite}/${about.configuration}: failed to build the model: ${reasonOf(cause)}`),
   })
+}
 
 /** As {@link plan}, but builds all models. */
 export const select = Effect.fnUntraced(function*(...targets: Parameters<typeof plan>) {
