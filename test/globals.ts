@@ -5,6 +5,7 @@
  * @module
  */
 import { afterAll } from "vitest"
+import { lower } from "./thresholds.ts"
 
 /** A name that begins with a sign, such as `$`, is read only by whoever has defined it. */
 const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter((name) => /^[a-z]/i.test(name))
@@ -12,6 +13,7 @@ const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter
 const before = new Set(names())
 
 afterAll(() => {
+  lower({})
   const left = names().filter((name) => !before.has(name))
   if (left.length > 0) throw new Error(`this file leaves global names behind: ${left.join(", ")}`)
 })

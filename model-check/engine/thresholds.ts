@@ -1,9 +1,9 @@
 /**
- * Thresholds for widening fields, building tables, filling pages and abandoning trees.
+ * The sizes at which the engine widens a field, builds a table, fills a page, abandons a tree or changes its method.
  *
- * They affect only speed and memory. Tests set them so low that random models exceed all of them
- * (`test/model-check/engine/small-thresholds.test.ts`): every new value then moves the vectors, and every table is
- * built immediately.
+ * Except for the budgets at the end, they affect only speed and memory. Differential tests lower them at random
+ * (`test/random-thresholds.ts`), so that small models cross them. Read a threshold where it is used: a value that is
+ * derived when a module is loaded cannot follow.
  *
  * @module
  */
@@ -131,7 +131,7 @@ export const QUADRUPLE_LOG2 = 24
 export const EXACT_PAGE = 1 << 14
 /** The binary logarithm of the states in a chunk of the trace store; small models should not clear much memory. */
 export const TRACE_CHUNK_LOG2 = 12
-/** The same for the vectors from which threads choose a canonical path. */
+/** The same for the vectors from which threads choose a canonical path; at least 1, for two scratch vectors. */
 export const VECTOR_CHUNK_LOG2 = 12
 /** The states that this choice rebuilds between two points at which it can pause. */
 export const REBUILD_WORK = 1_024
@@ -235,6 +235,27 @@ export const ALLOWANCE_GROWTH = 4
 /** A search by layers retries it at this depth, and whenever the depth has grown by that factor. */
 export const FIRST_RETRY_DEPTH = 16
 
+// Searches take the following sizes as arguments, so that a test's values also reach other threads.
+
+/** Other threads join a search at this many states. */
+export const WORTH_THREADS = 500_000
+/** See `Sizes` in `threads/shared-memory.ts`. The shared table holds as many states as that of one thread. */
+export const THREAD_SIZES = {
+  alone: WORTH_THREADS,
+  canonical: true,
+  again: 50_000_000,
+  page: 1_024,
+  gift: 16,
+  log2: 16,
+  most: 30,
+  transfer: 2 ** 26,
+  rest: 10,
+}
+/** See `ClusterSizes`. A round takes some milliseconds whatever is sent, so it covers many states. */
+export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16] as const, rest: 10 }
+/** See `PhaseSizes`. */
+export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 ** 14, firstCheck: FIRST_CHECK }
+
 // Budgets. Unlike the thresholds above, these can change a report.
 
 /** The audit of a checkpoint samples this many of the first states, and a 32nd as many of the rest. */
@@ -242,6 +263,17 @@ export const AUDITED = 2 ** 15
 /** It replays paths to this many pages of the frontier, and this many steps to the first states with each label. */
 export const AUDITED_PAGES = 32
 export const AUDITED_STEPS = 2 ** 18
+/** The probe that compares models expands this many states, with this beam width after an eighth, and these calls. */
+export const PROBE_STATES = 2_048
+export const PROBE_BEAM = 8
+export const PROBE_CALLS = 20_000
+/** The audit of a view costs this share of the search, within these bounds, in walks of this length. */
+export const VIEW_AUDIT_SHARE = 0.1
+export const VIEW_AUDIT_MIN = 60_000
+export const VIEW_AUDIT_MAX = 1_000_000
+export const VIEW_AUDIT_DEPTH = 1_000
+/** The inference of symmetric names compares at most this many pairs. */
+export const PAIR_BUDGET = 64
 /** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */
 export const LASSO_BUDGET = 50_000
 /** Symbolic search leaves a property undecided after this many calls of its functions, or cases in one set. */

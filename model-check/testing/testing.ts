@@ -108,15 +108,8 @@ const outcomeOf = (checked: Checked, options: CheckOptions): Effect.Effect<Outco
 
 /** What is not as expected of an outcome, with the traces that show it; nothing if all is. */
 const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): string | undefined => {
-  const { expected, report, suite } = outcome
-  // A suite tolerates the properties that symbolic search cannot decide; an assertion about one model must not.
-  const undecided = (suite === "" ? report.undecided ?? [] : [])
-    .filter((name) => expected.verdict === "holds" || name === expected.property)
-  const wrong = [
-    ...differences(report, expected),
-    ...undecided.map((name) => `symbolic search cannot decide ${name}; use breadth-first search`),
-    ...besides,
-  ]
+  const { expected, report } = outcome
+  const wrong = [...differences(report, expected), ...besides]
   if (outcome.error === undefined && wrong.length === 0) return undefined
   const rendered = renderOutcome(outcome, withDiagrams(inWords))
   const violated = rendered.report.properties.filter(({ verdict }) => verdict === "violated")

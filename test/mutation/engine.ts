@@ -31,7 +31,7 @@ const SYMMETRY = [
   "reduce/permuted-run",
   "reduce/random-symmetry",
   "reduce/symmetry",
-  "small-thresholds",
+  "small-thresholds.slow",
 ]
 /** The tests of symbolic search. */
 const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
@@ -39,7 +39,7 @@ const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", 
 const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
 /** The tests that are asked about all else, most of which try random models: those that notice most come first. */
 const TESTS = [
-  "small-thresholds",
+  "small-thresholds.slow",
   "step/successors",
   "step/abandoned-trees",
   "step/instance-groups",

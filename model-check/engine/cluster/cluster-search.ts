@@ -31,6 +31,7 @@ import { portableTraceTo, retrace } from "../threads/portable-trace.ts"
 import { portable, revived } from "../threads/portable.ts"
 import { probe } from "../threads/probe.ts"
 import { isSuspension } from "../threads/suspension.ts"
+import { CLUSTER_SIZES } from "../thresholds.ts"
 import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
@@ -42,9 +43,6 @@ export interface Cluster {
   readonly checkpoint?: { readonly folder: string; readonly given?: Searched } | undefined
   readonly sizes?: ClusterSizes
 }
-
-/** A round takes some milliseconds whatever is sent, so it is for many states. */
-const SIZES: ClusterSizes = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16], rest: 10 }
 
 /** Milliseconds for which a runner that is leaving waits for the others to agree on a last checkpoint. */
 const LAST_CHECKPOINT = 10_000
@@ -87,7 +85,7 @@ export class ClusterSearch implements Search {
   #leavesAt = Infinity
 
   /** @throws a ModelError; CheckpointFailed. */
-  constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = SIZES }: Cluster) {
+  constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = CLUSTER_SIZES }: Cluster) {
     this.#model = model
     this.#options = options
     const exchange: Runners["exchange"] = async (messages) => {

@@ -12,6 +12,7 @@ import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
+import { WORTH_THREADS } from "../thresholds.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
 import type { Faults } from "./minimal-faults.ts"
@@ -31,9 +32,6 @@ export interface ObsoletePlan {
   readonly wantsThreads?: boolean
   readonly parts?: Parts
 }
-
-/** Other threads would have joined a search of more states than this. */
-const WORTH_THREADS = 500_000
 
 /** Ends the reduced search. */
 class Obstructed extends Error {}

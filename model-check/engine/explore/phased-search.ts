@@ -14,7 +14,7 @@ import { NotSymmetric } from "../../../src/model/errors.ts"
 import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { FIRST_CHECK, LIVENESS_LAG } from "../thresholds.ts"
+import { LIVENESS_LAG, PHASE_SIZES } from "../thresholds.ts"
 import type { Sample } from "./levels.ts"
 import type { Faults } from "./minimal-faults.ts"
 import type { Search } from "./search.ts"
@@ -54,8 +54,6 @@ export interface PhaseSizes {
   /** The first cycle check of the liveness search. */
   readonly firstCheck: number
 }
-
-const SIZES: PhaseSizes = { headStart: 2 ** 12, alone: 500_000, width: 2 ** 14, firstCheck: FIRST_CHECK }
 
 /** The searches of a check in two phases. */
 export interface Phases {
@@ -99,7 +97,7 @@ export class PhasedSearch implements Search {
   constructor(model: Model<any>, phases: Phases) {
     this.#model = model
     this.#phases = phases
-    this.#sizes = phases.sizes ?? SIZES
+    this.#sizes = phases.sizes ?? PHASE_SIZES
     this.#liveness = phases.liveness
     this.#check = this.#sizes.firstCheck
   }

@@ -9,12 +9,10 @@ import { encode } from "../../../src/model/encoding.ts"
 import { isModelError } from "../../../src/model/errors.ts"
 import { SymmetricNames } from "../state/symmetric-names.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
+import { PAIR_BUDGET } from "../thresholds.ts"
 import { isAsymmetry, SymmetricModel } from "./symmetric-model.ts"
 
 type Names = ReadonlyArray<string>
-
-/** The maximum number of pairwise comparisons. */
-const MOST_PAIRS = 64
 
 /** The budget for a guess: a sample of the permutations. */
 export const SAMPLED = { most: 100, isExhaustive: false }
@@ -79,7 +77,7 @@ export const inferSymmetry = (
   const split = (names: Names): ReadonlyArray<Names> => {
     const groups: Array<[string, ...Array<string>]> = []
     for (const name of names) {
-      const group = groups.find(([first]) => ++pairs <= MOST_PAIRS && areSymmetric([first, name]))
+      const group = groups.find(([first]) => ++pairs <= PAIR_BUDGET && areSymmetric([first, name]))
       if (group === undefined) groups.push([name])
       else group.push(name)
     }

@@ -22,13 +22,11 @@ import { DISABLED } from "../abi.ts"
 import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"
 import type { Instance } from "../step/transitions.ts"
+import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
 
 /** A transition costs this plus the number of slots of a state. So wide models get fewer, in about the same time. */
 const TRANSITION = 10
-/** The least and the greatest budget, in those units. In between, it is a share of the search under the view. */
-const [LEAST, GREATEST, SHARE] = [60_000, 1_000_000, 0.1]
-const WALK_LENGTH = 1_000
 
 type Holds = (...given: ReadonlyArray<any>) => unknown
 
@@ -105,7 +103,7 @@ class ViewAudit {
 
   /** Yields after each state. */
   *run(transitions: number): Generator<undefined, void> {
-    const budget = Math.min(GREATEST, LEAST + SHARE * transitions * this.#cost)
+    const budget = Math.min(VIEW_AUDIT_MAX, VIEW_AUDIT_MIN + VIEW_AUDIT_SHARE * transitions * this.#cost)
     const initial = this.#model.initial.map((_, index): Node => ({ state: this.#compiled.initial(index) }))
     const queue = [...initial]
     let next = 0
@@ -120,7 +118,7 @@ class ViewAudit {
     random.start(Infinity)
     while (this.#spent < budget) {
       let node = random.choose(initial)
-      for (let length = 0; length < WALK_LENGTH && this.#spent < budget; length++) {
+      for (let length = 0; length < VIEW_AUDIT_DEPTH && this.#spent < budget; length++) {
         this.#spent++
         const steps = this.#visit(node)
         yield

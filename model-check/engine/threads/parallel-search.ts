@@ -16,6 +16,7 @@ import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
+import { THREAD_SIZES } from "../thresholds.ts"
 import { CanonicalPaths, confinedTo } from "./canonical-paths.ts"
 import { CheckpointFailed } from "./checkpoint-failed.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
@@ -57,19 +58,6 @@ export interface Help {
   readonly folder?: OpenFolder
 }
 
-/** The table holds as many states as that of one thread. */
-const SIZES: Sizes = {
-  alone: 500_000,
-  canonical: true,
-  again: 50_000_000,
-  page: 1_024,
-  gift: 16,
-  log2: 16,
-  most: 30,
-  transfer: 2 ** 26,
-  rest: 10,
-}
-
 /** Milliseconds for which an abandoned search waits for its threads to finish their pages. */
 const LAST_PAGES = 5_000
 
@@ -105,7 +93,13 @@ export class ParallelSearch implements Search {
     this.#options = options
     this.#help = help
     const { maxStates, ...own } = options
-    this.#shared = share(help.threads.count + 1, help.sizes ?? SIZES, maxStates, options.memory, help.folder?.place)
+    this.#shared = share(
+      help.threads.count + 1,
+      help.sizes ?? THREAD_SIZES,
+      maxStates,
+      options.memory,
+      help.folder?.place,
+    )
     // With checkpoints, the time limit suspends the search: see `#limitTime`.
     const limits = help.folder && { maxSeconds: Infinity }
     validate(options)

@@ -15,14 +15,8 @@ import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { PROBE_BEAM, PROBE_CALLS, PROBE_STATES } from "../thresholds.ts"
 import { digest, type Searched } from "./identity.ts"
-
-/** The most states that a probe expands. It keeps every state until it has an eighth of them. */
-const STATES = 2_048
-/** The states that it then keeps of each batch of successors. */
-const BEAM = 8
-/** It stores no more states after this many calls of the model's functions. */
-const CALLS = 20_000
 
 /** An order-sensitive hash of integers. */
 class Hash {
@@ -40,7 +34,7 @@ class Hash {
 }
 
 /** Probes a model. An error of the model ends the probe, and is part of its digest. */
-export const probe = (model: Model<any>, { onCall }: SearchOptions, states = STATES): Searched => {
+export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PROBE_STATES): Searched => {
   const [initial, behaviour] = [new Hash(), new Hash()]
   const kept = new Set<string>()
   let [asked, calls] = [0, 0]
@@ -49,7 +43,7 @@ export const probe = (model: Model<any>, { onCall }: SearchOptions, states = STA
       return kept.size
     },
     insert: ({ count, found, hi, lo }) => {
-      const room = calls > CALLS ? 0 : Math.max(BEAM, states / 8 - kept.size)
+      const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - kept.size)
       const most = Math.min(states, kept.size + room)
       // In the order of their fingerprints, so that the beam does not favour the first actions.
       const order = Array.from({ length: count }, (_, index) => index)

@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { afterAll, expect, it, vi } from "vitest"
+import { beforeEach, expect, it } from "vitest"
 import { DISABLED } from "../../../../model-check/engine/abi.ts"
 import { Predicates } from "../../../../model-check/engine/check/predicates.ts"
 import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
@@ -7,19 +7,10 @@ import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { goThrough, makeRoom } from "../../../random-way.ts"
 import { models, replay } from "../../../replay.ts"
-
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
+import { lower } from "../../../thresholds.ts"
 
 // Fields widen with nearly every new value, and move. Many read too much for a table.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 8,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-  STEP_BITS: 6,
-}))
+beforeEach(() => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, STEP_BITS: 6 }))
 
 it("knows only steps that satisfy all predicates, and comes to know them", () => {
   let known = 0

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { afterAll, describe, expect, it, vi } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { FRESH, HEADER } from "../../../../model-check/engine/abi.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Parts, Representative, Selection, Stores } from "../../../../model-check/engine/explore/parts.ts"
@@ -13,17 +13,9 @@ import type { Slot } from "../../../../src/model/slot.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { models, replay } from "../../../replay.ts"
+import { lower } from "../../../thresholds.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
-
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 1,
-  INTERNED_BITS: 1,
-  BATCH: 3,
-}))
+beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, BATCH: 3 }))
 
 const explored = (model: Model<any>, parts: Parts, options: ConstructorParameters<typeof ExplicitSearch>[1] = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options }, parts)

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { afterAll, expect, it, vi } from "vitest"
+import { expect, it, vi } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
@@ -10,48 +10,34 @@ import { add, fault, type Model, range, record, set, variables } from "../../../
 import { isModelError } from "../../../../src/model/errors.ts"
 import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
+import { lower } from "../../../thresholds.ts"
 import { everyKind, load } from "../threads/random-source.ts"
 import { withSecondRound } from "./second-round.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
-
-/** The values that thresholds have, from model to model. */
-const drawn = vi.hoisted(() => ({
-  among: {
-    WORD_BITS: [1, 8, 32],
-    INTERNED_BITS: [1, 4],
-    COUNT_BITS: [1, 2],
-    MOST_CHILDREN: [1, 16],
-    FEW_BYTES: [2 ** 10, 2 ** 20, 2 ** 20],
-    FEW_WHOLES: [2, 1_024],
-    TABULATED_PATHS: [1, 3, 64],
-    REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
-    CLUSTER_BITS: [0, 4, 12],
-    STABLE_LEAST: [0, 5, 64],
-    STEP_BITS: [4, 12],
-    GROUP_BITS: [2, 12],
-    REST: [0, 1],
-    BATCH: [3, 2_048],
-    RECENT: [4, 64],
-    FRONTIER_PAGE: [2, 16],
-    SMALLEST_HEAP: [2 ** 12, 2 ** 20],
-    BUILT: [1, 8],
-  },
-  now: {} as { [name: string]: number },
-}))
-
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => {
-  const usual = await original<{ readonly [name: string]: number }>()
-  const getters = Object.keys(usual).map((
-    name,
-  ) => [name, { enumerable: true, get: () => drawn.now[name] ?? usual[name] }])
-  return Object.defineProperties({}, Object.fromEntries(getters))
-})
+/** The values of thresholds. Most trees and tables must survive, or the kernel would have nothing to run on. */
+const VALUES = {
+  WORD_BITS: [1, 8, 32],
+  INTERNED_BITS: [1, 4],
+  COUNT_BITS: [1, 2],
+  MOST_CHILDREN: [1, 16],
+  FEW_BYTES: [2 ** 10, 2 ** 20, 2 ** 20],
+  FEW_WHOLES: [2, 1_024],
+  TABULATED_PATHS: [1, 3, 64],
+  REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
+  CLUSTER_BITS: [0, 4, 12],
+  STABLE_LEAST: [0, 5, 64],
+  STEP_BITS: [4, 12],
+  GROUP_BITS: [2, 12],
+  REST: [0, 1],
+  BATCH: [3, 2_048],
+  RECENT: [4, 64],
+  FRONTIER_PAGE: [2, 16],
+  SMALLEST_HEAP: [2 ** 12, 2 ** 20],
+  BUILT: [1, 8],
+}
 
 const thresholds = fc.record(
-  Object.fromEntries(Object.entries(drawn.among).map(([name, values]) => [name, fc.constantFrom(...values)])),
+  Object.fromEntries(Object.entries(VALUES).map(([name, values]) => [name, fc.constantFrom(...values)])),
 )
 
 const options: fc.Arbitrary<SearchOptions> = fc.record({
@@ -113,11 +99,11 @@ it.each(sources)(
         fc.constantFrom(Infinity, Infinity, 0),
         fc.boolean(),
         (described, options, now, slice, isTwice) => {
-          drawn.now = {
+          lower({
             ...now,
             ...(now["RECENT"] === 4 && { GROUPED_INSTANCES: 2, SMALLEST_GROUP: 2 }),
             ...(now["FEW_WHOLES"] === 2 && now["REST"] === 0 && { MANY_PREDICATES: 1 }),
-          }
+          })
           const model = isTwice ? withSecondRound(make(described)) : make(described)
           expect(said(model, options, 0, slice)).toEqual(said(model, options, Infinity))
           for (const { type, value } of built.mock.results) if (type === "return") states += value.count
@@ -177,14 +163,14 @@ it.each([
     }),
   },
 ])("finds $what", ({ violated }) => {
-  drawn.now = { CLUSTER_BITS: 0 }
+  lower({ CLUSTER_BITS: 0 })
   const report = said(violated, {}, 0)
   expect(report).toMatchObject({ verdict: "violated" })
   expect(report).toEqual(said(violated, {}, Infinity))
 })
 
 it("does not expand a state before it is known to be within the constraint", () => {
-  drawn.now = { CLUSTER_BITS: 0 }
+  lower({ CLUSTER_BITS: 0 })
   const bounded = model({
     name: "few",
     initial: begin,
@@ -196,7 +182,7 @@ it("does not expand a state before it is known to be within the constraint", () 
 })
 
 slow("does without the kernel where there is no WebAssembly", () => {
-  drawn.now = {}
+  lower({})
   const model = TwoPhase({ rms: 5 })
   const listed = vi.spyOn(Kernel.prototype, "list")
   const withIt = said(model, {}, 0)

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { afterAll, expect, it, vi } from "vitest"
+import { beforeEach, expect, it } from "vitest"
 import { FactPermutation } from "../../../../model-check/engine/reduce/fact-permutation.ts"
 import { Orbits } from "../../../../model-check/engine/reduce/orbits.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
@@ -8,17 +8,10 @@ import { SymmetricNames } from "../../../../model-check/engine/state/symmetric-n
 import { record, set } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
 import { models, replay } from "../../../replay.ts"
-
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
+import { lower } from "../../../thresholds.ts"
 
 // What words say is forgotten now and then, and with it what that comes to.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original<object>(),
-  SIGNATURE_CACHE: 64,
-  DELTA_CACHE: 1_024,
-}))
+beforeEach(() => lower({ SIGNATURE_CACHE: 64, DELTA_CACHE: 1_024 }))
 
 const P = ["p1", "p2", "p3"] as const
 const ORDERS = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] as const

@@ -1,23 +1,15 @@
 import * as fc from "fast-check"
-import { afterAll, describe, expect, it, vi } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { CompiledModel, type CompiledState } from "../../../../model-check/engine/step/compiled-model.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { models, replay } from "../../../replay.ts"
-
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
+import { lower } from "../../../thresholds.ts"
 
 // Vectors move whenever anything is new: a state that is kept must not notice.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 1,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-}))
+beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1 }))
 
 const MOST = 150
 

@@ -1,34 +1,32 @@
 import { Equal, Schema } from "effect"
 import * as fc from "fast-check"
 import { format, inspect } from "node:util"
-import { afterAll, beforeEach, describe, expect, it, vi } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { agree, choices } from "../../../agreement.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { lower } from "../../../thresholds.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
-
-const { now, usual } = vi.hoisted(() => {
-  const usual = { GROUPED_INSTANCES: 2, SMALLEST_GROUP: 2, SORT_MOVES: 0, FEW_BYTES: 2 ** 20, CLUSTER_BITS: 12 }
-  return { now: { ...usual }, usual }
-})
-beforeEach(() => void Object.assign(now, usual))
-
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) =>
-  Object.defineProperties(
-    { ...await original<object>(), KERNEL_AFTER: 0, SMALLEST_HEAP: 2 ** 18, BUILT: 8, STABLE_LEAST: 3, REST: 0 },
-    Object.fromEntries(Object.keys(now).map((name) => [name, { get: () => now[name as keyof typeof now] }])),
-  ))
+const SMALL = {
+  GROUPED_INSTANCES: 2,
+  SMALLEST_GROUP: 2,
+  SORT_MOVES: 0,
+  KERNEL_AFTER: 0,
+  SMALLEST_HEAP: 2 ** 18,
+  BUILT: 8,
+  STABLE_LEAST: 3,
+  REST: 0,
+}
+let now = SMALL
+const use = (drawn: object): void => lower(now = { ...SMALL, ...drawn })
+beforeEach(() => use({}))
 
 /** The report of a search without its costs, or its error; and the number of calls. */
 const searched = (model: Model<any>, isGrouped: boolean, slice = Infinity) => {
-  const before = { ...now }
   // Clusters change the order of steps, and grouped instances are in none.
-  Object.assign(now, { CLUSTER_BITS: -1 }, !isGrouped && { GROUPED_INSTANCES: Infinity })
+  lower({ ...now, CLUSTER_BITS: -1, ...!isGrouped && { GROUPED_INSTANCES: Infinity } })
   try {
     const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 300 })
     while (!search.run(slice));
@@ -38,7 +36,7 @@ const searched = (model: Model<any>, isGrouped: boolean, slice = Infinity) => {
     if (!isModelError(error)) throw error
     return { result: error.message, userCalls: NaN }
   } finally {
-    Object.assign(now, before)
+    lower(now)
   }
 }
 
@@ -156,7 +154,7 @@ describe("on random actions", () => {
     let most = 0
     fc.assert(
       fc.property(description, choices, thresholds, (description, choices, drawn) => {
-        Object.assign(now, drawn)
+        use(drawn)
         const size = agree(modelOf({ ...description, isFailing: false }), choices, 60)
         fc.pre(size !== undefined)
         most = Math.max(most, size)
@@ -172,7 +170,7 @@ describe("on random actions", () => {
     let failed = 0
     fc.assert(
       fc.property(description, thresholds, fc.constantFrom(0, Infinity), (description, drawn, slice) => {
-        Object.assign(now, drawn)
+        use(drawn)
         const grouped = searched(modelOf(description), true, slice)
         const single = searched(modelOf(description), false)
         expect(grouped.result).toEqual(single.result)

@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { afterAll, describe, expect, it, vi } from "vitest"
+import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type AnyState, type Follower, type Model, variables } from "../../../../src/index.ts"
 import { explore } from "../../../explore.ts"
@@ -8,22 +8,12 @@ import { staysPossible } from "../../../own-property.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { models, replay } from "../../../replay.ts"
-
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
+import { lower } from "../../../thresholds.ts"
 
 // Steps come from tables and from loose instances, in small batches, while vectors move.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 1,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-  STABLE_LEAST: 2,
-  STABLE_MOST: 4,
-  BATCH: 3,
-  FRONTIER_PAGE: 2,
-}))
+beforeEach(() =>
+  lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1, STABLE_LEAST: 2, STABLE_MOST: 4, BATCH: 3, FRONTIER_PAGE: 2 })
+)
 
 const MOST = 150
 

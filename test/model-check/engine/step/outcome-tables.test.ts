@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { afterAll, expect, it, vi } from "vitest"
+import { expect, it } from "vitest"
 import { OutcomeTables } from "../../../../model-check/engine/step/outcome-tables.ts"
 import { compile, type Instance } from "../../../../model-check/engine/step/transitions.ts"
 import { range, set, variables } from "../../../../src/index.ts"
@@ -8,24 +8,10 @@ import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { goThrough } from "../../../random-way.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
-
-/** What tables may depend on differs from model to model. */
-const drawn = vi.hoisted(() => ({ bits: 0 }))
+import { lower } from "../../../thresholds.ts"
 
 // Fields widen with nearly every new value, and move. Many read too much for a table.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 8,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-  get OUTCOME_BITS() {
-    return drawn.bits
-  },
-}))
+const narrow = (bits: number): void => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, OUTCOME_BITS: bits })
 
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
@@ -40,7 +26,7 @@ it.each([
       fc.integer({ min: 1, max: 20 }),
       fc.constantFrom(0, 2, 6, 31),
       (make, choices, often, bits) => {
-        drawn.bits = bits
+        narrow(bits)
         const model = make()
         const transitions = compile(model)
         const { instances, layout } = transitions
@@ -70,7 +56,7 @@ it.each([
 })
 
 it("forgets that an instance was not enabled when an element turns up that it looked for", () => {
-  drawn.bits = 31
+  narrow(31)
   const { action, each, model } = variables({ n: range(0, 9), held: set(Schema.Int), sent: set(Schema.Int) })
   const looking = model({
     name: "looking",

@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { afterAll, expect, it, vi } from "vitest"
+import { expect, it } from "vitest"
 import { DISABLED, HEADER, OWED } from "../../../../model-check/engine/abi.ts"
 import { PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { Successors } from "../../../../model-check/engine/step/successors.ts"
@@ -7,36 +7,20 @@ import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { lower } from "../../../thresholds.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
-
-/** After how many states tables are built, on how many bits one may depend, and how large trees are that are given up. */
-const drawn = vi.hoisted(() => ({ states: 1, bits: 12, bytes: 2 ** 20 }))
-
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original(),
-  WORD_BITS: 8,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-  WORTHWHILE: 1 / 2,
-  get FEW_BYTES() {
-    return drawn.bytes
-  },
-  get CLUSTER_BITS() {
-    return drawn.bits
-  },
-  get OUTCOME_BITS() {
-    return drawn.bits
-  },
-  get STABLE_LEAST() {
-    return drawn.states
-  },
-  get STABLE_MOST() {
-    return drawn.states
-  },
-}))
+const narrow = (bits: number, bytes: number, states: number): void =>
+  lower({
+    WORD_BITS: 8,
+    INTERNED_BITS: 1,
+    COUNT_BITS: 1,
+    WORTHWHILE: 1 / 2,
+    FEW_BYTES: bytes,
+    CLUSTER_BITS: bits,
+    OUTCOME_BITS: bits,
+    STABLE_LEAST: states,
+    STABLE_MOST: states,
+  })
 
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
@@ -53,7 +37,7 @@ it.each([
       fc.constantFrom(3, 12),
       fc.constantFrom(2 ** 10, 2 ** 20),
       (make, choices, states, last, bits, bytes) => {
-        Object.assign(drawn, { bits, bytes, states })
+        narrow(bits, bytes, states)
         const model = make()
         const transitions = compile(model)
         const { instances, layout } = transitions
@@ -68,7 +52,7 @@ it.each([
         goTo(transitions.initial(model, 0))
         for (const [step, choice] of choices.entries()) {
           // From now on tables are what they are, and must notice what they do not know.
-          if (step === last) drawn.states = 1_000_000
+          if (step === last) narrow(bits, bytes, 1_000_000)
           successors.count = 0
           const enabled = successors.list(0, 1)
           layout.settle()

@@ -1,41 +1,22 @@
 import * as fc from "fast-check"
-import { afterAll, afterEach, expect, it, vi } from "vitest"
+import { beforeEach, expect, it, vi } from "vitest"
 import { Diagrams } from "../../../../model-check/engine/symbolic/diagrams.ts"
+import { Examiner } from "../../../../model-check/engine/symbolic/examiner.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { variant } from "../../../../src/index.ts"
+import { thresholds } from "../../../random-thresholds.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { lower } from "../../../thresholds.ts"
 import { agree, generators, limits, Reached } from "./agreement.ts"
 
-// Other files share the modules of this process, so the mocked ones are loaded anew, before and after.
-vi.hoisted(() => vi.resetModules())
-afterAll(() => void vi.resetModules())
+beforeEach(() => lower({}))
 
-const drawn = vi.hoisted(() => ({ warmUp: 0, calls: Infinity }))
-afterEach(() => void (drawn.calls = Infinity))
-
-// Operations pause after every step, and almost every new value moves the vectors. Without walks, the fields are discovered
-// round by round, so levels are inserted and reordered.
-vi.mock("../../../../model-check/engine/thresholds.ts", async (original) => ({
-  ...await original<object>(),
-  WORD_BITS: 8,
-  INTERNED_BITS: 1,
-  COUNT_BITS: 1,
-  MOST_CHILDREN: 1,
-  REFINEMENT_BYTES: 2 ** 13,
-  DIAGRAM_TABLE: 4,
-  LARGEST_CACHE: 64,
-  DIAGRAM_WORK: 1,
-  get PROPERTY_CALLS() {
-    return drawn.calls
-  },
-  get WARM_UP_STEPS() {
-    return drawn.warmUp
-  },
-}))
+/** Symbolic search cannot do without its trees. */
+const KEEP_TREES = { MAX_TREE_BYTES: undefined, ALL_TREES_BYTES: undefined, WORTHWHILE: undefined }
 
 it("leaves a property undecided when it exhausts its budget, and decides the others", () => {
-  drawn.calls = 5
+  lower({ PROPERTY_CALLS: 5 })
   const model = TwoPhase({ rms: 2 })
   const search = new SymbolicSearch(variant(model, "TwoPhase", ({ always }) => ({
     properties: { commits: model.properties["commits"], cheap: always((s) => s.tmState.length > 0) },
@@ -73,24 +54,27 @@ it("stops at an action whose tree was abandoned, and leaves a property with such
 })
 
 it(
-  "agrees with explicit search although garbage is collected at every pause, and the layout keeps moving",
+  "agrees with explicit search under random thresholds, although garbage is collected at every pause",
   () => {
     vi.spyOn(Diagrams.prototype, "isCrowded", "get").mockReturnValue(true)
     const relevel = vi.spyOn(Diagrams.prototype, "relevel")
+    const retry = vi.spyOn(Examiner.prototype, "retry")
     const reached = new Reached()
     for (const { modelOf } of generators) {
       fc.assert(
-        fc.property(modelOf, limits, fc.constantFrom(0, 0, 2), (modelOf, limits, warmUp) => {
-          drawn.warmUp = warmUp
+        fc.property(modelOf, limits, thresholds, (modelOf, limits, thresholds) => {
+          lower({ ...thresholds, ...KEEP_TREES })
           fc.pre(agree(modelOf(), limits, 60, reached))
           reached.add("inserted levels", relevel.mock.calls.length)
+          reached.add("retries", retry.mock.results.filter(({ value }) => value === true).length)
           relevel.mockClear()
+          retry.mockClear()
         }),
         { numRuns: models(6), ...replay },
       )
     }
     vi.restoreAllMocks()
-    const wanted = ["collections", "relayouts", "inserted levels", "long traces", "over 20 states"]
+    const wanted = ["collections", "relayouts", "inserted levels", "retries", "long traces", "over 20 states"]
     expect(wanted.filter((name) => reached.count(name) <= inFull(0))).toEqual([])
   },
   7_200_000,
