@@ -9,6 +9,7 @@ export { assertAtomicCommit, type AtomicCommitSubject, checkAtomicCommit, type C
 export type { BalancerUnderTest } from "./balancer-monitor.ts"
 export { assertBalancer, type BalancerSubject, checkBalancer } from "./balancer.ts"
 export { assertConsensus, checkConsensus, type ConsensusSubject } from "./consensus.ts"
+export { type HostedProcess, type HostOptions, hostProcess } from "./hosted-process.ts"
 export { assertIdempotency, checkIdempotency, type IdempotencySubject } from "./idempotency.ts"
 export { assertLock, checkLock, type LockSubject, type LockUnderTest } from "./lock.ts"
 export { assertOptimisticLock, checkOptimisticLock, type OptimisticLockSubject } from "./optimistic-lock.ts"

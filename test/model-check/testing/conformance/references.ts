@@ -1,0 +1,239 @@
+/**
+ * The reference protocols as subjects of the conformance kits. Each takes a function that may seed a bug in a role.
+ *
+ * @module
+ */
+import { keyValueStore } from "../../../../model-check/oracle/index.ts"
+import {
+  type BalancerSubject,
+  checkAtomicCommit,
+  checkBalancer,
+  checkConsensus,
+  checkIdempotency,
+  checkLock,
+  checkOptimisticLock,
+  checkReplicatedStore,
+  type HostedProcess,
+  hostProcess,
+  type KitOptions,
+  type KitResult,
+} from "../../../../model-check/testing/conformance/index.ts"
+import { type Balancer, thrown } from "../../../../src/balance/index.ts"
+import { twoPhaseCoordinator, twoPhaseParticipant } from "../../../../src/commit/index.ts"
+import { majority, paxosAcceptor, paxosProposer } from "../../../../src/consensus/index.ts"
+import {
+  fencedLeaseClient,
+  fencedLeaseServer,
+  optimisticClient,
+  optimisticStore,
+  redlockClient,
+  redlockNode,
+} from "../../../../src/lock/index.ts"
+import { raftServer } from "../../../../src/replication/index.ts"
+import { keyedClient, keyedService } from "../../../../src/service/index.ts"
+import type { AnyProcess } from "../../../../src/system/process.ts"
+
+/** Roles are named as in the suites. */
+export type Seed = <P extends AnyProcess>(role: string, process: P) => P
+export type Reference = (seed: Seed, options?: KitOptions, nodes?: number) => Promise<KitResult>
+
+const namesOf = (nodes: ReadonlyArray<unknown>) => nodes.map((_, id) => `${id}`)
+
+export const twoPhaseCommit: Reference = (seed, options) =>
+  checkAtomicCommit({
+    recovers: true,
+    coordinator: ({ disk, participants }) => {
+      const { receive, reply } = hostProcess(seed("coordinator", twoPhaseCoordinator(namesOf(participants))), {
+        name: "coordinator",
+        disk,
+        send: (to, message) => participants[Number(to)].receive("coordinator", message),
+      })
+      return { receive, run: async () => await reply() === "committed" }
+    },
+    participant: ({ coordinator, disk, id, peers, vote }) =>
+      hostProcess(seed("p", twoPhaseParticipant("coordinator", namesOf(peers).toSpliced(id, 1))), {
+        name: `${id}`,
+        disk,
+        tick: 500,
+        inputs: { vote: { yes: vote } },
+        send: (to, message) => (peers[Number(to)] ?? coordinator).receive(`${id}`, message),
+      }),
+    state: (participant) => {
+      const { decision, vote } = participant.state()
+      return decision !== "none" ? decision : vote === "yes" ? "prepared" : "working"
+    },
+  }, options)
+
+export const paxos: Reference = (seed, options, nodes = 3) => {
+  const quorums = majority(namesOf(Array.from({ length: nodes })))
+  const acceptor = seed("a", paxosAcceptor())
+  return checkConsensus({
+    nodes,
+    node: ({ disk, id, peers }) => {
+      let decision: Promise<{ value: string }> | undefined
+      return {
+        receive: hostProcess(acceptor, { name: "acceptor", disk }).receive,
+        async propose(value: string) {
+          decision ??= hostProcess(seed("p", paxosProposer({ value, index: id, proposers: nodes, quorums })), {
+            name: "proposer",
+            disk,
+            tick: 30,
+            send: (to, message) => peers[Number(to)].receive(`${id}`, message),
+          }).reply()
+          return (await decision).value
+        },
+      }
+    },
+  }, options)
+}
+
+export const raft: Reference = (seed, options, nodes = 3) => {
+  const servers = namesOf(Array.from({ length: nodes }))
+  const settings = {
+    object: keyValueStore(),
+    servers,
+    clients: [],
+    timing: { heartbeat: 5, election: 15 },
+    reads: { isRead: ({ _tag }: { _tag: string }) => _tag === "Get" },
+  }
+  const processes = servers.map((self) => seed("s", raftServer({ ...settings, self })))
+  return checkReplicatedStore({
+    nodes,
+    node: ({ disk, id, peers }) => {
+      const waiting = new Map<string, (response: any) => void>()
+      const server = hostProcess(processes[id]!, {
+        name: `${id}`,
+        disk,
+        tick: 10,
+        send: (to, message) =>
+          servers.includes(to) ? peers[Number(to)].receive(`${id}`, message) : waiting.get(to)?.(message),
+      })
+      // Calls are concurrent, so each is a client with a session of its own.
+      const request = (operation: { _tag: string; key: string; value?: string }) =>
+        new Promise<any>((resolve) => {
+          if (server.state().role._tag !== "Leader") throw new Error("not the leader")
+          const client = crypto.randomUUID()
+          waiting.set(client, resolve)
+          server.receive(client, { _tag: "Request", view: 0, sequence: 1, operation }).forEach(resolve)
+        })
+      return {
+        receive: server.receive,
+        read: async (key: string) => (await request({ _tag: "Get", key })).result.value || null,
+        write: (key: string, value: string) => request({ _tag: "Put", key, value }),
+      }
+    },
+  }, options)
+}
+
+const acquired = async <S extends { phase: string }>(client: HostedProcess<S, any, any>) => {
+  client.input("acquire")
+  const state = await client.until(({ phase }) => phase !== "waiting")
+  return state.phase === "holding" && state
+}
+
+export const fencedLease: Reference = (seed, options) => {
+  const server = seed("server", fencedLeaseServer(11))
+  const process = seed("c", fencedLeaseClient({ server: "server", resource: "resource" }, 10))
+  return checkLock({
+    lease: 1_000,
+    store: () => hostProcess(server, { name: "server" }),
+    // The kit's critical section takes the place of the resource.
+    client: (store, name) => {
+      const client = hostProcess(process, {
+        name,
+        send: (to, message) => to === "server" ? store.receive(name, message) : [],
+      })
+      return {
+        tryAcquire: () => acquired(client),
+        release: ({ token }: { token: number }) => client.receive("resource", { _tag: "Written", token }),
+      }
+    },
+    token: ({ token }) => token,
+  }, options)
+}
+
+export const redlock: Reference = (seed, options) => {
+  const nodes = ["0", "1", "2"]
+  const [node, process] = [seed("n", redlockNode(11, "disk")), seed("c", redlockClient(nodes, 2, 10, "unbounded", 1))]
+  return checkLock({
+    lease: 1_000,
+    store: () => nodes.map((name) => hostProcess(node, { name })),
+    client: (stores, name) => {
+      const client = hostProcess(process, { name, send: (to, message) => stores[Number(to)]!.receive(name, message) })
+      return { tryAcquire: () => acquired(client), release: () => client.input("release") }
+    },
+  }, options)
+}
+
+/** Fails when a message is lost, for which the reference's client would wait forever. */
+const session = <P extends AnyProcess>(
+  process: P,
+  store: Pick<HostedProcess<any, any, any>, "receive">,
+  hasEnded: (state: any) => boolean,
+) =>
+  new Promise<any>((resolve, reject) => {
+    const send = (_: string, message: unknown) => Promise.resolve(store.receive("client", message)).catch(reject)
+    void hostProcess(process, { name: "client", send }).until(hasEnded).then(resolve)
+  })
+
+export const optimisticLock: Reference = (seed, options) => {
+  const record = seed("store", optimisticStore("version"))
+  const clients = new Map<number, AnyProcess>()
+  return checkOptimisticLock({
+    store: () => hostProcess(record, { name: "store" }),
+    client: (store) => ({
+      read: async () => (await Promise.resolve(store.state())).value,
+      async update(change) {
+        const amount = change(0)
+        if (!clients.has(amount)) clients.set(amount, seed("c", optimisticClient("store", amount, 2)))
+        const { phase } = await session(clients.get(amount)!, store, ({ phase }) => /updated|givenUp/.test(phase))
+        return phase === "updated"
+      },
+    }),
+  }, options)
+}
+
+export const idempotencyKey: Reference = (seed, options) => {
+  let effect: (key: string) => string
+  const object = { ...keyValueStore(), initial: null, apply: (_: null, key: string) => [null, effect(key)] as const }
+  const service = seed("service", keyedService({ object }))
+  return checkIdempotency({
+    recovers: true,
+    store: (own) => {
+      effect = own
+      // The result of work that ends later is not pushed; the client's retry gets it.
+      return hostProcess(service, { name: "service", send: () => {} })
+    },
+    handler: (store) => async (key) => {
+      const client = hostProcess(
+        keyedClient({ service: "service", key, request: key, backOff: { min: 3, max: 100 } }),
+        {
+          name: "client",
+          send: (_, message) => store.receive("client", message),
+        },
+      )
+      return Object((await client.until(({ answer }) => answer?._tag === "Completed")).answer).result
+    },
+  }, options)
+}
+
+/** A balancer is a pure function, not a process, so it needs no host. */
+export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject["policy"], options?: KitOptions) =>
+  checkBalancer({
+    policy,
+    create: (backends) => {
+      const down = new Set<string>()
+      let state = algorithm.start(backends)
+      return {
+        setHealth: (name, healthy) => healthy ? down.delete(name) : down.add(name),
+        pick() {
+          const request = { key: "", candidates: backends.filter(({ name }) => !down.has(name)) }
+          const chances = algorithm.chances(state, request)
+          if (chances.length === 0) return null
+          const chosen = algorithm.choose(state, request, thrown(chances, Math.random()))
+          state = chosen.state
+          return chosen.backend
+        },
+      }
+    },
+  }, options)
