@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { orderIndependent } from "../../src/model/order-independent.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 import { consistentHashingSuite } from "./balance/consistent-hashing.ts"
 import { envoyHealthCheckSuite } from "./balance/envoy-health-check.ts"
@@ -87,6 +88,15 @@ import { tutorialConsensusSuite } from "./tutorials/paxos.ts"
 import { tutorialLockSuite } from "./tutorials/redis-lock.ts"
 import { tutorialRoundRobinSuite } from "./tutorials/round-robin.ts"
 import { tutorialCommitSuite } from "./tutorials/two-phase-commit.ts"
+
+/** `test/model-check/suites/insertion-order.slow.test.ts` runs the order audit, so that other checks need not. */
+const audited = (suite: Suite): Suite => ({
+  ...suite,
+  configurations: suite.configurations.map((configuration) => ({
+    ...configuration,
+    model: (constants) => orderIndependent(configuration.model(constants)),
+  })),
+})
 
 /**
  * All shipped suites.
@@ -177,4 +187,4 @@ export const suites: ReadonlyArray<Suite> = [
   deadlineSuite,
   shopSuite,
   sagaShopSuite,
-]
+].map(audited)

@@ -16,7 +16,7 @@ import type { Trace } from "./trace.ts"
 export interface Asked {
   /**
    * The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace; a
-   * `declaration` is the `obsolete` of a process.
+   * `declaration` is the `obsolete` of a process, or the domain of a dependent parameter.
    */
   readonly kind:
     | "action"
@@ -258,6 +258,31 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<{
 }> {
   override get message(): string {
     return `${place(this.asked)} compares ${this.variable} ${this.reason}`
+  }
+}
+
+/**
+ * The result of a function depends on the insertion order of a `Set`, a `Map` or an object that occurs in several
+ * orders. States that differ only in insertion order are treated as one, so the check could miss behaviours.
+ *
+ * @category Errors
+ */
+export class OrderDependent extends Data.TaggedError("OrderDependent")<{
+  readonly asked: Asked
+  /** The path of the container, such as `state.server.waiting`. `[]` stands for any item or element. */
+  readonly variable: string
+  /** Two orders of its keys that give different results. */
+  readonly orders: readonly [string, string]
+}> {
+  /** The message without its subject. */
+  get reason(): string {
+    return `depends on the insertion order of ${this.variable} (${
+      this.orders.join(" or ")
+    }), which is not part of a state; use an array if the order matters, or else sort the entries before using them`
+  }
+
+  override get message(): string {
+    return `${place(this.asked)} ${this.reason}`
   }
 }
 
@@ -544,6 +569,7 @@ const modelErrors = [
   NotBoolean,
   UndeclaredRead,
   NeverEqual,
+  OrderDependent,
   InputMutated,
   ImpureFunction,
   StatesToldApart,

@@ -14,10 +14,18 @@ class Notes extends Given {
   #encoding = ""
   #interner = 0
   #name = 0
+  #location = 0
   #validFor: object | undefined
 
   static isOn(value: object): value is Notes {
     return #encoding in value
+  }
+
+  static copy(from: Notes, to: Notes): void {
+    to.#encoding = from.#encoding
+    to.#interner = from.#interner
+    to.#name = from.#name
+    to.#validFor = from.#validFor
   }
 
   static encoding(value: Notes): string {
@@ -37,6 +45,14 @@ class Notes extends Given {
     value.#name = name
   }
 
+  static location(value: Notes): number {
+    return value.#location
+  }
+
+  static noteLocation(value: Notes, location: number): void {
+    value.#location = location
+  }
+
   static validFor(value: Notes): object | undefined {
     return value.#validFor
   }
@@ -48,6 +64,11 @@ class Notes extends Given {
 
 /** Marks an object as immutable. Call it before freezing the object. */
 export const lasts = (value: object): void => void new Notes(value)
+
+/** Marks an equal copy of an immutable object as immutable too, with the original's encoding, ID and validity. */
+export const lastsLike = (copy: object, original: object): void => {
+  if (Notes.isOn(original)) Notes.copy(original, new Notes(copy))
+}
 
 /** Whether an object is marked as immutable. */
 export const isLasting = (value: object): boolean => Notes.isOn(value)
@@ -68,6 +89,14 @@ export const nameOf = (value: object, interner: number): number => Notes.isOn(va
 /** Caches an interner's ID on an object, if the object is immutable. */
 export const noteName = (value: object, interner: number, name: number): void => {
   if (Notes.isOn(value)) Notes.noteName(value, interner, name)
+}
+
+/** The ID of the location at which an immutable object's insertion orders were recorded last, or 0. */
+export const locationOf = (value: object): number => Notes.isOn(value) ? Notes.location(value) : 0
+
+/** Notes that an object's insertion orders are recorded at a location, if the object is immutable. */
+export const noteLocation = (value: object, location: number): void => {
+  if (Notes.isOn(value)) Notes.noteLocation(value, location)
 }
 
 /** The check that an immutable object has passed most recently, if any. */

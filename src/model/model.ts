@@ -188,6 +188,12 @@ export interface Model<V extends Variables, A = any> {
    * @internal
    */
   readonly obsolete?: Obsolescence
+  /**
+   * The actions, properties and constraint that are known not to depend on insertion order.
+   *
+   * @internal
+   */
+  readonly orderIndependent?: ReadonlySet<unknown>
   /** The abstraction of unbounded counters, if any: see {@link view}. */
   readonly numbers?: Numbers
   /**

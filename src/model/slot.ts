@@ -43,6 +43,8 @@ export interface Slot {
   readonly patternObjection?: Objection
   /** For a list: the length slot, or an index. An index slot holds `[item]`, or `[]` past the end of the list. */
   readonly place?: "length" | number
+  /** For a copy of a field of another slot: the names of that slot and of the field. */
+  readonly original?: readonly [slot: string, field: string]
 }
 
 /** The values of a domain, in words. */
@@ -186,8 +188,14 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
   switch (variable.kind) {
     case "record":
       return variable.keys.flatMap((key: string | number) => flatten(variable.of as Variable, [...path, key]))
-    case "struct":
-      return Object.entries(variable.fields as Variables).flatMap(([field, of]) => flatten(of, [...path, field]))
+    case "struct": {
+      const { copyOf, fields } = variable
+      return Object.entries(fields as Variables).flatMap(([key, of]) =>
+        flatten(of, [...path, key]).map((slot): Slot =>
+          copyOf === undefined ? slot : { ...slot, original: [`${copyOf.variable}.${key}`, copyOf.field] }
+        )
+      )
+    }
     case "list":
       return listSlots(variable, path, name)
     case "set":

@@ -32,6 +32,12 @@ export interface RecordOf<K extends string | number, D> {
 export interface StructOf<F> {
   readonly kind: "struct"
   readonly fields: F
+  /**
+   * If each field `f` is a copy of `variable.f.field`: these two names. A copy may lag behind in insertion order.
+   *
+   * @internal
+   */
+  readonly copyOf?: { readonly variable: string; readonly field: string }
 }
 
 /**

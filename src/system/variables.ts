@@ -48,10 +48,13 @@ const observedOf = ({ definition }: Blueprint): { readonly [field: string]: Stru
   return Object.fromEntries(
     Array.from(fields, (field) => [
       field,
-      struct(Object.fromEntries(
-        processes.filter(({ process }) => (process.observed as ReadonlyArray<string>).includes(field))
-          .map(({ name, process }) => [name, fieldsOf(process)[field] as Schema.Top]),
-      )),
+      {
+        ...struct(Object.fromEntries(
+          processes.filter(({ process }) => (process.observed as ReadonlyArray<string>).includes(field))
+            .map(({ name, process }) => [name, fieldsOf(process)[field] as Schema.Top]),
+        )),
+        copyOf: { variable: "state", field },
+      },
     ]),
   )
 }

@@ -18,7 +18,7 @@ import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { MOST_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
-import type { Recorder } from "./recorder.ts"
+import type { Recorder, Side } from "./recorder.ts"
 
 /** Two runs of a function with the same reads went on differently: it is not pure. */
 export class Inconsistent extends Error {}
@@ -241,6 +241,18 @@ export class DecisionTrees {
       } else child = this.#child(tree, child, reader.read(field))
     }
     return -1 - child
+  }
+
+  /** The reads and marks, in the form of the log, that a tree already makes in the recorder's states. */
+  path(tree: number, steps: boolean): ReadonlyArray<number> {
+    const reads: Array<number> = []
+    for (let node = this.#roots[tree]!; node > 0;) {
+      const field = this.#pool[node + FIELD]!
+      const read = field < 0 || steps ? field : 2 * field
+      reads.push(read)
+      node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
+    }
+    return reads
   }
 
   /**

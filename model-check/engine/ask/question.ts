@@ -17,6 +17,8 @@ import {
   LostUpdate,
   MissingVariable,
   NeverEqual,
+  NotSymmetric,
+  OrderDependent,
   SpreadSequence,
   StatesToldApart,
   UndeclaredRead,
@@ -28,6 +30,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { placeOf } from "../../../src/model/user-code.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
+import type { InsertionOrders } from "../state/insertion-orders.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
@@ -44,15 +47,17 @@ import {
   YOUNG_PATHS,
 } from "../thresholds.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
+import { OrderAudit } from "./order-audit.ts"
 import { PartsGiven } from "./parts-given.ts"
 import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
+import { ReorderedCall } from "./reordered-call.ts"
 import { Undeclared } from "./views.ts"
 
 /** The answers that are asked for twice at once, per function. */
 const ASKED_TWICE = 8
 
 /** The errors that name everything already. */
-const COMPLETE = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence]
+const COMPLETE = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
 
 const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
 
@@ -122,6 +127,8 @@ export interface Question {
   readonly says?: Says | undefined
   /** Whether an answer comes from a call that was cut short, and so does not count as a purity check. */
   readonly isPartial?: ((answer: number) => boolean) | undefined
+  /** Whether it only repeats a call that another question makes, and so needs no order audit. */
+  readonly isDerived?: boolean | undefined
   /** What it shares with the other questions of its function. */
   readonly calls: Calls
   /** Whether its arguments hold an instance of a class. */
@@ -151,6 +158,8 @@ export interface Asker {
   readonly onCall?: ((asked: Asked, caller: Questions) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
+  /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
+  readonly refinedBy?: InsertionOrders
   /** The path to what it asks about, for errors: see {@link Questions.about}. */
   readonly trace?: (state: number, instance: number) => Trace
 }
@@ -160,6 +169,7 @@ export class Questions {
   readonly layout: Layout
   readonly recorder: Recorder
   readonly trees: DecisionTrees
+  readonly orderAudit: OrderAudit
   /** The slice in which they are asked. */
   readonly slice: Slice
   /** Who vouches for the answers; nobody need, unless given before anything is asked. */
@@ -174,6 +184,8 @@ export class Questions {
   readonly #asker: Asker
   /** By the kind and name of the function. */
   readonly #calls = new Map<string, Calls>()
+  /** The trees that have learned reads of trials. */
+  readonly #extended = new Set<number>()
   #state = -1
   #instance = 0
 
@@ -183,11 +195,23 @@ export class Questions {
     this.#asker = asker
     this.recorder = new Recorder(layout)
     this.trees = new DecisionTrees(layout, this.recorder)
+    this.orderAudit = new OrderAudit(layout.orders)
+  }
+
+  /** Whether the current call is a trial of the order audit, which must leave no mark on the report. */
+  get isTrial(): boolean {
+    return this.layout.orders.reordered !== undefined
   }
 
   /** Those that are asked on behalf of these, about another model. */
   onBehalf(): Asker {
-    return { ...this.#asker, slice: this.slice, trace: () => this.trace(), isAbstract: true }
+    return {
+      ...this.#asker,
+      slice: this.slice,
+      trace: () => this.trace(),
+      isAbstract: true,
+      refinedBy: this.layout.orders,
+    }
   }
 
   /** Whether these are asked about the abstract model of a refinement. */
@@ -211,7 +235,8 @@ export class Questions {
 
   /** The path to what is asked about. */
   trace(): Trace {
-    return this.#asker.trace?.(this.#state, this.#instance) ?? { steps: [] }
+    // The error of a trial is discarded, and building a trace would load other states.
+    return (this.isTrial ? undefined : this.#asker.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
   /** The parts of the state that a property took, if it has looked neither into these nor at anything else. */
@@ -224,7 +249,7 @@ export class Questions {
   add(
     definition: Omit<Question, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
   ): Question {
-    const { answer, asked, example, isPartial, part, says, show, steps } = definition
+    const { answer, asked, example, isDerived, isPartial, part, says, show, steps } = definition
     const name = `${asked.kind} ${asked.name}`
     const calls = this.#calls.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
     this.#calls.set(name, calls)
@@ -239,6 +264,7 @@ export class Questions {
       example,
       says,
       isPartial,
+      isDerived,
       calls,
       hasInstances: holdsInstance(asked.parameters),
       direct: false,
@@ -311,6 +337,7 @@ export class Questions {
 
   /** Calls a user's function; what it throws becomes a typed error that names it. */
   run<A>(asked: Asked, call: () => A): A {
+    if (this.isTrial) return call()
     this.userCalls++
     const over: unknown = this.#asker.onCall?.(asked, this)
     try {
@@ -386,11 +413,14 @@ export class Questions {
   }
 
   #ask(question: Question): number {
-    if (question.direct) return this.#keep(question, this.prover?.answer(question) ?? this.call(question))
+    if (question.direct) {
+      const answer = this.prover?.answer(question) ?? this.call(question)
+      return this.#keep(question, this.layout.orders.isWatching ? this.#audited(question, answer) : answer)
+    }
     const { calls } = question
     const checked = calls.askedTwice < ASKED_TWICE ? this.#askTwice(question) : undefined
     if (checked !== undefined && question.isPartial?.(checked) !== true) calls.askedTwice++
-    const answer = this.prover?.answer(question) ?? checked ?? this.#run(question)
+    const answer = this.#audited(question, this.prover?.answer(question) ?? checked ?? this.#run(question))
     if (this.recorder.log.length > 0) calls.hasRead = true
     try {
       this.trees.learn(question.tree, answer, question.steps)
@@ -406,6 +436,36 @@ export class Questions {
       this.#keep(question, answer)
     }
     return answer
+  }
+
+  /**
+   * Submits the call that was just logged to the order audit, and adds the reads of its trials to the log.
+   *
+   * @returns the answer, or a partial one if a trial was cut short.
+   * @throws OrderDependent
+   */
+  #audited(question: Question, answer: number): number {
+    const { layout, recorder } = this
+    const { asked, direct, isDerived, isPartial, steps, tree } = question
+    let partial: number | undefined
+    let further: ReadonlyArray<number> = []
+    if (isDerived !== true && isPartial?.(answer) !== true && this.orderAudit.isDue()) {
+      const call = new ReorderedCall(layout, recorder, asked, answer, () => {
+        const again = this.call(question)
+        if (isPartial?.(again) !== true) return again
+        partial = again
+        return answer
+      })
+      this.orderAudit.check(call)
+      further = call.finish()
+    }
+    if (direct) return partial ?? answer
+    if (further.length > 0) this.#extended.add(tree)
+    if (this.#extended.has(tree)) {
+      // Trials differ from call to call, so the log must first follow what the tree has learned from earlier ones.
+      recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
+    }
+    return partial ?? answer
   }
 
   /**
@@ -481,8 +541,8 @@ export class Questions {
 
   /** Calls the function of a question once, on what the recorder shows. */
   call(question: Question): number {
-    // What a direct question reads is of no use, but to look after the instances of classes that it is given.
-    const isLogged = this.layout.holdsInstances || this.onReads !== undefined
+    // What a direct question reads is of no use, except for checking class instances and insertion orders.
+    const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
     this.recorder.begin(!question.direct || isLogged || this.recorder.shown !== undefined)
     const answer = question.answer()
     this.onReads?.(question.asked, this.recorder.log)

@@ -116,6 +116,8 @@ export class Recorder {
    * `2 · field + side`, or `−1 − (2 · search + side)` for a mark (with the number 0).
    */
   readonly log: Array<number> = []
+  /** The objects that the last run has written and then received back, in a sequence. The log does not have them. */
+  readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** The searches that marks refer to. */
   readonly searches: Array<Search> = []
   /** What a step writes, to show the state after it on the side of the state before in recorded runs: no read of these is recorded. */
@@ -124,6 +126,8 @@ export class Recorder {
   shown: Shown | undefined
   /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
   beforeRead: ((field: number) => void) | undefined
+  /** During a trial: the values and elements to show in place of the interned ones, by `Input`. */
+  substitutes: ReadonlyMap<number | string, unknown> | undefined
   /** What a function was refused in this run, which it may have caught. */
   compared: ComparedWhole | undefined
   /** While it matters which parts of the state a function looks into: those that it is given. */
@@ -193,6 +197,29 @@ export class Recorder {
     this.given?.begin()
     this.#isRecorded = isRecorded
     if (this.log.length > 0) this.log.length = 0
+    if (this.intermediates.length > 0) this.intermediates.length = 0
+  }
+
+  /** The arguments to pass to a function: its own, or their substitutes during a trial. */
+  argumentsOf<A extends object>(args: A): A {
+    if (this.substitutes === undefined) return args
+    const elements = new Map<unknown, unknown>()
+    for (const [read, substitute] of this.substitutes) {
+      const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined
+      if (element !== undefined && element !== substitute) elements.set(element, substitute)
+    }
+    return Object.freeze(Object.fromEntries(
+      Object.entries(args).map(([name, value]) => [name, this.substitutes!.get(name) ?? elements.get(value) ?? value]),
+    )) as A
+  }
+
+  /** Replaces the log with these reads and marks, as if a function had made them in this order. */
+  replay(reads: ReadonlyArray<number>): void {
+    this.begin()
+    for (const read of reads) {
+      if (read >= 0) this.read((read & 1) as Side, read >> 1)
+      else this.#found(((-1 - read) & 1) as Side, (-1 - read) >> 1)
+    }
   }
 
   /**
@@ -258,14 +285,34 @@ export class Recorder {
   current(slot: number, written: Writing): unknown {
     const read = (field: number) => this.readAfter(field, written)
     const field = this.#layout.valueField[slot] as number
-    if (field >= 0) return this.#layout.value(field, read(field))
+    if (field >= 0) return this.#valueAfter(field, written)
     const declared = this.#layout.slots[slot] as Slot
     return this.#guardedMembers(0, slot, declared, read)()
   }
 
   /** What a list of the state before holds once these fields are written. */
   currentList(list: ReadonlyArray<number>, written: Writing): ReadonlyArray<unknown> {
-    return this.#listView(list, (field) => this.readAfter(field, written))()
+    return this.#listView(list, (field) => this.#valueAfter(field, written))()
+  }
+
+  #value(side: Side, field: number): unknown {
+    const number = this.read(side, field)
+    return this.substitutes?.get(2 * field + side) ?? this.#layout.value(field, number)
+  }
+
+  #valueAfter(field: number, written: Writing): unknown {
+    const number = this.readAfter(field, written)
+    const value = this.#layout.value(field, number)
+    if (written.get(field) === undefined) return this.substitutes?.get(2 * field) ?? value
+    return this.#intermediate(field, number, value)
+  }
+
+  /** A value or element that an earlier update of the same sequence has written. */
+  #intermediate(field: number, number: number, value: unknown): unknown {
+    if (typeof value !== "object" || value === null) return value
+    const key = `${field} ${number}`
+    this.intermediates.push({ key, field, value })
+    return this.substitutes?.get(key) ?? value
   }
 
   /** How long it is then. */
@@ -362,7 +409,7 @@ export class Recorder {
         const isLeaf = slot.path.length === path.length + 1
         const isList = slot.place !== undefined && slot.path.length === path.length + 2
         const whole = isList
-          ? this.#listView(indices, (field) => this.read(side, field))
+          ? this.#listView(indices, (field) => this.#value(side, field))
           : !isLeaf
           ? part(indices, [...path, key])
           : slot.kind === "value"
@@ -388,15 +435,15 @@ export class Recorder {
 
   #getter(side: Side, slot: number): () => unknown {
     const field = this.#layout.valueField[slot] as number
-    return () => this.#layout.value(field, this.read(side, field))
+    return () => this.#value(side, field)
   }
 
   /** A list as the user's functions see it: an array, of which what is looked at is read, and nothing else. */
-  #listView([length, ...places]: ReadonlyArray<number>, read: (field: number) => number): View<ReadonlyArray<unknown>> {
-    const held = (slot: number): unknown => {
-      const field = this.#layout.valueField[slot] as number
-      return this.#layout.value(field, read(field))
-    }
+  #listView(
+    [length, ...places]: ReadonlyArray<number>,
+    read: (field: number) => unknown,
+  ): View<ReadonlyArray<unknown>> {
+    const held = (slot: number): unknown => read(this.#layout.valueField[slot] as number)
     const item = (place: number): ReadonlyArray<unknown> =>
       place < places.length ? held(places[place] as number) as ReadonlyArray<unknown> : []
     return listView(() => held(length as number) as number, item)
@@ -424,9 +471,18 @@ export class Recorder {
     const all = () => this.#found(side, this.#searchAll(slot), given)
     const copies = (fields: ReadonlyArray<number>) =>
       kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
-    const values = (members: Members) =>
-      members.values ??= layout.sorted(slot, copies(members.fields)).map((field) => layout.elementOf(field))
-    const count = (element: unknown) => read(seek(() => layout.element(slot, element)))
+    const shown = (field: number): unknown =>
+      this.substitutes?.get(2 * field + side) ??
+        (given === undefined ? layout.elementOf(field) : this.#intermediate(field, 1, layout.elementOf(field)))
+    const values = (members: Members) => members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
+    const count = (element: unknown): number => {
+      const field = seek(() => layout.knownElement(slot, element))
+      if (field !== undefined) return read(field)
+      if (this.substitutes === undefined) return read(seek(() => layout.element(slot, element)))
+      // A trial must intern nothing. The mark of a search notices if the element appears later.
+      found(element)
+      return 0
+    }
     return {
       has: (element: unknown) => count(element) > 0,
       // The caller's own: it may be changed.

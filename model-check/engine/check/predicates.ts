@@ -374,10 +374,10 @@ export class Predicates implements KnownByOutcome {
       if (this.#decided.has(name)) return
       const asked: Asked = { kind: "property", name, parameters }
       const apply = <A>(predicate: (...given: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
-        about === "steps" ? predicate(state, second, parameters) : predicate(state, second)
+        about === "steps" ? predicate(state, second, recorder.argumentsOf(parameters)) : predicate(state, second)
       const holds = (): boolean => {
         const state = recorder.view(0)
-        const second = about === "steps" ? recorder.view(1) : parameters
+        const second = about === "steps" ? recorder.view(1) : recorder.argumentsOf(parameters)
         if (!isTested) this.tested.add(name)
         isTested = true
         // It is asked first by the property itself too, so this reads nothing more.

@@ -58,6 +58,7 @@ export class AbstractPromises {
     this.question = questions.add({
       asked,
       steps: false,
+      isDerived: true,
       answer: () =>
         questions.run(asked, () => {
           const [s] = questions.recorder.views

@@ -399,7 +399,9 @@ export class LivenessChecker implements Observer, Labeller {
     const { layout, questions } = this.#transitions
     const ask = (of: Liveness["holds"], args: Promised["parameters"]): number => {
       const asked: Asked = { kind: "property", name, parameters: args }
-      return this.#ask(truthOf(questions, asked, () => of(questions.recorder.views[0], args)))
+      return this.#ask(
+        truthOf(questions, asked, () => of(questions.recorder.views[0], questions.recorder.argumentsOf(args))),
+      )
     }
     bind(layout, `property ${name}`, parameters, (args, members) => {
       if (members.length > 0) {

@@ -254,7 +254,7 @@ export class Obligations {
       if (!this.#answerNumbers.has(key)) this.#answerNumbers.set(key, this.#answers.push(said) - 1)
       return this.#answerNumbers.get(key) as number
     }
-    const question = questions.add({ asked, steps: false, answer, show: String })
+    const question = questions.add({ asked, steps: false, answer, show: String, isDerived: true })
     this.#questions.set(instance, question)
     return question
   }

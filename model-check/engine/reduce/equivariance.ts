@@ -33,7 +33,7 @@
  */
 import type { Actions } from "../../../src/model/action.ts"
 import { premiseOf } from "../../../src/model/equivariant.ts"
-import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
+import { isModelError, NotSymmetric, OrderDependent } from "../../../src/model/errors.ts"
 import type { Parameterised, Prover, Question, Questions } from "../ask/question.ts"
 import type { Side } from "../ask/recorder.ts"
 import { OutsideDomain } from "../state/layout.ts"
@@ -107,6 +107,11 @@ export class Equivariance implements Prover {
     this.#run = new PermutedRun(questions, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
+    // Permuting names reorders keys, so the model may be unambiguous without the reduction.
+    layout.orders.errorOf = (dependence) => {
+      const { asked, reason } = new OrderDependent(dependence)
+      return new NotSymmetric({ asked, names: [], reason: `it ${reason}`, trace: { steps: [] } })
+    }
   }
 
   add(question: Question): void {
@@ -122,7 +127,7 @@ export class Equivariance implements Prover {
     this.#reads.clear()
     let answer = this.#proved(subject.premise ?? subject)
     if (subject.premise !== undefined) answer = this.#run.answer(question, UNRECORDED)
-    if (!question.direct) this.#reads.log()
+    if (!question.direct || this.#questions.layout.orders.isWatching) this.#reads.log()
     return answer
   }
 

@@ -139,8 +139,18 @@ export class ObsoleteTable {
 
   #call<A>(local: number, column: number, of: (state: unknown, message: unknown) => A): A {
     const asked = this.#asked(column)
-    const state = this.#questions.layout.value(this.field, local)
-    return this.#questions.run(asked, () => of(state, asked.parameters["envelope"]))
+    const { layout, orderAudit } = this.#questions
+    const fields = [this.field, this.#messages[column]!]
+    const values = [layout.value(this.field, local), asked.parameters["envelope"]]
+    const result = this.#questions.run(asked, () => of(values[0], values[1]))
+    if (!orderAudit.isDue()) return result
+    orderAudit.check<number>({
+      asked,
+      result,
+      inputs: (add) => fields.forEach((field, at) => add(at, values[at], layout.location(layout.slotOf[field]!))),
+      repeat: (substitutes) => of(substitutes.get(0) ?? values[0], substitutes.get(1) ?? values[1]),
+    })
+    return result
   }
 
   #asked(column: number): Asked {

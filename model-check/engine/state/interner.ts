@@ -35,9 +35,10 @@ export interface Interner {
   /**
    * The number of a value of a slot, given out if it is new.
    *
+   * @param onlyKnown - whether to return -1 for a new value instead.
    * @throws {@link OutsideDomain} or {@link UnencodableValue}
    */
-  number(slot: number, value: unknown): number
+  number(slot: number, value: unknown, onlyKnown?: boolean): number
   /** What a number stands for: a copy that nobody changes. */
   value(slot: number, number: number): unknown
 }
@@ -87,13 +88,14 @@ export class LocalInterner implements Interner {
     this.#known = slots.map(() => ({ values: [], objects: new Map(), primitives: new Map() }))
   }
 
-  number(slot: number, value: unknown): number {
+  number(slot: number, value: unknown, onlyKnown = false): number {
     const { objects, primitives, values } = this.#known[slot] as Known
     const isObject = typeof value === "object" && value !== null
     // As encodings do, maps take 0 and -0 for one, and NaN for equal to itself.
     const name = isObject ? this.#name(slot, value) : 0
     const known = isObject ? objects.get(name) : primitives.get(value)
     if (known !== undefined) return known
+    if (onlyKnown) return -1
     const kept = this.#keep(slot, value, name)
     if (isObject) objects.set(name, values.length)
     else primitives.set(value, values.length)

@@ -20,7 +20,9 @@ import type { Address, Heap } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { COUNT_BITS, DENSE_BITS, INTERNED_BITS, WORD_BITS } from "../thresholds.ts"
 import { type Key, key } from "./fingerprint.ts"
+import { InsertionOrders } from "./insertion-orders.ts"
 import { type Interner, LocalInterner, OutsideDomain, slotEncoder } from "./interner.ts"
+import { ITEM, type Location } from "./location.ts"
 import { define, holdsInstance } from "./snapshot.ts"
 
 export { OutsideDomain }
@@ -33,6 +35,9 @@ const FIELD = 600
 
 /** The encoding of a pair: an element that is encoded already, and how many there are of it. */
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
+
+/** Ends a trial that writes a new value. Interning it would make a hypothetical order the one that functions receive. */
+const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
 /** Who holds vectors, and moves them. */
 interface Holder {
@@ -75,6 +80,12 @@ export class Layout {
   /** Whether any value or element is, or has within, an instance of a class. */
   holdsInstances = false
 
+  /** The insertion orders of all values that were written. */
+  readonly orders: InsertionOrders
+
+  readonly #locations: Array<Location | undefined> = []
+  /** Distinguishes the locations of an abstract model from those of the model that refines it. */
+  readonly #prefix: string
   readonly #seed: number
   readonly #interner: Interner
   /**
@@ -107,7 +118,10 @@ export class Layout {
     seed: number,
     memory = new Memory(),
     interner: Interner = new LocalInterner(slots, memory),
+    orders = new InsertionOrders(memory),
   ) {
+    this.orders = orders
+    this.#prefix = orders.nextPrefix()
     this.slots = slots
     this.memory = memory
     this.#interner = interner
@@ -120,10 +134,12 @@ export class Layout {
     this.keyBase = memory.words(64)
     this.keyLo = memory.words(1_024)
     this.keyHi = memory.words(1_024)
+    for (const { instances, name } of slots) this.orders.declare(this.#prefix + name, instances)
     slots.forEach((slot, index) => {
       this.elementFields.push([])
       this.#sorted.push([])
       this.#isPlaced.push(true)
+      this.#locations.push(undefined)
       if (slot.kind !== "value") {
         this.valueField.push(-1)
         return
@@ -173,6 +189,32 @@ export class Layout {
     return this.#interner.value(this.slotOf[field] as number, number)
   }
 
+  /** What a number in any field gives a function: a value, the field's element, or undefined if that is absent. */
+  content(field: number, number: number): unknown {
+    if (this.valueField[this.slotOf[field]!] === field) return this.value(field, number)
+    return number > 0 ? this.elementOf(field) : undefined
+  }
+
+  /** The location of a slot's values or elements. */
+  location(slot: number): Location {
+    const known = this.#locations[slot]
+    if (known !== undefined) return known
+    const { kind, name, original } = this.slots[slot]!
+    const [root, ...keys] = original ?? (kind === "value" ? [name] : [name, ITEM])
+    return this.#locations[slot] = this.orders.at([this.#prefix + root, ...keys])
+  }
+
+  /** Interns a value that is written, and records its insertion orders. */
+  #written(slot: number, value: unknown): number {
+    const number = this.#interner.number(slot, value, this.orders.reordered !== undefined)
+    if (number < 0) throw NEW_VALUE
+    if (this.orders.isOn && typeof value === "object" && value !== null) {
+      const isNew = number >= this.discovered(slot)
+      this.orders.observe(this.location(slot), isNew ? this.#interner.value(slot, number) as object : value)
+    }
+    return number
+  }
+
   /** How many values or elements of a slot have a number. */
   discovered(slot: number): number {
     const field = this.valueField[slot] as number
@@ -191,7 +233,7 @@ export class Layout {
    */
   number(field: number, value: unknown): number {
     const slot = this.slotOf[field] as number
-    const number = this.#interner.number(slot, value)
+    const number = this.#written(slot, value)
     // Others may have given out numbers, too.
     while ((this.#known[field] as number) <= number) this.#learn(slot, field)
     return number
@@ -255,10 +297,16 @@ export class Layout {
    * @throws {@link OutsideDomain}
    */
   element(slot: number, element: unknown): number {
-    const number = this.#interner.number(slot, element)
+    const number = this.#written(slot, element)
     const fields = this.elementFields[slot] as Array<number>
     while (fields.length <= number) this.#addElement(slot, fields)
     return fields[number] as number
+  }
+
+  /** The field of an element that has one. Unlike {@link element}, it does not record insertion orders. */
+  knownElement(slot: number, element: unknown): number | undefined {
+    const number = this.#interner.number(slot, element, true)
+    return number < 0 ? undefined : this.elementFields[slot]![number]
   }
 
   /** Gives the next element of a set or a bag its field. */

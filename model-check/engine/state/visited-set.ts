@@ -47,7 +47,6 @@ const LAST_LOAD = 0.95
 
 /** A set of fingerprints is in so many segments, as a power of two. */
 const SEGMENTS_LOG2 = 6
-const SMALLEST_LOG2 = Math.max(1, VISITED_LOG2 - SEGMENTS_LOG2)
 /** Segments double at loads from this one on, each at another: so they do not all grow at the same time. */
 const LEAST_LOAD = 0.65
 const SPREAD = 0.2
@@ -83,12 +82,13 @@ export class FingerprintSet implements VisitedSet {
   constructor(memory: Memory, numbered: boolean, expected = 0) {
     this.#memory = memory
     this.#expected = expected
+    const log2 = Math.max(1, VISITED_LOG2 - SEGMENTS_LOG2)
     this.#segments = Array.from({ length: 2 ** SEGMENTS_LOG2 }, (_, index) => ({
-      table: memory.words(2 * 2 ** SMALLEST_LOG2),
-      numbers: numbered ? memory.words(2 ** SMALLEST_LOG2) : undefined,
-      log2: SMALLEST_LOG2,
+      table: memory.words(2 * 2 ** log2),
+      numbers: numbered ? memory.words(2 ** log2) : undefined,
+      log2,
       count: 0,
-      room: this.#roomAt(index, SMALLEST_LOG2),
+      room: this.#roomAt(index, log2),
     }))
   }
 

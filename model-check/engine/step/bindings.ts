@@ -8,10 +8,11 @@ import type { DependentParameters, Each, Parameter, Parameters } from "../../../
 import { isEach, isParameter } from "../../../src/model/definition.ts"
 import { enumerate } from "../../../src/model/domain.ts"
 import { encode } from "../../../src/model/encoding.ts"
-import { DomainNotEnumerable, InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
+import { type Asked, DomainNotEnumerable, InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
 import { standsForValue } from "../../../src/model/sampled.ts"
 import { show } from "../../../src/model/show.ts"
 import { placeOf } from "../../../src/model/user-code.ts"
+import { OrderAudit } from "../ask/order-audit.ts"
 import { BindingFailed } from "../ask/question.ts"
 import { matcher } from "../ask/recorder.ts"
 import type { Layout } from "../state/layout.ts"
@@ -22,6 +23,8 @@ export type Admit = (value: unknown) => void
 
 /** Arguments, by name. */
 export type Bound = { readonly [name: string]: unknown }
+
+type Domain = ReadonlyArray<unknown> | Each<unknown>
 
 /** One argument: its value, and the field of the set's element that it is, or -1. */
 interface Argument {
@@ -45,6 +48,19 @@ const NO_MEMBERS: ReadonlyArray<number> = []
 const MOST_BINDINGS = 1_000_000
 
 const pathOf = ({ keys = [], variable }: Each<unknown>): ReadonlyArray<string> => [variable, ...keys.map(String)]
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+
+/** Records the insertion orders in values of a parameter. */
+const observe = ({ orders }: Layout, parameter: string, values: ReadonlyArray<unknown>): void => {
+  for (const value of values.filter(isObject)) orders.observe(orders.at([parameter]), snapshot(value))
+}
+
+/** Makes arguments inputs of the order audit, if their parameter's orders are recorded. */
+const track = ({ orders }: Layout, parameter: string, values: Row): void => {
+  if (!orders.has(parameter)) return
+  for (const { value } of values) if (isObject(value)) orders.parameters.set(value, orders.at([parameter]))
+}
 
 /**
  * All rows of arguments for parameters that have domains of their own; more come whenever a set gains an element.
@@ -78,8 +94,12 @@ const combinations = (
   }
   for (const [name, parameter] of Object.entries(parameters)) {
     if (!isEach(parameter)) {
-      const given = enumerate(parameter as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
+      const what = `parameter ${name} of ${of}`
+      const given = enumerate(parameter as ReadonlyArray<unknown>, what)
       const values = given.map((value): Argument => ({ value: snapshot(value), field: -1 }))
+      // Values that differ only in insertion order become one argument.
+      if (Array.isArray(parameter) && given.length < parameter.length) observe(layout, what, parameter)
+      track(layout, what, values)
       areCopies &&= !given.some(holdsSnapshot)
       domains.push([name, values])
       const standsFor = standsForValue(parameter)
@@ -160,13 +180,13 @@ const ask = (what: string, domainOf: (others: Bound) => unknown, others: Bound):
   }
 }
 
-/** The domain of a dependent parameter: the values of it, or the set that it ranges over. */
-export const domainOf = (
+/** The domain of a dependent parameter: its values, which may repeat, or the set that it ranges over. */
+const listedDomain = (
   of: string,
   name: string,
   dependent: (others: Bound) => unknown,
   others: Bound,
-): ReadonlyArray<unknown> | Each<unknown> => {
+): Domain => {
   const what = `the parameter ${name} of ${of}`
   const [once, again] = [0, 1].map(() => {
     const domain = ask(what, dependent, others)
@@ -176,8 +196,11 @@ export const domainOf = (
       }; return a list of values, a finite Schema, or each(…)`
       throw new InvalidDefinition({ reason })
     }
-    return isEach(domain) ? domain : enumerate(domain as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
-  }) as [ReadonlyArray<unknown> | Each<unknown>, ReadonlyArray<unknown> | Each<unknown>]
+    if (isEach(domain)) return domain
+    return Array.isArray(domain)
+      ? [...domain]
+      : enumerate(domain as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
+  }) as [Domain, Domain]
   if (encode(once) !== encode(again)) {
     const reason = `${what} returned two different domains for ${
       show(others)
@@ -185,6 +208,44 @@ export const domainOf = (
     throw new InvalidDefinition({ reason })
   }
   return once
+}
+
+/** The same without repetitions. */
+export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
+  const domain = listedDomain(of, name, dependent, others)
+  return isEach(domain) ? domain : enumerate(domain, `parameter ${name} of ${of}`)
+}
+
+/**
+ * Submits the call of a dependent parameter's function to the order audit.
+ *
+ * @param row - the arguments in `asked`.
+ */
+const auditDomain = (
+  layout: Layout,
+  audit: OrderAudit,
+  asked: Asked,
+  row: Row,
+  domainFor: (others: Bound) => Domain,
+): void => {
+  const { orders } = layout
+  const locations = row.map(({ field, value }) =>
+    field >= 0 ? layout.location(layout.slotOf[field]!) : orders.parameters.get(value)
+  )
+  if (locations.every((location) => location === undefined)) return
+  const resultFor = (others: Bound): string => {
+    const domain = domainFor(others)
+    if (isEach(domain)) return encode(domain)
+    observe(layout, asked.name, domain)
+    return encode(new Set(domain))
+  }
+  audit.check<string>({
+    asked,
+    result: resultFor(asked.parameters),
+    inputs: (add) =>
+      Object.entries(asked.parameters).forEach(([name, value], at) => locations[at] && add(name, value, locations[at])),
+    repeat: (substitutes) => resultFor({ ...asked.parameters, ...Object.fromEntries(substitutes) }),
+  })
 }
 
 /**
@@ -238,6 +299,7 @@ export const bind = (
   /** Those that had no value yet, whatever the others were. */
   const empty = new Set(dependent)
   let isAsked = false
+  const audit = new OrderAudit(layout.orders)
   const areIndependentCopies = combinations(
     layout,
     of,
@@ -247,7 +309,11 @@ export const bind = (
       isAsked = true
       const others = argumentsOf(row)
       const domains = dependent.map((name) => {
-        const domain = domainOf(of, name, parameters[name] as (others: Bound) => unknown, others)
+        const domainFor = (others: Bound) =>
+          listedDomain(of, name, parameters[name] as (others: Bound) => unknown, others)
+        const domain = domainFor(others)
+        const asked: Asked = { kind: "declaration", name: `parameter ${name} of ${of}`, parameters: others }
+        auditDomain(layout, audit, asked, row, domainFor)
         if (isEach(domain) || domain.length > 0) empty.delete(name)
         return [name, domain] as const
       })

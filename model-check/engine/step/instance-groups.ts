@@ -71,8 +71,7 @@ export class InstanceGroups {
     if (!isOn) return
     const ungated = instances.keys().filter((number) => (instances[number] as Instance).members.length === 0)
     for (const [action, numbers] of Map.groupBy(ungated, (number) => (instances[number] as Instance).action)) {
-      // Class instances in arguments are checked for mutation after each call, which a shared call would not do.
-      if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => holdsInstance(this.#argumentsOf(one)))) continue
+      if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => this.#needsOwnCall(one))) continue
       this.#roots.set(action, this.#add({ action, root: new Part(), room: MAX_SPLITS * numbers.length }, numbers))
     }
   }
@@ -148,6 +147,13 @@ export class InstanceGroups {
     })
   }
 
+  /** A shared call would neither check class instances for mutation, nor try other orders of an argument. */
+  #needsOwnCall(instance: number): boolean {
+    const args = this.#argumentsOf(instance)
+    const { parameters } = this.#transitions.layout.orders
+    return holdsInstance(args) || (parameters.size > 0 && Object.values(args).some((value) => parameters.has(value)))
+  }
+
   #argumentsOf(instance: number): Bound {
     return (this.#transitions.instances[instance] as Instance).question.asked.parameters
   }
@@ -205,9 +211,7 @@ export class InstanceGroups {
     for (let at = 0; at < log.length; at += 2) {
       const field = (log[at] as number) >> 1
       if (field < 0) continue
-      const number = log[at + 1] as number
-      const isValue = layout.valueField[layout.slotOf[field] as number] === field
-      const value = isValue ? layout.value(field, number) : number > 0 && layout.elementOf(field)
+      const value = layout.content(field, log[at + 1] as number)
       if (typeof value === "object" && value !== null) return true
     }
     return false

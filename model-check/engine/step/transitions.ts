@@ -12,6 +12,7 @@ import type { Asked } from "../../../src/model/errors.ts"
 import { isFair } from "../../../src/model/fair-group.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/numbers.ts"
+import { isOrderIndependent } from "../../../src/model/order-independent.ts"
 import { requireSupportedRuntime } from "../../../src/model/runtime-support.ts"
 import { show } from "../../../src/model/show.ts"
 import { type Slot, slots } from "../../../src/model/slot.ts"
@@ -22,6 +23,7 @@ import { type Asker, type Question, Questions, type Says } from "../ask/question
 import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { Equivariance } from "../reduce/equivariance.ts"
+import { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Interner } from "../state/interner.ts"
 import { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
@@ -76,7 +78,8 @@ export const compile = (
 ): Transitions => {
   requireSupportedRuntime()
   const all = slots(model.variables)
-  const questions = new Questions(new Layout(all, seed, memory, interner?.(all, memory)), asker)
+  const orders = asker.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model))
+  const questions = new Questions(new Layout(all, seed, memory, interner?.(all, memory), orders), asker)
   if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric, model.actions)
   return new Transitions(questions, model)
 }
@@ -291,10 +294,11 @@ export class Transitions implements KnownByOutcome {
     // A view that is returned is read in the update, and a function of what is there is called, so it belongs to the run.
     const outcome = this.questions.run(
       asked,
-      () => this.outcomeOfUpdate(action, asked, this.call(action, asked.parameters)),
+      () =>
+        this.outcomeOfUpdate(action, asked, this.call(action, this.questions.recorder.argumentsOf(asked.parameters))),
     )
     // No table is built for a direct instance, so its writes are of no use.
-    if (instance.question.direct) return outcome
+    if (instance.question.direct || this.questions.isTrial) return outcome
     const written = this.outcomes[outcome] as Written
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
     for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at] as number)
@@ -316,7 +320,9 @@ export class Transitions implements KnownByOutcome {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
     this.updates.write(asked, returned, writes)
-    for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
+    if (!this.questions.isTrial) {
+      for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
+    }
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)
   }
 

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { ImpureFunction, InputMutated, isModelError, NeverEqual } from "../../../src/model/errors.ts"
+import { ImpureFunction, InputMutated, isModelError, NeverEqual, OrderDependent } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { ALLOWED, DISABLED } from "../abi.ts"
 import type { Question } from "../ask/question.ts"
@@ -40,7 +40,7 @@ export class TreeAbandoned extends Error {
 /** Whether an error comes from a call that would throw it again. Impurity is detected only by sampling. */
 export const isRepeatable = (error: unknown): boolean =>
   isModelError(error) && "asked" in error &&
-  !(error instanceof ImpureFunction || error instanceof NeverEqual || error instanceof InputMutated)
+  ![ImpureFunction, NeverEqual, InputMutated, OrderDependent].some((kind) => error instanceof kind)
 
 const NEEDS_GRAPH = "symbolic search does not build the state graph"
 const READS_TOO_MUCH = "it reads too much of the state for symbolic search"

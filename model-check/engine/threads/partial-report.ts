@@ -7,6 +7,7 @@ import type { Found } from "../check/checks.ts"
 import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { PortableOrders } from "../state/insertion-orders.ts"
 import type { FarTraces } from "./far-traces.ts"
 import { nameOf, type PortableTrace, portableTraceTo, retrace } from "./portable-trace.ts"
 import { knownIn, type portable } from "./portable.ts"
@@ -21,6 +22,8 @@ export interface Counts
   readonly milestones: ReadonlySet<string>
   readonly tested: ReadonlySet<string>
   readonly premises: ReadonlyMap<string, boolean>
+  /** Absent from the checkpoints of 0.4.0 and before. */
+  readonly orders?: PortableOrders
 }
 
 /** What decides a property, as every thread understands it. */
@@ -43,7 +46,8 @@ export const countsOf = (exploration: Exploration, progress: Progress): Counts =
   const { checks: { predicates: { premises, tested } }, counts: { outside, stuttering }, findings, transitions } =
     exploration
   const milestones = findings.withWarnings(transitions.milestones)
-  return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises }
+  const orders = transitions.layout.orders.portable()
+  return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises, orders }
 }
 
 /** What it has found out. */
@@ -107,7 +111,7 @@ export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
 /** Enters what another search has counted, as if this one had. */
 export const enter = (
   exploration: Exploration,
-  { coverage, depth, milestones, premises, tested, ...counts }: Counts,
+  { coverage, depth, milestones, orders, premises, tested, ...counts }: Counts,
 ): void => {
   for (const count of ["distinct", "generated", "outside", "stuttering"] as const) {
     exploration.counts[count] += counts[count]
@@ -118,4 +122,5 @@ export const enter = (
   for (const milestone of milestones) transitions.milestones.add(milestone)
   for (const property of tested) predicates.tested.add(property)
   for (const [property, isTrue] of premises) if (isTrue) predicates.premises.set(property, true)
+  if (orders !== undefined) transitions.layout.orders.merge(orders)
 }

@@ -90,8 +90,8 @@ export class LassoFinder {
         this.#goals.push({
           property,
           kind,
-          holds: predicate(asked, (s) => holds(s, parameters)),
-          after: after && predicate(asked, (s) => after(s, parameters)),
+          holds: predicate(asked, (s) => holds(s, questions.recorder.argumentsOf(parameters))),
+          after: after && predicate(asked, (s) => after(s, questions.recorder.argumentsOf(parameters))),
         })
       })
     }

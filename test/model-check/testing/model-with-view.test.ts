@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { commandsOf } from "../../../model-check/testing/commands.ts"
+import { type Acting, commandsOf } from "../../../model-check/testing/commands.ts"
 import { conforms } from "../../../model-check/testing/conformance.ts"
 import { commands } from "../../../model-check/testing/fast-check/commands.ts"
 import { objectOf } from "../../../model-check/testing/model-object.ts"
@@ -29,17 +29,18 @@ describe.each([
     send: (real: typeof initial) => ({ sent: real.sent = (real.sent + 1) % modulus }),
     acknowledge: (real: typeof initial) => ({ acknowledged: real.acknowledged = real.sent }),
   }
+  const acting: Acting<typeof stopAndWait.variables, Record<keyof typeof actions, {}>, typeof initial> = actions
 
   it("in commands", async () => {
     const property = fc.asyncProperty(
-      commands(stopAndWait, actions),
+      commands(stopAndWait, acting),
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...initial } }), sequence),
     )
     expect((await fc.check(property, { numRuns: 3 })).failed).toBe(fails)
   })
 
   it("in commandsOf", async () => {
-    const { begin, command } = commandsOf(stopAndWait, actions)
+    const { begin, command } = commandsOf(stopAndWait, acting)
     const run = fc.asyncModelRun(() => ({ model: begin(), real: { ...initial } }), [0, 1, 2, 3].map(command))
     expect(await run.then(() => false, () => true)).toBe(fails)
   })

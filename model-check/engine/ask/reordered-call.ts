@@ -1,0 +1,78 @@
+/**
+ * Repeats a question's call on reordered values, for the order audit.
+ *
+ * In another order, a function may read other fields: a search through a `Set` may stop later. A trial is valid only
+ * in states that agree on those fields too, so the decision tree must learn them along with the original reads.
+ *
+ * @module
+ */
+import type { Asked } from "../../../src/model/errors.ts"
+import type { Layout } from "../state/layout.ts"
+import type { Location } from "../state/location.ts"
+import type { AuditedCall } from "./order-audit.ts"
+import type { Recorder } from "./recorder.ts"
+
+/** A read (`2 · field + side`), the key of an intermediate value, or the name of a parameter. */
+export type Input = number | string
+
+/** The call that a recorder has just logged. */
+export class ReorderedCall implements AuditedCall<Input> {
+  readonly asked: Asked
+  readonly result: number
+  readonly #layout: Layout
+  readonly #recorder: Recorder
+  readonly #call: () => number
+  /** The original log, once a trial has replaced it, and the reads of trials that deviated from it. */
+  #log: ReadonlyArray<number> | undefined
+  #deviating: Set<number> | undefined
+
+  constructor(layout: Layout, recorder: Recorder, asked: Asked, result: number, call: () => number) {
+    this.#layout = layout
+    this.#recorder = recorder
+    this.asked = asked
+    this.result = result
+    this.#call = call
+  }
+
+  inputs(add: (key: Input, value: unknown, location: Location) => void): void {
+    const layout = this.#layout
+    const { intermediates, log } = this.#recorder
+    // Most trials read what the original call has read.
+    if (this.#log !== undefined && this.#deviating === undefined) return
+    for (let at = 0; at < log.length; at += 2) {
+      const [read, number] = [log[at]!, log[at + 1]!]
+      const value = read < 0 ? undefined : layout.content(read >> 1, number)
+      if (typeof value === "object" && value !== null) add(read, value, layout.location(layout.slotOf[read >> 1]!))
+    }
+    for (const { field, key, value } of intermediates) add(key, value, layout.location(layout.slotOf[field]!))
+    if (layout.orders.parameters.size === 0) return
+    for (const [name, value] of Object.entries(this.asked.parameters)) {
+      const location = layout.orders.parameters.get(value)
+      if (location !== undefined) add(name, value, location)
+    }
+  }
+
+  repeat(substitutes: ReadonlyMap<Input, unknown>): number {
+    const { log } = this.#recorder
+    const original = this.#log ??= [...log]
+    this.#recorder.substitutes = substitutes
+    try {
+      return this.#call()
+    } finally {
+      this.#recorder.substitutes = undefined
+      for (let at = 0; at < log.length; at += 2) {
+        if (log[at] !== original[at]) (this.#deviating ??= new Set()).add(log[at]!)
+      }
+    }
+  }
+
+  /** Restores the original log, and returns the reads and marks that only trials have made. */
+  finish(): ReadonlyArray<number> {
+    if (this.#log === undefined) return []
+    const { log } = this.#recorder
+    log.length = 0
+    for (const entry of this.#log) log.push(entry)
+    for (let at = 0; at < log.length; at += 2) this.#deviating?.delete(log[at]!)
+    return [...this.#deviating ?? []]
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Chooses the reorderings on which a call is repeated. The choice is deterministic.
+ *
+ * @module
+ */
+import type { Container, Reordering } from "../state/reordering.ts"
+
+/** The number of random reorderings in a sample, and the most rotations. */
+const SAMPLE = 16
+/** A sample has all orders of each container up to this size. */
+const SMALL = 4
+
+const positions = (size: number): Array<number> => [...Array(size).keys()]
+
+/** The permutation that `pick` selects, given the number of choices at each step. All zeros select the identity. */
+const picked = (size: number, pick: (choices: number) => number): ReadonlyArray<number> => {
+  const permutation = positions(size)
+  for (let at = 0; at < size - 1; at++) {
+    const other = at + pick(size - at)
+    ;[permutation[at], permutation[other]] = [permutation[other]!, permutation[at]!]
+  }
+  return permutation
+}
+
+const reorderingOf = (
+  containers: ReadonlyArray<Container>,
+  permute: (size: number) => ReadonlyArray<number>,
+): Reordering => {
+  const reordering = new Map<Container, ReadonlyArray<number>>()
+  for (const container of containers) {
+    const permutation = permute(container.size)
+    if (permutation.some((from, to) => from !== to)) reordering.set(container, permutation)
+  }
+  return reordering
+}
+
+/** The number of combinations of orders; it may be `Infinity`. */
+export const countOrders = (containers: ReadonlyArray<Container>): number =>
+  containers.reduce((count, { size }) => positions(size).reduce((count, at) => count * (at + 1), count), 1)
+
+/** Reverses every container, which changes its first entry, its last entry, and the order of every pair. */
+export const reversed = (containers: ReadonlyArray<Container>): Reordering =>
+  reorderingOf(containers, (size) => positions(size).toReversed())
+
+/** Shuffles every container independently. */
+export const shuffled = (containers: ReadonlyArray<Container>, seed: number): Reordering => {
+  let state = Math.imul(seed, 0x9e3779b1)
+  const pick = (choices: number): number => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
+    return Math.floor(state / 2 ** 32 * choices)
+  }
+  return reorderingOf(containers, (size) => picked(size, pick))
+}
+
+/** Copies the containers of a reordering without changing their orders. */
+export const unpermuted = (reordering: Reordering): Reordering =>
+  new Map(reordering.keys().map((container) => [container, positions(container.size)]))
+
+/**
+ * All other combinations of orders if there are at most `limit`; otherwise a sample.
+ *
+ * @param containers - the list may grow at its end, since a reordered call may read further values.
+ */
+export function* reorderings(
+  containers: () => ReadonlyArray<Container>,
+  limit: number,
+  seed: number,
+): Iterable<Reordering> {
+  // The index is a mixed-radix number, in which later containers are the higher digits.
+  for (let index = 1; countOrders(containers()) <= limit; index++) {
+    if (index >= countOrders(containers())) return
+    let rest = index
+    const digit = (radix: number): number => {
+      const value = rest % radix
+      rest = (rest - value) / radix
+      return value
+    }
+    yield reorderingOf(containers(), (size) => picked(size, digit))
+  }
+  yield reversed(containers())
+  if (limit < SAMPLE) return
+  for (const one of containers().filter(({ size }) => size <= SMALL).slice(0, SAMPLE)) {
+    yield* reorderings(() => [one], Infinity, seed)
+  }
+  for (let shift = 1; shift <= SAMPLE && containers().some(({ size }) => size > shift); shift++) {
+    yield reorderingOf(containers(), (size) => positions(size).map((at) => (at + shift) % size))
+  }
+  for (let sample = 0; sample < SAMPLE; sample++) yield shuffled(containers(), seed + sample)
+}

@@ -1,0 +1,256 @@
+/**
+ * Decides whether it is sound that the identity of a state ignores insertion order.
+ *
+ * Functions receive the first copy of each value. That is wrong only if two things come together: a location *varies*
+ * (the same keys are written there in two orders), and some result depends on the order at that location. The first is
+ * observed on every write. The second is found by *trials*, calls on reordered values (`ask/order-audit.ts`), which
+ * yield rules of two kinds: if these locations vary, then a result is ambiguous, or then another location varies too.
+ *
+ * Orders and rules only accumulate, so it does not matter which comes first, or in which thread.
+ *
+ * @module
+ */
+import { type Asked, OrderDependent } from "../../../src/model/errors.ts"
+import { type Instances, knownInstances, plainOf } from "../../../src/model/instance.ts"
+import { locationOf, noteLocation } from "../../../src/model/lasting.ts"
+import { isPlain } from "../../../src/model/plain.ts"
+import type { Memory } from "../memory.ts"
+import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
+import { holdsInstance } from "./snapshot.ts"
+
+/** A function whose result changes with the order of a container. */
+export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
+
+/** If all premises vary, then so does the target, or the dependence is an error. */
+interface Rule<L> {
+  readonly premises: ReadonlyArray<L>
+  readonly target?: L | undefined
+  readonly dependence?: Dependence | undefined
+}
+
+/** The orders and rules of one search, for other threads and for checkpoints. */
+export interface PortableOrders {
+  readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders">>
+  readonly rules: ReadonlyArray<Rule<Location["path"]>>
+}
+
+/** At most this many orders of a location are portable. */
+const MAX_PORTABLE = 1_024
+/** The size of a rule, in bytes. */
+const RULE = 300
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+
+const isSameList = (one: ReadonlyArray<string>, other: ReadonlyArray<string>): boolean => {
+  if (one.length !== other.length) return false
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false
+  return true
+}
+
+const kindOf = (container: object, { keysChange }: Location): ContainerKind => {
+  if (!isPlain(container)) return "collection"
+  const types = new Set(Object.values(container).filter((value) => value !== null).map((value) => typeof value))
+  return "_tag" in container || types.size > 1 ? "struct" : keysChange ? "collection" : "table"
+}
+
+/** Arguments may hold class instances, which cannot be sent. */
+const withoutArguments = ({ kind, name }: Asked): Asked => ({ kind, name, parameters: {} })
+
+/** The insertion orders of a model and of the models that it refines. */
+export class InsertionOrders {
+  /** During a trial: the locations to which it has written another order. A trial's orders are hypothetical. */
+  reordered: Set<Location> | undefined
+  /** False for a model that is known not to depend on insertion order. */
+  readonly isOn: boolean
+  /** The highest rank of any location. */
+  rank = 0
+  /** Makes the error for an ambiguous result. */
+  errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
+  /** The arguments that may stand for several orders, with their locations. */
+  readonly parameters = new Map<unknown, Location>()
+
+  readonly #memory: Memory
+  readonly #roots = new Map<string, Location>()
+  /** The rules with a premise that does not vary yet. */
+  readonly #rules = new Map<string, Rule<Location>>()
+  readonly #instances = new Map<string, Instances>()
+  #models = 0
+  #ambiguous: Dependence | undefined
+
+  constructor(memory: Memory, isOn = true) {
+    this.#memory = memory
+    this.isOn = isOn
+  }
+
+  /** Whether some location has a collection, or varies. */
+  get isWatching(): boolean {
+    return this.rank === RANKS.collection
+  }
+
+  /** A prefix for the slot names of one more model. All but the first are abstract. */
+  nextPrefix(): string {
+    return this.#models++ === 0 ? "" : `abstract model ${this.#models - 1}'s `
+  }
+
+  /** Says how to convert the class instances of a slot. Its location is created only once it holds an object. */
+  declare(name: string, instances: Instances): void {
+    if (instances !== knownInstances) this.#instances.set(name, instances)
+  }
+
+  /** Whether a slot or a parameter has a location. */
+  has(name: string): boolean {
+    return this.#roots.has(name)
+  }
+
+  /** The location at a path that starts with the name of a slot or a parameter. */
+  at([name, ...keys]: Location["path"]): Location {
+    const instances = this.#instances.get(name!) ?? knownInstances
+    const root = this.#roots.get(name!) ?? new Location([name!], ownerOf(this.#memory, instances))
+    this.#roots.set(name!, root)
+    return keys.reduce((location, key) => location.child(key), root)
+  }
+
+  /**
+   * Records the orders in a value that is written to a location.
+   *
+   * @throws OrderDependent
+   */
+  observe(location: Location, value: object): void {
+    this.#visit(location, value)
+    this.#assertUnambiguous()
+  }
+
+  /**
+   * Adds a rule.
+   *
+   * @throws OrderDependent
+   */
+  add(rule: Rule<Location>): void {
+    const key = `${rule.premises.map(({ id }) => id).join()} ${rule.target?.id}`
+    if (this.#rules.has(key)) return
+    this.#memory.entry(this.#rules, RULE)
+    this.#rules.set(key, rule)
+    this.#apply(key, rule)
+    this.#assertUnambiguous()
+  }
+
+  portable(): PortableOrders {
+    return {
+      locations: this.#roots.values().flatMap((root) => root.all())
+        .filter(({ orders, varies }) => varies || orders.size > 0)
+        .map(({ orders, path, varies }) => ({ path, varies, orders: new Map(orders.entries().take(MAX_PORTABLE)) }))
+        .toArray(),
+      rules: Array.from(this.#rules.values(), ({ dependence, premises, target }) => ({
+        premises: premises.map(({ path }) => path),
+        target: target?.path,
+        dependence: dependence && { ...dependence, asked: withoutArguments(dependence.asked) },
+      })),
+    }
+  }
+
+  /**
+   * Adds the orders and rules of another search of the same model.
+   *
+   * @throws OrderDependent
+   */
+  merge({ locations, rules }: PortableOrders): void {
+    if (!this.isOn) return
+    for (const { orders, path, varies } of locations) {
+      const location = this.at(path)
+      if (varies) this.#vary(location)
+      for (const [keys, order] of orders) this.#compare(location, keys, order)
+    }
+    for (const { dependence, premises, target } of rules) {
+      this.add({ premises: premises.map((path) => this.at(path)), target: target && this.at(target), dependence })
+    }
+    this.#assertUnambiguous()
+  }
+
+  /** It throws again on every later write, in case a user's function has caught the error. */
+  #assertUnambiguous(): void {
+    if (this.#ambiguous !== undefined) throw this.errorOf(this.#ambiguous)
+  }
+
+  #visit(location: Location, value: object): void {
+    // Most written values are new containers of old parts.
+    if (locationOf(value) === location.id) return
+    if (Array.isArray(value)) this.#visitAll(location, value)
+    else if (isPlain(value)) {
+      const variant = location.variant(value)
+      const keys = Object.keys(value)
+      this.#note(variant, value, keys)
+      for (const key of keys) {
+        const part = value[key]
+        if (isObject(part)) this.#visit(variant.child(key), part)
+      }
+    } else if (value instanceof Set || value instanceof Map) {
+      if (!location.varies || location.kind !== "collection") {
+        this.#note(location, value, Array.from(value.keys(), location.owner.encode))
+      }
+      this.#visitAll(location, value.keys())
+      if (value instanceof Map) this.#visitAll(location, value.values())
+    } else if (!(value instanceof Date)) this.#visitInstance(location, value)
+    if (this.reordered === undefined) noteLocation(value, location.id)
+  }
+
+  #visitAll(location: Location, items: Iterable<unknown>): void {
+    for (const item of items) if (isObject(item)) this.#visit(location.child(ITEM), item)
+  }
+
+  /** Converting a new instance is slow. Its snapshot was visited before, so it is known whether there is a need. */
+  #visitInstance(location: Location, instance: object): void {
+    const isSnapshot = holdsInstance(instance)
+    if (!isSnapshot && location.rank < RANKS.collection && !location.variant(instance).hasNested) return
+    const plain = isSnapshot ? plainOf(instance) : location.owner.instances(instance).plain
+    if (isObject(plain)) this.#visit(location, plain)
+  }
+
+  #note(location: Location, container: object, keys: ReadonlyArray<string>): void {
+    const { lastKeys } = location
+    if (lastKeys !== undefined && isSameList(lastKeys, keys)) return
+    if (this.reordered === undefined) {
+      location.keysChange ||= lastKeys !== undefined && lastKeys.length !== keys.length
+      location.lastKeys = keys
+      if (keys.length > 1 && location.kind !== "collection") this.#classify(location, kindOf(container, location))
+    }
+    if (keys.length < 2 || location.varies) return
+    this.#compare(location, JSON.stringify(keys.toSorted()), JSON.stringify(keys))
+  }
+
+  #classify(location: Location, kind: ContainerKind): void {
+    location.kind = kind
+    for (let above = location.parent; above !== undefined; above = above.parent) above.hasNested = true
+    this.#raise(location, RANKS[kind])
+  }
+
+  #compare(location: Location, keys: string, order: string): void {
+    const known = location.orders.get(keys)
+    if (known === order || location.varies) return
+    if (this.reordered !== undefined) this.reordered.add(location)
+    else if (known !== undefined) this.#vary(location)
+    else {
+      this.#memory.entry(location.orders, keys.length + order.length)
+      location.orders.set(keys, order)
+    }
+  }
+
+  #raise(location: Location, rank: number): void {
+    for (let at: Location | undefined = location; at !== undefined; at = at.parent) at.rank = Math.max(at.rank, rank)
+    this.rank = Math.max(this.rank, rank)
+  }
+
+  #vary(location: Location): void {
+    if (location.varies) return
+    location.varies = true
+    location.orders.clear()
+    this.#raise(location, RANKS.collection)
+    for (const [key, rule] of this.#rules) this.#apply(key, rule)
+  }
+
+  #apply(key: string, { dependence, premises, target }: Rule<Location>): void {
+    if (!premises.every(({ varies }) => varies)) return
+    this.#rules.delete(key)
+    if (target !== undefined) this.#vary(target)
+    this.#ambiguous ??= dependence
+  }
+}

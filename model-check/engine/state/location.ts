@@ -1,0 +1,115 @@
+/**
+ * Locations: the paths into the values of a slot, with the insertion orders that were seen there.
+ *
+ * A *container* is a `Set`, a `Map` or a plain object. All items of an array, `Set` or `Map` share one location, and
+ * each variant of a tagged union has its own.
+ *
+ * @module
+ */
+import { encoder } from "../../../src/model/encoding.ts"
+import type { Instances } from "../../../src/model/instance.ts"
+import type { Memory } from "../memory.ts"
+
+/**
+ * The kinds of containers, from the least to the most likely to be iterated:
+ *
+ * - `struct`: a tagged object, or one with values of several types;
+ * - `table`: any other object that always has the same keys;
+ * - `collection`: a `Set`, a `Map`, or a table whose keys change.
+ */
+export type ContainerKind = "struct" | "table" | "collection"
+
+/** How urgently a location needs trials, by its kind. One that varies ranks as a collection. */
+export const RANKS: { readonly [kind in ContainerKind]: number } = { struct: 1, table: 2, collection: 3 }
+
+/** The path segment of the items of a container. */
+export const ITEM = "[]"
+/** Starts the path segment of a variant. */
+const VARIANT = "#"
+
+/** Further keys and deeper levels share a location, so that large and recursive values have few. */
+const MAX_CHILDREN = 64
+const MAX_DEPTH = 12
+
+/** The size of a location, in bytes. */
+const LOCATION = 400
+
+let locations = 0
+
+/** What the locations of one slot share. */
+export interface Owner {
+  readonly memory: Memory
+  readonly instances: Instances
+  readonly encode: (value: unknown) => string
+}
+
+/** One path into the values of a slot or a parameter. */
+export class Location {
+  /** Unique in this thread. */
+  readonly id = ++locations
+  /** The same in every thread. */
+  readonly path: ReadonlyArray<string>
+  readonly parent: Location | undefined
+  readonly owner: Owner
+  /** Undefined until a container with several keys is seen here. */
+  kind: ContainerKind | undefined
+  /** Whether the same keys can occur here in different orders. */
+  varies = false
+  /** The highest rank of this location and those below it. */
+  rank = 0
+  /** Whether a location below has a kind. */
+  hasNested = false
+  /** The keys that were seen last, and whether there were others before. */
+  lastKeys: ReadonlyArray<string> | undefined
+  keysChange = false
+  /** Until it varies: the order of each set of keys. */
+  readonly orders = new Map<string, string>()
+  readonly children = new Map<string, Location>()
+  #variants: Map<string, Location> | undefined
+
+  constructor(path: ReadonlyArray<string>, owner: Owner, parent?: Location) {
+    owner.memory.take(LOCATION)
+    this.path = path
+    this.owner = owner
+    this.parent = parent
+  }
+
+  /** The path for messages, such as `network[].message.votes`. */
+  get name(): string {
+    return this.path.filter((key) => !key.startsWith(VARIANT)).join(".").replaceAll(`.${ITEM}`, ITEM)
+  }
+
+  child(key: string): Location {
+    const known = this.children.get(key)
+    if (known !== undefined) return known
+    if (this.path.length >= MAX_DEPTH) return this
+    if (this.children.size >= MAX_CHILDREN && key !== ITEM) return this.child(ITEM)
+    const child = new Location([...this.path, key], this.owner, this)
+    this.children.set(key, child)
+    return child
+  }
+
+  /** The location of a plain object that is stored here: this one, or that of its variant. */
+  variant(value: object): Location {
+    // A view of the state throws on an undeclared key.
+    const _tag = "_tag" in value ? value._tag : undefined
+    if (typeof _tag !== "string") return this
+    const variants = this.#variants ??= new Map<string, Location>()
+    let variant = variants.get(_tag)
+    if (variant === undefined) variants.set(_tag, variant = this.child(VARIANT + _tag))
+    return variant
+  }
+
+  /** This location and all below it. */
+  *all(): Iterable<Location> {
+    yield this
+    for (const child of this.children.values()) yield* child.all()
+  }
+}
+
+/** The owner of values whose class instances are converted by `instances`. */
+export const ownerOf = (memory: Memory, instances: Instances): Owner => ({
+  memory,
+  instances,
+  encode: encoder(instances),
+})
