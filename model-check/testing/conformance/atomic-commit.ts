@@ -57,7 +57,7 @@ interface Workload {
 type Decision = "committed" | "aborted"
 type Case = "commit" | "veto"
 
-const STEPS = 120_000
+const STEPS = 80_000
 const STATES: ReadonlyArray<CommitState> = ["working", "prepared", "committed", "aborted"]
 
 /** Enough milliseconds for three round trips. */
@@ -130,7 +130,8 @@ const scenarioOf =
 
     world.process("kit", async () => {
       const crash = subject.recovers ? [0, 0.1, 0.25] : 0
-      world.setFaults(tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, maxDelay: scale }, settings))
+      const crashInBroadcast = subject.recovers ? [0, 0.25] : 0
+    world.setFaults(tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, crashInBroadcast, maxDelay: scale }, settings))
       void run()
       await sleep(ROUNDS + scale)
       world.endFaults()

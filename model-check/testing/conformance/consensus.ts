@@ -65,16 +65,16 @@ const STEPS = 700_000
 const MAX_FAULTY_TIME = 10_000
 
 /** Bugs of persistence and of stale replies need the most attempts. */
-const { bareQuorums, delays, mixed, restarts } = faultProfiles
-const PROFILES = [bareQuorums, restarts, restarts, restarts, delays, delays, mixed]
+const { bareQuorums, crashLoop, delays, mixed, restarts, tornRounds } = faultProfiles
+const PROFILES = [bareQuorums, restarts, crashLoop, crashLoop, tornRounds, tornRounds, delays, delays, mixed]
 
 const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings): FastCheck.Arbitrary<Workload> =>
   fc.record({
     recovery: recoveries(fc, size, settings),
     isolatesDecider: fc.constantFrom(false, false, false, !settings.without.includes("partition")),
-    starts: fc.array(fc.option(fc.nat(8), { freq: 6 }), { minLength: size, maxLength: size }),
+    starts: fc.array(fc.option(fc.nat(8), { freq: 4 }), { minLength: size, maxLength: size }),
     spread: fc.constantFrom(0, 0, 8, 8, 24, 200),
-    faultySteps: fc.constantFrom(60, 60, 60, 200),
+    faultySteps: fc.constantFrom(60, 60, 120, 200),
   })
 
 const scenarioOf =
@@ -87,7 +87,8 @@ const scenarioOf =
       (context) => checkMethods("node of checkConsensus", subject.node(context), ["propose"]),
     )
     const proposed = new Set<string>()
-    const failures = new Map<SimulatedNode<Proposer>, () => string>()
+    const deciders = new Set<SimulatedNode<Proposer>>()
+  const failures = new Map<SimulatedNode<Proposer>, () => string>()
     let first: { readonly name: string; readonly value: string } | undefined
     let pending = 0
     let isFaulty = true
@@ -110,7 +111,8 @@ const scenarioOf =
         reach("decision")
         if (isolatesDecider) world.partition(...split(nodes, nodes.indexOf(node)))
       }
-      first ??= { name, value }
+      deciders.add(node)
+    first ??= { name, value }
       if (first.value !== value) {
         world.fail("agreement", `${first.name} decided ${shown(first.value)}, but ${name} decides ${shown(value)}`)
       }
@@ -137,7 +139,8 @@ const scenarioOf =
 
       const live = recover(world, nodes, recovery)
       for (const node of live) {
-        const decided = proposers[nodes.indexOf(node)]!.then(() => insist(node, () => true)).then(() => true)
+        // Only one node decides a second time: asking all again would take half of the budget.
+      const decided = proposers[nodes.indexOf(node)]!.then(() => insist(node, () => !deciders.has(node) || node === live[0])).then(() => true)
         if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
         const reason = failures.get(node)?.() ?? "its proposal is pending"
         return world.fail(

@@ -35,7 +35,8 @@ export const tolerated = (profile: FaultProfile, { without }: KitSettings): Faul
   ...profile,
   ...Object.fromEntries([...without, "pause"].map((fault) => [fault, 0])),
   ...without.includes("lost") && { partialBroadcast: 0 },
-  ...without.includes("late") && { lateBroadcast: 0 },
+  ...without.includes("late") && { lateBroadcast: 0, stallingPartition: 0 },
+  ...without.includes("crash") && { crashInBroadcast: 0 },
 })
 
 /** A swarm search of so many steps at the default effort. Executions have no faults until the kit sets some. */

@@ -89,7 +89,8 @@ const PROFILES: ReadonlyArray<FaultProfile> = [
   { late: [0, 0.1] },
   { late: [0.1, 0.3, 0.5], lost: [0, 0.05, 0.2] },
   { partialBroadcast: [0.5, 1], late: [0.1, 0.3] },
-  { crash: [0.01, 0.05, 0.15], late: [0, 0.2], lost: [0, 0.1] },
+  { crash: [0.01, 0.05, 0.15], late: [0, 0.2], lost: [0, 0.1], singleVictim: 0.5 },
+  { crashInBroadcast: [0.05, 0.2], partialBroadcast: [0.2, 0.8], late: 0.1 },
 ]
 
 const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings): FastCheck.Arbitrary<Workload> => {
@@ -240,9 +241,9 @@ const scenarioOf = (
     }
     const duration = length * election / 4
     for (const session of sessions) void runSession(session, duration)
-    // A deposed leader that still serves reads returns the old value now.
+    // A deposed leader that still serves calls reads the old value now, or loses the write.
     if (fault === "failover" && await clients.retry(majority, "write", "x", MAX_FAILOVER)) {
-      void clients.call(target, "read", "x")
+      void clients.call(target, "read", "x").then(() => clients.call(target, "write", "x"))
     }
     await sleep(duration)
   }
@@ -251,7 +252,7 @@ const scenarioOf = (
     await demand(nodes, "write", "x")
     election = Math.max(MIN_ELECTION, world.now)
     const maxDelay = [MIN_ELECTION, election, 3 * election]
-    world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay }, settings))
+    world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay, stallingPartition: 0.5 }, settings))
     for (const phase of phases) await runPhase(phase)
 
     const live = recover(world, nodes, recovery)

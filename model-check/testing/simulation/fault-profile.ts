@@ -28,10 +28,16 @@ export interface FaultProfile {
   readonly pause?: Drawn
   /** Per message: a partition isolates a minority that includes its receiver. */
   readonly partition?: Drawn
+  /** Per partition, also one of `world.partition`: messages wait until it ends, as with TCP, and are not lost. */
+  readonly stallingPartition?: Drawn
   /** Per broadcast: the requests to a minority are lost, which leaves a bare quorum. */
   readonly partialBroadcast?: Drawn
   /** Per broadcast: all its requests are delayed. */
   readonly lateBroadcast?: Drawn
+  /** Per broadcast: its sender crashes, so that the requests reach only a minority, or outlive the restart. */
+  readonly crashInBroadcast?: Drawn
+  /** Per execution: all crashes hit the same node, so that the others live to act on what it forgets. */
+  readonly singleVictim?: Drawn
   /** The longest delay, downtime, pause or partition, in virtual milliseconds. The default is 100. */
   readonly maxDelay?: Drawn
 }
@@ -47,8 +53,11 @@ export const NO_FAULTS: Rates = {
   crash: 0,
   pause: 0,
   partition: 0,
+  stallingPartition: 0,
   partialBroadcast: 0,
   lateBroadcast: 0,
+  crashInBroadcast: 0,
+  singleVictim: 0,
   maxDelay: 100,
 }
 
@@ -58,9 +67,11 @@ export const NO_FAULTS: Rates = {
  *
  * @category Nodes
  */
-export const faultProfiles: Readonly<Record<"bareQuorums" | "restarts" | "delays" | "mixed", FaultProfile>> = {
+export const faultProfiles: Readonly<Record<"bareQuorums" | "restarts" | "crashLoop" | "tornRounds" | "delays" | "mixed", FaultProfile>> = {
   bareQuorums: { partialBroadcast: [0.8, 1], late: [0.1, 0.3], lateBroadcast: [0, 0.3], maxDelay: [20, 200] },
   restarts: { crash: [0.15, 0.3], partialBroadcast: [0, 0.5], late: [0, 0.2], maxDelay: [5, 20] },
+  crashLoop: { crash: [0.4, 0.8], singleVictim: 1, late: [0, 0.25], lateBroadcast: [0, 0.3], maxDelay: [5, 10, 20] },
+  tornRounds: { crashInBroadcast: [0.15, 0.3], singleVictim: 0.3, partialBroadcast: [0.5, 1], late: [0, 0.1], maxDelay: 30 },
   delays: { late: [0.3, 0.5], lateBroadcast: [0, 0.3], partialBroadcast: [0, 0.3], maxDelay: [30, 100, 300, 3_000] },
   mixed: {
     lost: [0, 0.1, 0.3],
@@ -68,6 +79,7 @@ export const faultProfiles: Readonly<Record<"bareQuorums" | "restarts" | "delays
     crash: [0, 0, 0.05, 0.15],
     pause: [0, 0, 0.05],
     partition: [0, 0.05],
+    stallingPartition: 0.5,
     maxDelay: [10, 50, 200, 3_000],
   },
 }

@@ -1,8 +1,8 @@
 /**
  * The network of a swarm search: messages have random latencies, and faults happen at the rates of a profile.
  *
- * A message draws the same random numbers whether or not a fault hits it, so suppressing one fault leaves the decisions
- * for later messages as they were.
+ * Each message has a random stream of its own, so suppressing one fault leaves the decisions for later messages as they
+ * were.
  *
  * @module
  */
@@ -27,14 +27,34 @@ interface Broadcast {
 export class SampledTransport extends Transport {
   readonly #sample: Sample
   readonly #broadcasts = new Map<string, Broadcast>()
+  readonly #minorities = new Map<string, ReadonlyArray<string>>()
   readonly #links = new Map<number, RandomStream>()
+  /** The packets that wait for the end of the partition, if it stalls them. */
+  #stalled: Array<Packet> | undefined
+  /** The nodes that may crash. */
+  #victims: ReadonlyArray<Host> | undefined
 
   constructor(controller: Controller, hosts: ReadonlyMap<string, Host>, sample: Sample) {
     super(controller, hosts)
     this.#sample = sample
   }
 
+  override partition(side: ReadonlyArray<string>, other?: ReadonlyArray<string>): void {
+    super.partition(side, other)
+    const sample = this.#sample
+    if (this.sides === undefined || !sample.strikes(sample.stream("stall"), sample.rates.stallingPartition)) return
+    this.#stalled = []
+    this.controller.trace?.note(undefined, "messages wait for the partition to heal")
+  }
+
+  override heal(): void {
+    super.heal()
+    for (const packet of this.#stalled ?? []) this.send(packet)
+    this.#stalled = undefined
+  }
+
   send(packet: Packet): void {
+    if (this.#stalled !== undefined && this.isPartitioned(packet)) return void this.#stalled.push(packet)
     const { controller } = this
     const sample = this.#sample
     const { callee, caller } = packet
@@ -75,17 +95,53 @@ export class SampledTransport extends Transport {
   }
 
   #broadcastOf({ name }: Actor): Broadcast | undefined {
-    const sample = this.#sample
-    const { lateBroadcast, maxDelay, partialBroadcast } = sample.rates
-    if (lateBroadcast === 0 && partialBroadcast === 0) return undefined
-    const time = this.controller.now
-    if (this.#broadcasts.get(name)?.time !== time) {
-      const random = new RandomStream(sample.stream(`broadcast ${name}`).next() | 0)
-      const delay = (1 + random.below(maxDelay)) * Number(sample.strikes(random, lateBroadcast))
-      const missed = sample.strikes(random, partialBroadcast) ? this.#minority(random, []) : []
-      this.#broadcasts.set(name, { time, delay, missed })
-    }
+    const { crashInBroadcast, lateBroadcast, partialBroadcast } = this.#sample.rates
+    if (crashInBroadcast + lateBroadcast + partialBroadcast === 0) return undefined
+    if (this.#broadcasts.get(name)?.time !== this.controller.now) this.#broadcasts.set(name, this.#startBroadcast(name))
     return this.#broadcasts.get(name)
+  }
+
+  #startBroadcast(name: string): Broadcast {
+    const sample = this.#sample
+    const { crashInBroadcast, late, lateBroadcast, lost, maxDelay, partialBroadcast } = sample.rates
+    const time = this.controller.now
+    const random = new RandomStream(sample.stream(`broadcast ${name}`).next() | 0)
+    const delay = 1 + random.below(maxDelay)
+    // A minority that misses several rounds in a row, or only hears the first, keeps stale state for later quorums.
+    const minority = random.pick([this.#minorities.get(name), undefined]) ?? this.#minority(random, [])
+    this.#minorities.set(name, minority)
+    if (this.#crashes(this.hosts.get(name), random, crashInBroadcast)) {
+      // A network that neither delays nor loses messages does not start to at a crash.
+      if (late + lateBroadcast > 0 && random.below(2) === 0) return { time, delay, missed: [] }
+      const majority = [...this.hosts.keys()].filter((other) => !minority.includes(other))
+      return { time, delay: 0, missed: lost + partialBroadcast > 0 ? majority : [] }
+    }
+    return {
+      time,
+      delay: sample.strikes(random, lateBroadcast) ? delay : 0,
+      missed: sample.strikes(random, partialBroadcast) ? minority : [],
+    }
+  }
+
+  /** Crashes a node with some probability, and returns whether it does. */
+  #crashes(host: Host | undefined, random: RandomStream, rate: number): boolean {
+    if (host?.actor.status !== "running" || rate === 0) return false
+    const sample = this.#sample
+    if (this.#victims === undefined) {
+      const hosts = [...this.hosts.values()]
+      const victim = sample.stream("victim")
+      this.#victims = victim.next() < sample.rates.singleVictim * 2 ** 32 ? [victim.pick(hosts)] : hosts
+    }
+    if (!this.#victims.includes(host)) return false
+    const downtime = random.pick([0, 0, 0, 1 + random.below(sample.rates.maxDelay)])
+    if (!sample.strikes(random, rate)) return false
+    // A step of its own lets the node's microtasks run first.
+    this.#schedule(host.actor, 0, () => {
+      if (sample.rates === NO_FAULTS) return
+      host.crash()
+      host.scheduleRestart(this.#after(downtime))
+    })
+    return true
   }
 
   /** Adds random nodes until the rest are a bare majority. */
@@ -103,15 +159,8 @@ export class SampledTransport extends Transport {
     const { rates } = sample
     const { actor } = host
     const duration = 1 + random.below(rates.maxDelay)
-    const downtime = random.below(4) === 0 ? duration : 0
-    if (sample.strikes(random, rates.crash)) {
-      // A step of its own lets the handler's microtasks run first.
-      this.#schedule(actor, 0, () => {
-        if (sample.rates.crash === 0) return
-        host.crash()
-        host.scheduleRestart(this.#after(downtime))
-      })
-    } else if (sample.strikes(random, rates.pause) && !actor.isPaused) {
+    if (this.#crashes(host, random, rates.crash)) return
+    if (sample.strikes(random, rates.pause) && !actor.isPaused) {
       controller.injected("pause", actor.name)
       controller.trace?.add(controller.now, { action: "pause", actor })
       controller.pause(actor, this.#after(duration))

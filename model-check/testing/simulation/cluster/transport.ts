@@ -42,7 +42,8 @@ export abstract class Transport {
     side: ReadonlyArray<string>,
     other: ReadonlyArray<string> = [...this.hosts.keys()].filter((name) => !side.includes(name)),
   ): void {
-    if (side.length === 0 || other.length === 0) return this.heal()
+    this.heal()
+    if (side.length === 0 || other.length === 0) return
     this.sides = [side, other]
     this.controller.injected("partition", side.join(", "))
     this.controller.trace?.note(undefined, `FAULT partition: ${side.join(", ")} | ${other.join(", ")}`, "partition")

@@ -15,7 +15,7 @@ import { execute, type Run } from "./schedule.ts"
 /** The first executions have no faults, so that a simple bug has a simple report. */
 const FAULT_FREE_EXECUTIONS = 5
 const SHRINKING_RUNS = 600
-const SHRINKING_STEPS = 150_000
+const SHRINKING_STEPS = 100_000
 
 /** Orders simultaneous events by a hash of their identity, which does not change if an earlier step is shrunk away. */
 const shuffled: Strategy = (choices, { sample }) => {
