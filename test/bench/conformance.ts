@@ -5,16 +5,22 @@
  * @module
  */
 import { balancers } from "../model-check/testing/conformance/subjects/balancers.ts"
+import { commits } from "../model-check/testing/conformance/subjects/commits.ts"
+import { consensus } from "../model-check/testing/conformance/subjects/consensus.ts"
 import type { Family } from "../model-check/testing/conformance/subjects/family.ts"
 import { handlers } from "../model-check/testing/conformance/subjects/handlers.ts"
 import { locks } from "../model-check/testing/conformance/subjects/locks.ts"
 import { optimisticLocks } from "../model-check/testing/conformance/subjects/optimistic-locks.ts"
+import { stores } from "../model-check/testing/conformance/subjects/stores.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families: ReadonlyArray<Family>]> = [
   ["lock", 5, locks],
   ["optimistic lock", 5, optimisticLocks],
   ["idempotency", 5, handlers],
   ["balancer", 5, balancers],
+  ["atomic commit", 5, commits],
+  ["consensus", 10, consensus],
+  ["replicated store", 10, stores],
 ]
 
 const [pattern = "", seeds = "1"] = process.argv.slice(2)

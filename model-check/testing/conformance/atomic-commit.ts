@@ -131,7 +131,9 @@ const scenarioOf =
     world.process("kit", async () => {
       const crash = subject.recovers ? [0, 0.1, 0.25] : 0
       const crashInBroadcast = subject.recovers ? [0, 0.25] : 0
-    world.setFaults(tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, crashInBroadcast, maxDelay: scale }, settings))
+      world.setFaults(
+        tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, crashInBroadcast, maxDelay: scale }, settings),
+      )
       void run()
       await sleep(ROUNDS + scale)
       world.endFaults()

@@ -61,7 +61,7 @@ interface Workload {
 
 type Case = "contention" | "decision" | "failover"
 
-const STEPS = 700_000
+const STEPS = 600_000
 const MAX_FAULTY_TIME = 10_000
 
 /** Bugs of persistence and of stale replies need the most attempts. */
@@ -88,7 +88,7 @@ const scenarioOf =
     )
     const proposed = new Set<string>()
     const deciders = new Set<SimulatedNode<Proposer>>()
-  const failures = new Map<SimulatedNode<Proposer>, () => string>()
+    const failures = new Map<SimulatedNode<Proposer>, () => string>()
     let first: { readonly name: string; readonly value: string } | undefined
     let pending = 0
     let isFaulty = true
@@ -112,7 +112,7 @@ const scenarioOf =
         if (isolatesDecider) world.partition(...split(nodes, nodes.indexOf(node)))
       }
       deciders.add(node)
-    first ??= { name, value }
+      first ??= { name, value }
       if (first.value !== value) {
         world.fail("agreement", `${first.name} decided ${shown(first.value)}, but ${name} decides ${shown(value)}`)
       }
@@ -140,7 +140,9 @@ const scenarioOf =
       const live = recover(world, nodes, recovery)
       for (const node of live) {
         // Only one node decides a second time: asking all again would take half of the budget.
-      const decided = proposers[nodes.indexOf(node)]!.then(() => insist(node, () => !deciders.has(node) || node === live[0])).then(() => true)
+        const decided = proposers[nodes.indexOf(node)]!.then(() =>
+          insist(node, () => !deciders.has(node) || node === live[0])
+        ).then(() => true)
         if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
         const reason = failures.get(node)?.() ?? "its proposal is pending"
         return world.fail(

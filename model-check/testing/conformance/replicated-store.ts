@@ -308,7 +308,8 @@ export const checkReplicatedStore = async <Node = any>(
   }
   return runKit<Case>(kit, settings, {
     scenario: scenarioOf(subject, size, settings, workloadsOf(await loadFastCheck(name), size, settings)),
-    options: swarm(STEPS, settings),
+    // The explanation of the oracle takes the rest of a screen.
+    options: { ...swarm(STEPS, settings), maxLines: 30 },
     workloads: `concurrent reads and writes of two keys at ${size} nodes`,
   })
 }

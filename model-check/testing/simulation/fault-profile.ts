@@ -67,11 +67,19 @@ export const NO_FAULTS: Rates = {
  *
  * @category Nodes
  */
-export const faultProfiles: Readonly<Record<"bareQuorums" | "restarts" | "crashLoop" | "tornRounds" | "delays" | "mixed", FaultProfile>> = {
+export const faultProfiles: Readonly<
+  Record<"bareQuorums" | "restarts" | "crashLoop" | "tornRounds" | "delays" | "mixed", FaultProfile>
+> = {
   bareQuorums: { partialBroadcast: [0.8, 1], late: [0.1, 0.3], lateBroadcast: [0, 0.3], maxDelay: [20, 200] },
   restarts: { crash: [0.15, 0.3], partialBroadcast: [0, 0.5], late: [0, 0.2], maxDelay: [5, 20] },
   crashLoop: { crash: [0.4, 0.8], singleVictim: 1, late: [0, 0.25], lateBroadcast: [0, 0.3], maxDelay: [5, 10, 20] },
-  tornRounds: { crashInBroadcast: [0.15, 0.3], singleVictim: 0.3, partialBroadcast: [0.5, 1], late: [0, 0.1], maxDelay: 30 },
+  tornRounds: {
+    crashInBroadcast: [0.15, 0.3],
+    singleVictim: 0.3,
+    partialBroadcast: [0.5, 1],
+    late: [0, 0.1],
+    maxDelay: 30,
+  },
   delays: { late: [0.3, 0.5], lateBroadcast: [0, 0.3], partialBroadcast: [0, 0.3], maxDelay: [30, 100, 300, 3_000] },
   mixed: {
     lost: [0, 0.1, 0.3],

@@ -142,12 +142,34 @@ describe("a cluster", () => {
       }
     }))
 
+  it("delivers the messages of a stalling partition when it heals", async () => {
+    const outcomes = new Set<string>()
+    await simulate((world) => {
+      const [first] = world.cluster("n", 2, member)
+      world.partition([first!])
+      setTimeout(world.heal, 100)
+      world.process("test", async () => outcomes.add(`${await first!.local.reaches()} ${world.now > 100}`))
+    }, { search: "swarm", profiles: [{ stallingPartition: 0.5 }], maxExecutions: 15 })
+    expect(outcomes).toEqual(new Set(["0 false", "01 true"]))
+  })
+
+  it.each<SimulationOptions>([{ faults: { pause: 1 } }, { search: "swarm", profiles: [{ pause: 0.5 }] }])(
+    "lets a request wait for a paused node: %o",
+    async (options) => {
+      const { report } = await simulate((world) => {
+        const { remote } = world.node("n", () => ({ ping: () => assert(world.now < 20, "overdue") }))
+        world.process("test", () => remote.ping().then(remote.ping), { reliable: true })
+      }, options)
+      expect(report).toMatch(/FAULT n pauses[^]*n resumes\n.*n handles ping\n.*overdue/)
+    },
+  )
+
   it("ends the timers and calls of a crashed node, which stays down until it is restarted", () =>
     drive((world) => {
       let ticks = 0
-      const node = world.node("n", () => (setInterval(() => ticks++, 10), { slow: () => sleep(99) }))
+      const node = world.node("n", () => (setInterval(() => ticks++, 10), { nap: () => sleep(99) }))
       return async () => {
-        const call = ending(node.remote.slow())
+        const call = ending(node.remote.nap())
         await sleep(15)
         node.crash()
         world.endFaults()

@@ -4,7 +4,11 @@
  * @module
  */
 import { Effect, Schedule } from "effect"
-import { type AtomicCommitSubject, checkAtomicCommit, type CommitState } from "../../../../../model-check/testing/conformance/index.ts"
+import {
+  type AtomicCommitSubject,
+  checkAtomicCommit,
+  type CommitState,
+} from "../../../../../model-check/testing/conformance/index.ts"
 import { type Family, family } from "./family.ts"
 
 interface Branch {
@@ -57,9 +61,14 @@ export const presumedAbort = (bug?: keyof typeof BUGS): AtomicCommitSubject<Bran
       run: () =>
         Effect.gen(function*() {
           if (bug !== "presumes abort while it collects votes") decision = undefined
-          const commits = yield* Effect.forEach(participants, (one) => Effect.tryPromise(() => one.prepare()), { concurrency: "unbounded" }).pipe(
+          const commits = yield* Effect.forEach(participants, (one) => Effect.tryPromise(() => one.prepare()), {
+            concurrency: "unbounded",
+          }).pipe(
             Effect.timeout(bug === "times out before any reply" ? 1 : 5_000),
-            Effect.match({ onSuccess: () => true, onFailure: ({ _tag }) => _tag === "TimeoutError" && bug === "commits on a timeout" }),
+            Effect.match({
+              onSuccess: () => true,
+              onFailure: ({ _tag }) => _tag === "TimeoutError" && bug === "commits on a timeout",
+            }),
           )
           decision = commits ? "committed" : "aborted"
           if (commits && bug !== "does not log the commit") disk.set("decision", decision)

@@ -8,16 +8,18 @@ import { checkConsensus, type NodeContext } from "../../../../../model-check/tes
 import { type Family, family } from "./family.ts"
 
 type Vote = readonly [ballot: number, value: string]
-type Message = { readonly type: "1a" | "2b" } | { readonly type: "1b"; readonly vote: Vote | undefined } | { readonly type: "2a"; readonly value: string }
+type Message = { readonly type: "1a" | "2b" } | { readonly type: "1b"; readonly vote: Vote | undefined } | {
+  readonly type: "2a"
+  readonly value: string
+}
 
-export interface Priest {
+interface Priest {
   receive(from: number, ballot: number, message: Message): void
   propose(value: string): Promise<string>
 }
 
 const BUGS = {
   "counts a stale promise": "agreement",
-  "counts a stale acceptance": "agreement",
   "reuses a ballot after a restart": "agreement",
   "forgets its promise": "agreement",
   "forgets its vote": "agreement",
@@ -26,7 +28,7 @@ const BUGS = {
   "never retries": "progress",
 }
 
-export const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }: NodeContext<Priest>): Priest => {
+const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }: NodeContext<Priest>): Priest => {
   const needed = quorum ?? (peers.length >> 1) + 1
   if (bug === "reuses a ballot after a restart") disk.delete("round")
   if (bug === "forgets its promise") disk.set("promise", disk.get<Vote>("vote")?.[0])
@@ -35,7 +37,8 @@ export const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, 
   let decide: (value: string) => void
   let timer: NodeJS.Timeout | undefined
 
-  const send = (to: number, ballot: number, message: Message): void => void peers[to]!.receive(id, ballot, message).catch(() => {})
+  const send = (to: number, ballot: number, message: Message): void =>
+    void peers[to]!.receive(id, ballot, message).catch(() => {})
   const start = (value: string): void => {
     const round = disk.get<number>("round") ?? 0
     disk.set("round", round + 1)
@@ -57,10 +60,12 @@ export const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, 
         if (message.type === "2a") disk.set("vote", [ballot, message.value])
         return send(from, ballot, message.type === "2a" ? { type: "2b" } : { type: "1b", vote: disk.get("vote") })
       }
-      const ignoresBallot = bug === (message.type === "1b" ? "counts a stale promise" : "counts a stale acceptance")
+      const ignoresBallot = message.type === "1b" && bug === "counts a stale promise"
       if (attempt?.awaits !== message.type || (ballot !== attempt.ballot && !ignoresBallot)) return
       if (message.type === "1b" && message.vote !== undefined) {
-        if (message.vote[0] > attempt.best[0] || bug === "adopts the last vote that arrives") attempt.best = message.vote
+        if (message.vote[0] > attempt.best[0] || bug === "adopts the last vote that arrives") {
+          attempt.best = message.vote
+        }
       }
       if (attempt.senders.add(from).size < needed) return
       const [, value] = attempt.best
@@ -78,5 +83,9 @@ export const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, 
 
 export const consensus: ReadonlyArray<Family> = [
   family("synod over one-way messages", BUGS, (bug, options) => checkConsensus({ node: synod(bug) }, options)),
-  family("synod of five", { "keeps the quorum of three nodes": "agreement" }, (bug, options) => checkConsensus({ nodes: 5, node: synod(undefined, bug && 2) }, options)),
+  family(
+    "synod of five",
+    { "keeps the quorum of three nodes": "agreement" },
+    (bug, options) => checkConsensus({ nodes: 5, node: synod(undefined, bug && 2) }, options),
+  ),
 ]

@@ -4,7 +4,12 @@
  * @module
  */
 import { Effect } from "effect"
-import { checkReplicatedStore, type Disk, type NodeContext, type Peer } from "../../../../../model-check/testing/conformance/index.ts"
+import {
+  checkReplicatedStore,
+  type Disk,
+  type NodeContext,
+  type Peer,
+} from "../../../../../model-check/testing/conformance/index.ts"
 import { type Family, family } from "./family.ts"
 
 /** The first replies of a majority. */
@@ -36,7 +41,7 @@ const PRIMARY_BUGS = {
 type Table = Versioned<Record<string, string>>
 
 /** Node 0 takes over as it starts, so the first write says nothing about the time that a failover takes. */
-export class Primary {
+class Primary {
   readonly #context: NodeContext<Primary>
   readonly #bug: keyof typeof PRIMARY_BUGS | undefined
   readonly #suspicion: NodeJS.Timeout
@@ -143,6 +148,15 @@ const leaderless = (disk: Disk, peers: Array<Peer<Cells>>, bug?: keyof typeof RE
 }
 
 export const stores: ReadonlyArray<Family> = [
-  family("primary with views", PRIMARY_BUGS, (bug, options) => checkReplicatedStore<Primary>({ node: (context) => new Primary(context, bug) }, options)),
-  family("five leaderless replicas in Effect", REGISTER_BUGS, (bug, options) => checkReplicatedStore<Cells>({ nodes: 5, node: ({ disk, peers }) => leaderless(disk, peers, bug) }, options)),
+  family(
+    "primary with views",
+    PRIMARY_BUGS,
+    (bug, options) => checkReplicatedStore<Primary>({ node: (context) => new Primary(context, bug) }, options),
+  ),
+  family(
+    "five leaderless replicas in Effect",
+    REGISTER_BUGS,
+    (bug, options) =>
+      checkReplicatedStore<Cells>({ nodes: 5, node: ({ disk, peers }) => leaderless(disk, peers, bug) }, options),
+  ),
 ]

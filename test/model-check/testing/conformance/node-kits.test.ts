@@ -1,0 +1,64 @@
+import { describe, expect, expectTypeOf, it } from "vitest"
+import {
+  assertConsensus,
+  checkAtomicCommit,
+  checkConsensus,
+  checkReplicatedStore,
+  type ConsensusSubject,
+} from "../../../../model-check/testing/conformance/index.ts"
+import { presumedAbort } from "./subjects/commits.ts"
+
+interface Follower {
+  choose(value: string): string
+  propose(value: string): Promise<string>
+}
+
+const dictatorship: ConsensusSubject<Follower> = {
+  node: ({ peers }) => {
+    let chosen: string | undefined
+    expectTypeOf(peers[0]!.choose).toEqualTypeOf<(value: string) => Promise<string>>()
+    return { choose: (value) => chosen ??= value, propose: peers[0]!.choose }
+  },
+}
+
+const spin = (): Promise<never> => new Promise(() => setImmediate(spin))
+
+describe("the kits for nodes", () => {
+  it.each(["lost", "late", "partition"] as const)("inject no crash and no %s if told so", async (fault) => {
+    const { report } = await assertConsensus(dictatorship, { without: ["crash", fault], effort: 0.002 })
+    expect(report).not.toMatch(new RegExp(`\\d (crash|${fault})`))
+  })
+
+  it("reject a single point of failure otherwise", async () => {
+    await expect(assertConsensus(dictatorship, { timeout: 100 })).rejects.toThrow("is violated")
+  })
+
+  it("are incomplete if the nodes never call each other", async () => {
+    const { report, verdict } = await checkConsensus({ node: () => ({ propose: () => "v1" }) }, { effort: 0.001 })
+    expect([verdict, report]).toEqual(["incomplete", expect.stringContaining(`no execution had the fault "lost"`)])
+  })
+
+  it("are incomplete if the budget ends before a case is reached", async () => {
+    expect((await checkAtomicCommit(presumedAbort(), { effort: 1e-6 })).report).toMatch(
+      /incomplete[^]*in no execution did/,
+    )
+  })
+
+  it.each<[string, () => Promise<unknown>]>([
+    ["without the method propose", () => checkConsensus<any>({ node: () => ({}) })],
+    ["n0 has no such method", () => checkConsensus({ node: ({ peers }) => ({ propose: peers[0].prepare }) })],
+    ["unknown key size", () => checkConsensus({ ...dictatorship, size: 5 } as never)],
+    ["it must be at least 3", () => checkConsensus({ ...dictatorship, nodes: 2 })],
+    ["sleep", () => checkConsensus({ node: () => ({ propose: spin }) })],
+    ["it must be synchronous", () => checkReplicatedStore<any>({ node: async () => ({}) })],
+    [
+      "return the string that was written",
+      () => checkReplicatedStore<any>({ node: () => ({ read: () => 1, write() {} }) }),
+    ],
+    ["for p0 is 'INIT'", () => checkAtomicCommit({ ...presumedAbort(), state: () => "INIT" as never })],
+    [
+      "return true for a commit",
+      () => checkAtomicCommit<any>({ ...presumedAbort(), coordinator: () => ({ run: () => "ok" }) }),
+    ],
+  ])("name a mistake: %s", (message, check) => expect(check()).rejects.toThrow(message))
+})
