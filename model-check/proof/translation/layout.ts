@@ -107,8 +107,8 @@ export const structOf = (
 })
 
 /**
- * The layout of a Schema. Its checks are ignored, which only adds states. Every number is an integer, because the
- * translation refuses to compute or store any other.
+ * The layout of a Schema. Its checks are ignored, which only adds states, and the report says that they are not proved.
+ * Every number is an integer, because the translation refuses to compute or store any other.
  */
 export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Layout => {
   const unsupported = (what: string): never => refuse(`the Schema of ${showPath(path)}, ${what},`)

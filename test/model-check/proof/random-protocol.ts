@@ -29,12 +29,15 @@ const ATOMS = [
 /** The values of the atoms, as the bits of a number. */
 const VECTOR = ATOMS.map((atom, bit) => `(${atom} ? ${1 << bit} : 0)`).join(" + ")
 
-/** Conditions on the position `i` among `n` nodes. */
-const NEVER = ["false", "(i + 1) % n === n", "(i + n) % n !== i", "i > (2 * n) / 2"]
-const ONLY_IF_LARGE = ["i >= 3", "i === 4", "(i + 1) % n > 2", "i > (n + 1) / 2", "(i + n - 1) % n === 4"]
+/** By kind of case, the conditions under which node `i` of `n` is done without asking. Only a bug's can be true. */
+const SHORTCUTS = {
+  "any claim": ["false", "(i + 1) % n === n", "(i + n) % n !== i", "i > (2 * n) / 2"],
+  "needs a message": ["false"],
+  "bug in large instances": ["i >= 3", "i === 4", "(i + 1) % n > 2", "i > (n + 1) / 2", "(i + n - 1) % n === 4"],
+  "Schema check": ["false"],
+}
 
-/** The kinds of case of {@link requests}. */
-export type Kind = "any claim" | "needs a message" | "bug in large instances" | "Schema check"
+type Kind = keyof typeof SHORTCUTS
 
 /** Nodes send requests to a hub, which acknowledges them. Returns the text of a proof, given that of its statements. */
 const protocol = (pick: Chooser, kind: Kind, duplication: boolean): (statements: string) => string => {
@@ -62,7 +65,7 @@ const hub = H.process({
 const node = (i, n) => N.process({
   initial: { asked: false, done: false, rank: 0 },
   inputs: {
-    ask: N.input((s) => s.asked ? ignore : ${pick(kind === "bug in large instances" ? ONLY_IF_LARGE : NEVER)}
+    ask: N.input((s) => s.asked ? ignore : ${pick(SHORTCUTS[kind])}
       ? N.next({ ...s, done: true })
       : N.next({ ...s, asked: true, rank: i }, request, N.setTimer("retry"))),
   },
