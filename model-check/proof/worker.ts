@@ -10,17 +10,17 @@ import type { Solver } from "./solving/solver.ts"
 
 export interface Job {
   readonly proofs: ReadonlyArray<
-    { readonly module: string; readonly name: string; readonly serial: number | undefined }
+    { readonly module: string; readonly name: string; readonly serial: string | undefined }
   >
   readonly options: Required<ProveOptions>
   /** The URL of a module whose `loadModule` imports the proofs' modules. Node's own `import` unless given. */
   readonly loader: string | undefined
 }
 
-/** One for each proof, in order; nothing follows a failure. Refused code may be impure, so its behaviour is not sampled. */
-export type Report = { readonly result: ProofResult; readonly behaviour: string | undefined } | {
-  readonly failure: string
-}
+/** One for each proof, in order; nothing follows a failure. Refused code may be impure, so it is not sampled. */
+export type Report =
+  | { readonly result: ProofResult; readonly behaviour: string | undefined }
+  | { readonly failure: string }
 
 const { loader, options, proofs } = workerData as Job
 const report = (message: Report): void => parentPort!.postMessage(message)
@@ -48,7 +48,8 @@ try {
     if (serial === undefined || serial !== serialOf(proof)) {
       throw new Error(
         `this is not the proof that ${module} exports under that name, or the module was loaded twice; make each ` +
-          "variant with proof({ name, module }, …), with its own name and the import.meta.url of the file that exports it",
+          "variant with proof({ name, module }, …), with its own name and the import.meta.url of the file " +
+          "that exports it",
       )
     }
     solver ??= await startSolver()

@@ -2,8 +2,8 @@
  * A finite instance of a proof as a model, with the statements as its properties.
  *
  * It takes the same steps as the proof. In particular a crash and the restart after it are one step, and a process that
- * is down is one that takes no step. A message that is lost, or that a crash keeps from being sent, is one that is never
- * delivered: no process can tell the difference, but a statement still sees it in `sent`.
+ * is down is one that takes no step. A message that is lost, or that a crash keeps from being sent, is one that is
+ * never delivered: no process can tell the difference, but a statement still sees it in `sent`.
  *
  * @module
  */

@@ -14,9 +14,9 @@ import { type ProofSummary, summaryOf } from "./proof-summary.ts"
 
 const ProofTypeId = Symbol.for("touchstone/Proof")
 
-/** The arguments of a call of {@link proof}, and the number of earlier calls with the same module and name. */
-interface Origin extends Pick<Proof, "name" | "module" | "define"> {
-  readonly serial: number
+/** The definition given to {@link proof}, and the name with the number of earlier such calls for its module. */
+interface Origin extends Pick<Proof, "define"> {
+  readonly serial: string
 }
 
 /** The number of proofs made so far, by module and name. */
@@ -90,18 +90,19 @@ export const proof = (about: { readonly name: string; readonly module: string },
     model: (values = {}) => instanceModel(name, instantiate(define, values)),
   }
   const key = JSON.stringify([module, name])
-  const origin: Origin = { name, module, define, serial: serials.get(key) ?? 0 }
-  serials.set(key, origin.serial + 1)
+  const earlier = serials.get(key) ?? 0
+  serials.set(key, earlier + 1)
+  const origin: Origin = { define, serial: `${name} ${earlier}` }
   return Object.assign(made, { [ProofTypeId]: origin })
 }
 
 /**
- * Tells apart the proofs of one module and name, such as those of a factory. A module makes its own proofs first, and in
- * the same order in every thread. An altered copy of a proof has no serial number.
+ * Tells apart the proofs of one module and name, such as those of a factory. A module makes its own proofs first, and
+ * in the same order in every thread. A copy with another definition has none.
  */
-export const serialOf = (given: Proof): number | undefined => {
-  const { define, module, name, serial }: Origin = Reflect.get(given, ProofTypeId)
-  return define === given.define && module === given.module && name === given.name ? serial : undefined
+export const serialOf = (given: Proof): string | undefined => {
+  const { define, serial }: Origin = Reflect.get(given, ProofTypeId)
+  return define === given.define ? serial : undefined
 }
 
 /** Whether a value was made by {@link proof}. */

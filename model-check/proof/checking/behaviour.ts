@@ -1,6 +1,6 @@
 /**
- * A sample of a proof's behaviour. The prover's thread loads its own copy of a proof, which differs from the caller's if
- * a file has changed, a module is mocked, or the definition reads a variable that was assigned since.
+ * A sample of a proof's behaviour. The prover's thread loads its own copy of a proof, which differs from the caller's
+ * if a file has changed, a module is mocked, or the definition reads a variable that was assigned since.
  *
  * @module
  */

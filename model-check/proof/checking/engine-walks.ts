@@ -60,8 +60,8 @@ export const compareWithEngine = (translation: Translation, instance: ProofInsta
 }
 
 /**
- * Tests what the formulas leave out: the claims about states must hold when messages go missing, if their scope says so,
- * and the engine validates each state and message against its Schema.
+ * Tests what the formulas leave out: the claims about states must hold when messages go missing, if their scope says
+ * so, and the engine validates each state and message against its Schema.
  *
  * @throws Mismatch; a ModelError if a value fails its Schema.
  */

@@ -1,10 +1,10 @@
 /**
  * The polarity of messages in claims.
  *
- * The formulas have no step that loses a message, and none in which a process crashes between writing and sending. A run
- * with these faults corresponds to one with the same local states, in which the missing messages are sent and never
- * delivered. So a claim carries over to it if taking messages away cannot make the claim false, which is so if they occur
- * only under a negation. Lemmas need not carry over.
+ * The formulas have no step that loses a message, and none in which a process crashes between writing and sending. A
+ * run with these faults corresponds to one with the same local states, in which the missing messages are sent and never
+ * delivered. So a claim carries over to it if taking messages away cannot make the claim false, which is so if they
+ * occur only under a negation. Lemmas need not carry over.
  *
  * @module
  */

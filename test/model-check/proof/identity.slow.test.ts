@@ -9,6 +9,7 @@ import { IMPORTS, written } from "./modules.ts"
 interface Factory {
   readonly make: (limit: number) => Proof
   readonly exported: Proof
+  readonly renamed: Proof
   readonly hidden: () => Proof
   readonly settings: { stride: number }
 }
@@ -24,6 +25,7 @@ const factory = (bound: number, limit: number, isExportedFirst: boolean): Promis
       return { bounded: always("", (s) => s.state("a").n <= ${bound}) }
     })
     ${(isExportedFirst ? calls : calls.toReversed()).join("\n")}
+    export const renamed = { ...exported, name: "renamed" }
     export const hidden = () => other`
   return import(new URL("proof.js", written({ "proof.js": text })).href)
 }
@@ -32,8 +34,8 @@ const OTHER = /^counter: this is not the proof that file:.* exports under that n
 
 const WAYS: ReadonlyArray<readonly [string, (module: Factory, limit: number) => Proof, RegExp]> = [
   [
-    "the export, after its factory has made another",
-    ({ exported, make }, limit) => make(limit) && exported,
+    "an exported copy, after its factory has made another",
+    ({ make, renamed }, limit) => make(limit) && renamed,
     /^proved$/,
   ],
   ["a later product of the factory", ({ make }, limit) => make(limit), OTHER],
