@@ -39,6 +39,7 @@ export const models = (usually: number, slice = usually / 20): number =>
 
 /**
  * A lower bound on how many random cases were interesting, which shows that a test reaches its case. A slice is too
- * small for statistics, and is not held to it. A smaller run varies more, so its bound shrinks faster than its size.
+ * small for statistics, and must reach the case once; if it does not, enlarge it or declare the test `slow`. A smaller run
+ * varies more, so its bound shrinks faster than its size.
  */
-export const inFull = (least: number): number => isSlice ? -1 : Math.floor(least * Math.min(times, 1) ** 2)
+export const inFull = (least: number): number => isSlice ? 0 : Math.floor(least * Math.min(times, 1) ** 2)

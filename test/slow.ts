@@ -12,6 +12,9 @@ export const slow = (name: string, test: () => unknown, timeout?: number): void 
   if (!isSlice) it(name, test, timeout)
 }
 
+/** Rows of `it.each` that `npm test` leaves out. The file must be in both tiers. */
+export const slowRows = <A>(rows: ReadonlyArray<A>): ReadonlyArray<A> => isSlice ? [] : rows
+
 /** Declares a test that runs only with `TOUCHSTONE_ALL=true`, as it is each night. */
 export const long = (name: string, test: () => unknown, timeout?: number): void => {
   // oxlint-disable-next-line vitest/expect-expect, vitest/no-conditional-tests, vitest/valid-title -- the caller's test

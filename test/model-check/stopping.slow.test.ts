@@ -179,7 +179,6 @@ it(`answers at ${moments} random moments`, async () => {
   for (const { after, by, model } of fc.sample(chosen, { numRuns: moments, ...replay })) {
     const { status, stdout, took } = await interrupted(by, [`${file}/${model}`, "--json"], after)
     const [found] = results(stdout)
-    console.log(`${model} ${by} after ${after} ms: answered in ${took.toFixed(0)} ms, ${found?.distinct} states`)
     expect(found).toMatchObject({ stopped: by === "limit" ? "max-seconds" : "interrupted" })
     expect(found?.verdict).toBe(model === "stuck" ? "violated" : "incomplete")
     expect(status).toBe(model === "stuck" && by === "limit" ? 1 : 2)

@@ -21,7 +21,8 @@ const generator = <A>(
     fc.assert(
       fc.property(described, choices, (description, choices) => {
         const size = agree(modelOf(description), choices, most)
-        fc.pre(size !== undefined)
+        // A tiny model, or one that both reject, is compared too, but does not count as a run.
+        fc.pre(size !== undefined && size > 5)
         onSize(size as number)
       }),
       { numRuns: runs, ...replay },
@@ -29,25 +30,23 @@ const generator = <A>(
 })
 
 it.each([
-  { name: "models", ...generator(modelDescription, randomModel, models(40), 200) },
+  { name: "models", ...generator(modelDescription, randomModel, models(20), 200) },
   { name: "models", ...generator(modelDescription, randomModel, Math.ceil(models(40) / 20), 2_000) },
-  { name: "models of rich values", ...generator(valueModelDescription, randomValueModel, models(40), 200) },
+  { name: "models of rich values", ...generator(valueModelDescription, randomValueModel, models(20), 200) },
   {
     name: "models with a constraint",
     ...generator(
       fc.tuple(modelDescription, fc.nat()),
       ([description, choice]) => constrained(randomModel(description), choice),
-      models(15),
+      models(8),
       200,
     ),
   },
   { name: "large models", ...generator(largeModelDescription, largeModel, Math.ceil(models(40) / 100), 4_000) },
-])("agrees with the naive twin on $runs random $name of up to $most states", ({ agree, name }) => {
+])("agrees with the naive twin on $runs random $name of up to $most states", ({ agree }) => {
   const sizes: Array<number> = []
   agree((size) => sizes.push(size))
-  const refused = sizes.filter((size) => size === 0).length
-  console.log(`${sizes.length} ${name}, ${refused} of them refused; the largest had ${Math.max(...sizes)} states`)
-  expect(sizes).not.toHaveLength(0)
+  expect(Math.max(...sizes)).toBeGreaterThan(5)
 }, 7_200_000)
 
 it("reports one and the same trace, however often it is asked", () => {

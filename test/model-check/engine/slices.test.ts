@@ -8,7 +8,7 @@ import { type Model, names, type Properties, range, record, variables } from "..
 import { modelDescription, randomModel } from "../../random-model.ts"
 import { largeModel, largeModelDescription, randomValueModel, valueModelDescription } from "../../random-value-model.ts"
 import { models, replay } from "../../replay.ts"
-import { slow } from "../../slow.ts"
+import { slow, slowRows } from "../../slow.ts"
 
 /** How long it took, and what tables there were at the moment when they were weighed, may differ. */
 const said = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
@@ -47,7 +47,7 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
   ...(maxDepth < Infinity && { maxDepth }),
 }))
 
-it.each([
+it.each(slowRows([
   { name: "models", makes: modelDescription.map((description) => () => randomModel(description)), runs: models(50) },
   {
     name: "rich models",
@@ -59,7 +59,7 @@ it.each([
     makes: largeModelDescription.map((description) => () => largeModel(description)),
     runs: models(1),
   },
-])("does not depend on slices: $runs random $name", ({ makes, runs }) => {
+]))("does not depend on slices: $runs random $name", ({ makes, runs }) => {
   fc.assert(
     fc.property(makes, options, (make, how) => {
       const { sliced, whole } = outcomes(make(), how)

@@ -39,7 +39,7 @@ const entries = fc.array(fc.array(asked, { maxLength: 4 }), { maxLength: 3 }).ma
 )
 
 it("a lock's history is put in order if the search finds an order, and what is wrong is so by itself", () => {
-  let [yes, no, nobody] = [0, 0, 0]
+  let [yes, no] = [0, 0]
   const isRight = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(mutex()), entries)
     search.run()
@@ -48,10 +48,7 @@ it("a lock's history is put in order if the search finds an order, and what is w
   fc.assert(
     fc.property(entries, (entries) => {
       const found = judgeLock(mutex(), entries)
-      if (found === undefined) {
-        nobody++
-        return true
-      }
+      if (found === undefined) return true
       const isLinearizable = isRight(entries.map((entry) => [entry]))
       if ("wrong" in found) {
         no++
@@ -72,6 +69,5 @@ it("a lock's history is put in order if the search finds an order, and what is w
     }),
     { numRuns: models(1_000), ...replay },
   )
-  console.log({ yes, no, nobody })
   expect(Math.min(yes, no)).toBeGreaterThan(models(1_000) / 20)
 })

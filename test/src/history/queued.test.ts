@@ -48,7 +48,7 @@ const entries = fc.record({
 })
 
 it("a queue's history is put in order if the search finds an order, and what is wrong is so by itself", () => {
-  let [yes, no, nobody] = [0, 0, 0]
+  let [yes, no] = [0, 0]
   const isRight = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(queue()), entries)
     search.run()
@@ -58,10 +58,7 @@ it("a queue's history is put in order if the search finds an order, and what is 
     fc.property(entries, (entries) => {
       const nowhere = takenFromNowhere(queue(), entries.map((entry) => [entry]), true)
       const found = nowhere === undefined ? judgeQueue(queue(), entries) : { wrong: nowhere }
-      if (found === undefined) {
-        nobody++
-        return true
-      }
+      if (found === undefined) return true
       const isLinearizable = isRight(entries.map((entry) => [entry]))
       if ("wrong" in found) {
         no++
@@ -82,6 +79,5 @@ it("a queue's history is put in order if the search finds an order, and what is 
     }),
     { numRuns: models(1_000), ...replay },
   )
-  console.log({ yes, no, nobody })
   expect(Math.min(yes, no)).toBeGreaterThan(models(1_000) / 20)
 })

@@ -85,7 +85,6 @@ it("monotonicity: a weaker network, clock, detector or assumption, or more fault
     }),
     { numRuns: models(100), ...replay },
   )
-  console.log("weaker systems in which a goal is reached:", Object.fromEntries(witnesses))
   expect(witnesses.size).toBeGreaterThan(3)
 })
 
@@ -149,6 +148,5 @@ it("independence: neither another property nor an unrelated subsystem changes a 
     }),
     { numRuns: models(100), ...replay },
   )
-  console.log("verdicts on `eventually` that were compared:", Object.fromEntries(seen))
   expect([...seen.keys()].toSorted()).toEqual(["holds", "violated"])
 })

@@ -156,8 +156,7 @@ it("systems compile to what the guide says: the same states, the same steps, the
     }),
     { numRuns: models(15), ...replay },
   )
-  const steps = sizes.toSorted((a, b) => a - b)
-  console.log(`${sizes.length} random systems: a median of ${steps[sizes.length >> 1]} states`)
+  expect(Math.max(...sizes)).toBeGreaterThan(5)
 }, 3_600_000)
 
 /** The same system, in which nothing goes wrong. */
@@ -198,7 +197,6 @@ it("what may go wrong hides no deadlock: where nobody goes on without it, nobody
     }),
     { numRuns: models(60), ...replay },
   )
-  console.log(`${deadlocks} deadlocks without faults, of which ${found} were found among them`)
   expect(found).toBeGreaterThan(deadlocks / 2)
 }, 3_600_000)
 

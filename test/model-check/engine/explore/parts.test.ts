@@ -13,6 +13,7 @@ import type { Slot } from "../../../../src/model/slot.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { lower } from "../../../thresholds.ts"
 
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, BATCH: 3 }))
@@ -143,7 +144,7 @@ const plainly: Stores = {
 }
 
 describe("a search", () => {
-  it("finds the same, and by the same paths, wherever it keeps that", () => {
+  slow("finds the same, and by the same paths, wherever it keeps that", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)

@@ -22,6 +22,7 @@ import { naiveInitial } from "../../../naive-twin.ts"
 import { constrained } from "../../../random-constraint.ts"
 import { condition, holds, randomModel, soundDescription } from "../../../random-model.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 /** All sets of so many states can be tried. */
 const MOST = 9
@@ -222,7 +223,7 @@ it("so it is in graphs of all shapes, many of them at a time", () => {
   expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(0)
 })
 
-it("walks report only fair lassos that no bound causes, and find most violations", () => {
+slow("walks report only fair lassos that no bound causes, and find most violations", () => {
   const seen = { violated: 0, found: 0, holds: 0, incomplete: 0 }
   fc.assert(
     fc.property(promising, (described) => {
@@ -239,7 +240,7 @@ it("walks report only fair lassos that no bound causes, and find most violations
         if (verdict !== undefined) seen.found++
       }
     }),
-    { numRuns: models(60, 2), ...replay },
+    { numRuns: models(60), ...replay },
   )
   expect(Math.min(seen.holds, seen.incomplete)).toBeGreaterThan(inFull(0))
   expect(seen.found).toBeGreaterThan(inFull(0.9 * seen.violated))
@@ -316,7 +317,7 @@ const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apa
   })
 }
 
-it("fair groups are decided as by definition, also where fairness of each action gives another verdict", () => {
+slow("fair groups are decided as by definition, also where fairness of each action gives another verdict", () => {
   const seen = { onlyTogether: 0, onlyApart: 0, unlikeLeadsTo: 0, unlikeEventuallyAlways: 0, violated: 0, walked: 0 }
   fc.assert(
     fc.property(grouped, orders, (described, order) => {

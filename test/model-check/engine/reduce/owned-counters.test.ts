@@ -87,7 +87,7 @@ const description = fc.record({
   mistake: fc.constantFrom("copies", "compares", "looks up", undefined, undefined, undefined),
 })
 
-it("explores one state per class of renumberings, and rejects functions that mix the numbers of two owners", () => {
+slow("explores one state per class of renumberings, and rejects functions that mix the numbers of two owners", () => {
   const seen = { owned: 0, rejected: 0 }
   fc.assert(
     fc.property(description, ({ isOwned, kind, mistake, other, store }) => {
@@ -159,7 +159,7 @@ it("explores one state per class of renumberings, and rejects functions that mix
       expect(explore()).toMatchObject({ distinct: states.size, generated })
       if (isOwned) seen.owned++
     }),
-    { numRuns: models(48, 2), ...replay },
+    { numRuns: models(48), ...replay },
   )
   expect(Math.min(seen.owned, seen.rejected)).toBeGreaterThan(inFull(1))
 }, 7_200_000)

@@ -9,6 +9,7 @@ import { NotSymmetric } from "../../../../src/model/errors.ts"
 import { jobQueue } from "../../../bench/symmetric-models.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -60,7 +61,7 @@ it.each(["array", "list"] as const)("resumes runs as if it had made them from th
   expect(runsOf(model, false)).toEqual({ runs, resumed: 0 })
 })
 
-it("resumes runs as if it had made them from the start: random models", () => {
+slow("resumes runs as if it had made them from the start: random models", () => {
   fc.assert(
     fc.property(fc.oneof(symmetricDescription, nearlySymmetricDescription), (description) => {
       const model = symmetricModel(description)

@@ -228,7 +228,6 @@ it("agrees with the full search, or rejects a wrong declaration", () => {
     }),
     { ...replay, numRuns: models(160) },
   )
-  if (process.env["TOUCHSTONE_MODELS"] !== undefined) console.log(seen)
   const total = (start: string) => [...seen].reduce((sum, [what, n]) => what.startsWith(start) ? sum + n : sum, 0)
   expect(seen.get("merged") ?? 0).toBeGreaterThan(inFull(20))
   expect(total("rejected: revived")).toBeGreaterThan(inFull(3))

@@ -10,6 +10,7 @@ import {
   symmetricModel,
 } from "../../../random-symmetry.ts"
 import { models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 
@@ -46,7 +47,7 @@ it("refuses models in which a name is special, unless that makes no difference",
   expect(refused).toBeGreaterThan(0)
 }, 7_200_000)
 
-it("rejects parameters over the members of a set exactly if they single out a name", () => {
+slow("rejects parameters over the members of a set exactly if they single out a name", () => {
   fc.assert(
     fc.property(overMembersDescription, order, (description, order) => {
       const refused = isRefused(symmetricModel(description), processesOf(description), order)

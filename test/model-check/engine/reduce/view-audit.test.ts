@@ -17,6 +17,7 @@ import {
   view,
 } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 
 /** The verdict, or the error that rejects the view. */
 const outcomeOf = (model: Model<any>, options: CheckOptions = {}): string | StatesToldApart =>
@@ -184,7 +185,7 @@ const description = fc.record({
   k: fc.integer({ min: 2, max: 9 }),
 })
 
-it("never lets a random view hide a shallow violation, and never rejects a sound one", () => {
+slow("never lets a random view hide a shallow violation, and never rejects a sound one", () => {
   const seen = { rejected: 0, sound: 0 }
   fc.assert(
     fc.property(description, ({ bad, k, kind, rules }) => {

@@ -6,6 +6,7 @@ import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { models, replay } from "../../../replay.ts"
+import { slowRows } from "../../../slow.ts"
 import { lower } from "../../../thresholds.ts"
 
 // Vectors move whenever anything is new: a state that is kept must not notice.
@@ -14,10 +15,10 @@ beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1 }))
 const MOST = 150
 
 describe("a compiled model", () => {
-  it.each([
+  it.each(slowRows([
     { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
     { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-  ])("leads to the states and steps that the naive twin finds in random $what", ({ described }) => {
+  ]))("leads to the states and steps that the naive twin finds in random $what", ({ described }) => {
     fc.assert(
       fc.property(described, (modelOf) => {
         const model = modelOf()

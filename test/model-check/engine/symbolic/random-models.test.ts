@@ -1,6 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slowRows } from "../../../slow.ts"
 import { agree, generators, limits, Reached } from "./agreement.ts"
 
 const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]
@@ -17,6 +18,6 @@ it("agrees with explicit search in verdicts, trace lengths and counts on random 
     )
   }
   const cases = [...KINDS.flatMap((kind) => [`${kind} holds`, `${kind} violated`]), "long traces", "over 20 states"]
-  const wanted = [...cases, "outside", "stuttering", "errors", "max-states", "memory"]
+  const wanted = [...cases, "stuttering", "errors", "memory", ...slowRows(["outside", "max-states"])]
   expect(wanted.filter((name) => reached.count(name) <= inFull(0))).toEqual([])
 }, 7_200_000)

@@ -30,9 +30,12 @@ const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): H
 const counterexamples = (model: Model<any>, { properties }: Report) =>
   properties.filter(({ name, trace }) => trace !== undefined && model.properties[name]?.sought === "counterexample")
 
-it.each(everyKind({ graphs: 80, models: 10, "symmetric models": 10 }))(
+it.each(
+  everyKind({ graphs: 80, models: 10, "symmetric models": 10 }).filter(({ kind }) => kind === "graphs" || !isSlice),
+)(
   "says the same with 1, 2 and 3 threads of $runs random $kind",
   ({ described, kind, runs }) => {
+    let shared = 0
     fc.assert(
       fc.property(
         described,
@@ -55,6 +58,7 @@ it.each(everyKind({ graphs: 80, models: 10, "symmetric models": 10 }))(
           expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
           if (typeof one === "string") return
           expect(one.depth === 1 || search.threads === threads.count + 1).toBe(true)
+          if (one.depth > 2) shared++
           const wrong = search.report().properties.flatMap(({ name, parameters, trace }) =>
             (trace && naiveReplay(model, trace, name, parameters)) ?? []
           )
@@ -79,6 +83,7 @@ it.each(everyKind({ graphs: 80, models: 10, "symmetric models": 10 }))(
       ),
       { numRuns: runs, ...replay },
     )
+    expect(shared).toBeGreaterThan(0)
   },
   7_200_000,
 )

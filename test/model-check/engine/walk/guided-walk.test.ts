@@ -7,7 +7,7 @@ import { encode, names, NoInitialState, range, record, variables, variant } from
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { long } from "../../../slow.ts"
+import { long, slowRows } from "../../../slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
@@ -54,7 +54,9 @@ describe("a guided walk", () => {
     expect(slow).toBeGreaterThan(inFull(10))
   })
 
-  it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
+  it.each(
+    slowRows([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]]),
+  )(
     "in bursts of %s is the walk of its segments, also when these are asked for after other walks",
     (_, described) => {
       const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]

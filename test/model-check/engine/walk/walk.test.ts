@@ -159,7 +159,7 @@ describe("a walk", () => {
     expect(encode(walk().trace)).toBe(encode(walk([0]).trace))
   })
 
-  it("goes the same way with a segment that takes no step", () => {
+  slow("goes the same way with a segment that takes no step", () => {
     const walksAlike = fc.property(
       systemDescription.map(randomSystem),
       numbers,

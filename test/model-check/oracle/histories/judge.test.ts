@@ -19,7 +19,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { slow, slowRows } from "../../../slow.ts"
 import {
   type Asked,
   bruteForce,
@@ -73,7 +73,7 @@ describe.each(subjects)("of $name", (subject) => {
     )
   })
 
-  it.each(decidable)("random histories are judged as by trying all orders: %o", (asked) => {
+  it.each(slowRows(decidable))("random histories are judged as by trying all orders: %o", (asked) => {
     const { consistency, ...staleness } = asked
     let [yes, no] = [0, 0]
     fc.assert(
@@ -84,7 +84,7 @@ describe.each(subjects)("of $name", (subject) => {
         const expected = explained === undefined ? "unknown" : explained ? "consistent" : "inconsistent"
         expect(judge(subject.object, history, { consistency, staleness }).verdict).toBe(expected)
       }),
-      { numRuns: models(400, 10), ...replay },
+      { numRuns: models(400), ...replay },
     )
     expect(Math.min(yes, no)).toBeGreaterThan(inFull(0))
   })

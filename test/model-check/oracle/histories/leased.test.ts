@@ -131,7 +131,6 @@ describe("leased", () => {
       }),
       { numRuns: models(300), ...replay },
     )
-    console.log({ two, wrong })
     expect(two).toBeGreaterThan(wrong / 4)
   })
 
@@ -153,7 +152,6 @@ describe("leased", () => {
       }),
       { numRuns: models(500), ...replay },
     )
-    console.log({ yes, no, ended })
     expect(Math.min(yes, no, 2 * ended)).toBeGreaterThan(models(500) / 10)
   })
 

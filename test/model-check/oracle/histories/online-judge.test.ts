@@ -10,7 +10,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { slow, slowRows } from "../../../slow.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 /** What happened, in its order. */
@@ -22,7 +22,7 @@ const eventsOf = (history: ReadonlyArray<RecordedOperation>): ReadonlyArray<Hist
   ]).toSorted((one, other) => one.at - other.at).map(({ event }) => event)
 
 describe("judging while it happens", () => {
-  it.each(subjects)("comes to the same verdict at each event as judging what there is: $name", (subject) => {
+  it.each(slowRows(subjects))("comes to the same verdict at each event as judging what there is: $name", (subject) => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(randomHistory(subject), (history) => {

@@ -41,7 +41,7 @@ it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mu
         const apart = history.map((recorded, index) => ({ ...recorded, process: `p${index}` }))
         if (isLinearizable !== bruteForce(subject, apart, { consistency: "linearizable" })) decidedByProgramOrder++
       }),
-      { ...replay, numRuns: models(1_000) },
+      { ...replay, numRuns: models(1_000, 150) },
     )
     expect(decidedByProgramOrder).toBeGreaterThan(inFull(0))
   },

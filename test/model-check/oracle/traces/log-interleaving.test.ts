@@ -7,7 +7,7 @@ import { add, fifo, type Model, record, remove, set, unordered, variables } from
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { slow, slowRows } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -25,24 +25,26 @@ describe("the logs of several machines", () => {
     readonly runs: number
     readonly length: number
   }>([
-    {
-      what: "random models",
-      described: soundDescription.map((of) => () => randomModel(of)),
-      runs: 75,
-      length: 6,
-    },
-    {
-      what: "random systems",
-      described: systemDescription.map((of) => () => randomSystem(of)),
-      runs: 10,
-      length: 5,
-    },
-    {
-      what: "letters that several may take",
-      described: fc.tuple(reactions, fc.nat(2)).map(([table, crowd]) => () => post(["a", "b"], table, crowd)),
-      runs: 75,
-      length: 5,
-    },
+    ...slowRows([
+      {
+        what: "random models",
+        described: soundDescription.map((of) => () => randomModel(of)),
+        runs: 75,
+        length: 6,
+      },
+      {
+        what: "random systems",
+        described: systemDescription.map((of) => () => randomSystem(of)),
+        runs: 10,
+        length: 5,
+      },
+      {
+        what: "letters that several may take",
+        described: fc.tuple(reactions, fc.nat(2)).map(([table, crowd]) => () => post(["a", "b"], table, crowd)),
+        runs: 75,
+        length: 5,
+      },
+    ]),
     { what: "two-phase commit", described: commitment, runs: 10, length: 6 },
   ])("are merged as by a naive judge, who tries all orders: $what", ({ described, length, runs }) => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
@@ -69,7 +71,6 @@ describe("the logs of several machines", () => {
       }),
       { numRuns: models(runs), ...replay },
     )
-    console.log(seen)
     expect(seen.inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 

@@ -46,7 +46,6 @@ describe("the judge of traces", () => {
         }),
         { numRuns: models(30), ...replay },
       )
-      console.log(seen)
       expect(seen.unknown).toBe(0)
       expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(30) / 10)
     },

@@ -7,6 +7,7 @@ import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-eve
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { fifo, unordered } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -52,7 +53,6 @@ describe("what names can still do", () => {
       }),
       { numRuns: models(400), ...replay },
     )
-    console.log(`${givenUp} states were given up`)
     expect(givenUp).toBeGreaterThan(models(400) / 100)
   }, 7_200_000)
 
@@ -73,11 +73,10 @@ describe("what names can still do", () => {
       }),
       { numRuns: models(60), ...replay },
     )
-    console.log(`${inconsistent} traces are wrong, and ${givenUp} states were given up`)
     expect(inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 
-  it("change no verdict on traces of two-phase commit", () => {
+  slow("change no verdict on traces of two-phase commit", () => {
     const definitions = fc.record({
       participants: fc.constantFrom(2, 3),
       maxDecisionRequests: fc.nat(1),
@@ -102,7 +101,6 @@ describe("what names can still do", () => {
       }),
       { numRuns: models(10), ...replay },
     )
-    console.log(`${inconsistent} traces are wrong, and ${givenUp} states were given up`)
     expect(Math.min(inconsistent, givenUp)).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 })

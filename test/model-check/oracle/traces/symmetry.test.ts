@@ -15,7 +15,7 @@ import { randomModel, soundDescription } from "../../../random-model.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { slow, slowRows } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
 // Other files share the modules of this process: those that are changed here are loaded anew, before and after.
@@ -61,7 +61,7 @@ describe("interchangeable names", () => {
     readonly more?: number
     /** So many verdicts rest on names that are interchangeable. */
     readonly least: number
-  }>([
+  }>(slowRows([
     {
       what: "random models",
       described: soundDescription.map((of) => () => randomModel(of)),
@@ -111,7 +111,7 @@ describe("interchangeable names", () => {
       more: 2,
       least: 8,
     },
-  ])("change no verdict on traces of $what", ({ described, least, length, more = 0, runs }) => {
+  ]))("change no verdict on traces of $what", ({ described, least, length, more = 0, runs }) => {
     let used = 0
     fc.assert(
       fc.property(described, choices, fc.nat(1), (modelOf, choices, unlogged) => {
@@ -133,11 +133,10 @@ describe("interchangeable names", () => {
       }),
       { numRuns: models(runs), ...replay },
     )
-    console.log(`${used} verdicts rest on interchangeable names`)
     expect(used).toBeGreaterThanOrEqual(inFull(least))
   }, 7_200_000)
 
-  it("are told apart where one of them is treated differently in a few states", () => {
+  slow("are told apart where one of them is treated differently in a few states", () => {
     const names = ["a", "b", "c", "d"] as const
     const { action, model } = variables({ phase: record(names, [0, 1, 2, 3]) })
     const uneven = fc.record({
@@ -179,48 +178,53 @@ describe("interchangeable names", () => {
       }),
       { numRuns: models(30), ...replay },
     )
-    console.log(`${used} verdicts rest on interchangeable names, ${wrong} wrong`)
     expect(wrong).toBe(0)
+    expect(used).toBeGreaterThan(0)
   })
 
-  it("are told apart where a bell rings for one way alone to turn them on, whether they are declared alike or not", () => {
-    const names = ["a", "b", "c", "d"] as const
-    const levels = [0, 1, 2] as const
-    const wanted = fc.tuple(...names.map(() => fc.constantFrom(...levels)))
-    let [used, special] = [0, 0]
-    fc.assert(
-      fc.property(wanted, fc.boolean(), fc.boolean(), fc.nat(2), (wanted, isDeclared, isFair, more) => {
-        const lamps = isDeclared ? symmetric(names) : names
-        const { action, model } = variables({ on: record(lamps, levels), rung: [0, 1] })
-        const bell = model({
-          name: "bell",
-          initial: { on: () => 0, rung: 0 },
-          actions: {
-            turn: action({ lamp: lamps }, (s, { lamp }) => s.on[lamp] < 2 && { on: { [lamp]: s.on[lamp] + 1 } } as {}),
-            ring: action((s) => {
-              const on = lamps.map((lamp) => s.on[lamp])
-              const isSo = isFair
-                ? levels.every((level) =>
-                  lamps.filter((lamp) => s.on[lamp] === level).length === wanted.filter((one) => one === level).length
-                )
-                : wanted.every((level, lamp) => on[lamp] === level)
-              return isSo && { rung: 1 }
-            }),
-          },
-        })
-        const turns = wanted.reduce<number>((sum, level) => sum + level, 0) + (more === 2 ? 1 : 0)
-        const events = [...Array<string>(turns).fill("turn"), "ring", "turn"].map((action) => ({ action }))
-        const verdict = new Oracle(bell).judge(events)
-        if (verdict.verdict === "inconsistent" && verdict.interchangeable.length > 0) used++
-        if (verdict.verdict === "consistent" && !isFair) special++
-        expect(verdict.verdict === "inconsistent" ? verdict.explained : events.length)
-          .toBe(naivelyExplained(bell, [events], 0))
-      }),
-      { numRuns: models(100), ...replay },
-    )
-    console.log(`${used} verdicts rest on interchangeable names, ${special} traces are explained by special ones`)
-    expect(Math.min(used, special)).toBeGreaterThan(inFull(models(100) / 20))
-  })
+  slow(
+    "are told apart where a bell rings for one way alone to turn them on, whether they are declared alike or not",
+    () => {
+      const names = ["a", "b", "c", "d"] as const
+      const levels = [0, 1, 2] as const
+      const wanted = fc.tuple(...names.map(() => fc.constantFrom(...levels)))
+      let [used, special] = [0, 0]
+      fc.assert(
+        fc.property(wanted, fc.boolean(), fc.boolean(), fc.nat(2), (wanted, isDeclared, isFair, more) => {
+          const lamps = isDeclared ? symmetric(names) : names
+          const { action, model } = variables({ on: record(lamps, levels), rung: [0, 1] })
+          const bell = model({
+            name: "bell",
+            initial: { on: () => 0, rung: 0 },
+            actions: {
+              turn: action(
+                { lamp: lamps },
+                (s, { lamp }) => s.on[lamp] < 2 && { on: { [lamp]: s.on[lamp] + 1 } } as {},
+              ),
+              ring: action((s) => {
+                const on = lamps.map((lamp) => s.on[lamp])
+                const isSo = isFair
+                  ? levels.every((level) =>
+                    lamps.filter((lamp) => s.on[lamp] === level).length === wanted.filter((one) => one === level).length
+                  )
+                  : wanted.every((level, lamp) => on[lamp] === level)
+                return isSo && { rung: 1 }
+              }),
+            },
+          })
+          const turns = wanted.reduce<number>((sum, level) => sum + level, 0) + (more === 2 ? 1 : 0)
+          const events = [...Array<string>(turns).fill("turn"), "ring", "turn"].map((action) => ({ action }))
+          const verdict = new Oracle(bell).judge(events)
+          if (verdict.verdict === "inconsistent" && verdict.interchangeable.length > 0) used++
+          if (verdict.verdict === "consistent" && !isFair) special++
+          expect(verdict.verdict === "inconsistent" ? verdict.explained : events.length)
+            .toBe(naivelyExplained(bell, [events], 0))
+        }),
+        { numRuns: models(100), ...replay },
+      )
+      expect(Math.min(used, special)).toBeGreaterThan(inFull(models(100) / 20))
+    },
+  )
 
   it("may be in a bag more often than there was room for", () => {
     const names = ["a", "b"] as const

@@ -8,6 +8,7 @@ import { setImmediate as turn } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { simulate } from "../../../../model-check/testing/simulation/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { ACTIONS, callsOf, instantiate, type Platform, type Statement, statements } from "./application-program.ts"
 
 type Program = ReadonlyArray<ReadonlyArray<Statement>>
@@ -79,7 +80,7 @@ it("runs a single process without faults exactly as plain Node does", async () =
   for (const action of sequential) expect(used.filter((one) => one === action).length).toBeGreaterThan(inFull(60))
 })
 
-it("explores every outcome that plain Node has with random latencies, or names the assumption", async () => {
+slow("explores every outcome that plain Node has with random latencies, or names the assumption", async () => {
   const body = fc.array(statements(Object.keys(ACTIONS)), { minLength: 1, maxLength: 2 })
   const programs = fc.tuple(body, body).filter((program) => [2, 3].includes(callsIn(program)))
   const latencies = fc.infiniteStream(fc.noBias(fc.nat(5)))
@@ -104,7 +105,7 @@ it("explores every outcome that plain Node has with random latencies, or names t
       expectCovered(await sample(true), unordered, "reach their listeners immediately")
       if (ordered) expectCovered(plain, await simulated(program, true), "ordered: false")
     }),
-    { ...replay, numRuns: models(200, 3) },
+    { ...replay, numRuns: models(200) },
   )
   expect(reached.races).toBeGreaterThan(inFull(100))
   expect(reached.excluded).toBeGreaterThan(inFull(20))
