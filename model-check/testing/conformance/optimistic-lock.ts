@@ -158,7 +158,7 @@ export const checkOptimisticLock = async <Store extends object>(
     cases: { contention: "two updates overlap" },
     reference: "lock/optimistic-lock",
     fixed: [
-      ...[[2], [1, 1], [1, 3], [1, 1, 1]].map((plan) => ({ plan })),
+      ...[[2], [1, 1], [1, 3], [1, 1, 1], [1, 1, 1, 1]].map((plan) => ({ plan })),
       ...FAULTS.map((fault) => ({ plan: [1, 1], fault })),
     ],
     generated: (fc) =>

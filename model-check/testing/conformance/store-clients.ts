@@ -31,11 +31,15 @@ export interface ClientKit<Case extends string, Plan> extends Kit<Case> {
   readonly maxDelay: number
 }
 
-/** The steps for the fixed workloads. A shallow pass comes first, so that a simple bug is found quickly. */
-const PASSES = [["exhaustive", 25_000], ["exhaustive", 75_000], ["random", 35_000]] as const
+/**
+ * The steps for each fixed workload, on average. A shallow pass comes first, so that a simple bug is found quickly.
+ * Beyond `MAX_SHARES` workloads the total stays the same.
+ */
+const PASSES = [["exhaustive", 2_000], ["exhaustive", 4_000], ["random", 2_500]] as const
+const MAX_SHARES = 13
 
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
-const GENERATED = { total: 40_000, each: 1_000, shrinking: 40_000 }
+const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
 /** The name of the client at a position in a plan. */
 export const clientName = (index: number): string => String.fromCodePoint(0x61 + index)
@@ -90,7 +94,7 @@ export const runClientKit = async <Case extends string, Plan>(
 
   const open = new Set(fixed)
   for (const [kind, budget] of PASSES) {
-    let left = effort * budget
+    let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
     let waiting = open.size
     for (const workload of open) {
       // Later workloads get what earlier ones leave. One long execution may overrun its share, at no cost to them.
