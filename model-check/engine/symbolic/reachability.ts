@@ -143,7 +143,7 @@ export class Reachability {
     for (;;) {
       this.#clear(() => true)
       if (this.#untraced.length > 0) yield* this.#searchLayers(!this.#isViolated)
-      if (!(yield* this.#retry())) return
+      else if (!(yield* this.#retry())) return
     }
   }
 

@@ -4,7 +4,7 @@ import { Diagrams } from "../../../../model-check/engine/symbolic/diagrams.ts"
 import { Examiner } from "../../../../model-check/engine/symbolic/examiner.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { variant } from "../../../../src/index.ts"
+import { range, variables, variant } from "../../../../src/index.ts"
 import { thresholds } from "../../../random-thresholds.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { lower } from "../../../thresholds.ts"
@@ -33,6 +33,19 @@ it("leaves a property undecided when it exhausts its budget, and decides the oth
     kind: "refines",
     verdict: "incomplete",
   }])
+})
+
+it("decides a postponed property that the search for another one's trace has retried", () => {
+  lower({ FIRST_ALLOWANCE: 2, FIRST_RETRY_DEPTH: 2 })
+  const { action, always, deadlockFree, model } = variables({ n: range(0, 8) })
+  const search = new SymbolicSearch(model({
+    name: "counter",
+    initial: { n: 0 },
+    actions: { increment: action((s) => s.n < 8 && { n: s.n + 1 }) },
+    properties: { natural: always((s) => s.n >= 0), ends: deadlockFree() },
+  }))
+  while (!search.run(Infinity));
+  expect(search.report().properties.map(({ verdict }) => verdict)).toEqual(["holds", "violated"])
 })
 
 it("stops at an action whose tree was abandoned, and leaves a property with such a tree undecided", () => {
