@@ -1,5 +1,5 @@
 /**
- * Exempts a model from the order audit, which can double the calls of its functions. It is meant for the shipped
+ * Exempts a model from the order audit, which repeats the calls of its functions. It is meant for the shipped
  * configurations, which a test audits instead.
  *
  * @module

@@ -48,7 +48,6 @@ class Trials<K> implements Finder {
   readonly #budget: TrialBudget
   readonly #account: Account
   readonly #inputs = new Map<K, Reorder>()
-  #iterated: Set<Container> | undefined
 
   constructor(orders: InsertionOrders, call: AuditedCall<K>, budget: TrialBudget) {
     this.#orders = orders
@@ -68,6 +67,7 @@ class Trials<K> implements Finder {
     if (this.found.length === 0) return
     // A rule needs all its premises, so the locations that do not vary must not be mixed into every trial.
     this.#tryGroup(({ varies }) => varies, seed)
+    if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
     for (const location of fixed) this.#tryGroup((other) => other === location, seed)
     const isIterable = ({ kind }: Location): boolean => kind !== "struct"
@@ -89,29 +89,44 @@ class Trials<K> implements Finder {
     const first = members()
     if (first.length === 0) return
     const limit = first.reduce((limit, one) => Math.max(limit, this.#budget.limit(this.#account, one)), 0)
+    if (limit === 0) {
+      this.#tryAll([reversed(first), ...seed % SHUFFLE_EVERY === 0 ? [shuffled(first, seed)] : []])
+      return
+    }
     // Most functions only pass most containers along. Spies find those whose orders are worth enumerating.
-    const iterated = limit > FEW_ORDERS && countOrders(first) > FEW_ORDERS ? this.#findIterated() : undefined
-    const chosen = limit === 0
-      ? [reversed(first), ...seed % SHUFFLE_EVERY === 0 ? [shuffled(first, seed)] : []]
-      : reorderings(() => members(iterated), limit, seed)
+    const iterated = countOrders(first) > FEW_ORDERS ? this.#findIterated(first) : undefined
+    const trials = this.#tryAll(reorderings(() => members(iterated), limit, seed), iterated)
+    // A varying container keeps its budget for the calls that iterate it, which may be rare and late.
+    const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
+    if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
+  }
+
+  /** Returns the number of trials. */
+  #tryAll(chosen: Iterable<Reordering>, iterated?: Set<Container>): number {
+    const decisive = new Set<Location>()
     let trials = 0
     for (const reordering of chosen) {
       trials++
+      // Once a location alone changes the result, further trials of it would add nothing.
+      if (decisive.size > 0 && reordering.keys().some(({ location }) => decisive.has(location))) continue
       if (reordering.size === 0 || !this.#changesResult(reordering, iterated)) continue
-      // Once one location suffices, further trials of it would add nothing.
-      if (this.#addDependence(reordering) === 1 && locationsOf(members()).length === 1) break
+      const premises = this.#addDependence(reordering)
+      if (premises.length === 1) decisive.add(premises[0]!)
     }
-    // `util.inspect` bypasses a spy.
-    const check = iterated !== undefined && first.some((one) => !iterated.has(one)) ? reversed(first) : undefined
-    if (check !== undefined && this.#changesResult(check)) this.#addDependence(check)
-    if (limit > 0) this.#budget.spend(this.#account, first, Math.max(trials, 2))
+    return trials
   }
 
-  /** The containers that the call iterates; undefined if it cannot run on proxies, as with `structuredClone`. */
-  #findIterated(): Set<Container> | undefined {
-    if (this.#iterated !== undefined) return this.#iterated
+  /**
+   * Tries the reverse order, and returns the containers that the call iterates. Returns undefined if the result
+   * changes, which it also does if the function cannot run on proxies, as with `structuredClone`.
+   */
+  #findIterated(containers: ReadonlyArray<Container>): Set<Container> | undefined {
     const iterated = new Set<Container>()
-    return this.#iterated = this.#repeat(new Map(), new Set(), iterated) === this.#call.result ? iterated : undefined
+    const isSame = (reordering: Reordering) => this.#repeat(reordering, new Set(), iterated) === this.#call.result
+    if (!isSame(reversed(containers))) return undefined
+    // The order of one container may decide whether another is iterated.
+    const isMixed = containers.some((one) => iterated.has(one)) && !containers.every((one) => iterated.has(one))
+    return !isMixed || isSame(new Map()) ? iterated : undefined
   }
 
   /** Makes a trial. If the result is the same, records the locations to which the order was carried. */
@@ -128,8 +143,8 @@ class Trials<K> implements Finder {
     return false
   }
 
-  /** Shrinks a reordering that changes the result, and adds its rule. Returns the number of premises. */
-  #addDependence(reordering: Reordering): number {
+  /** Shrinks a reordering that changes the result, and adds its rule. Returns the premises. */
+  #addDependence(reordering: Reordering): ReadonlyArray<Location> {
     let needed = reordering
     for (const location of locationsOf(reordering.keys())) {
       const rest = new Map(needed.entries().filter(([container]) => container.location !== location))
@@ -139,7 +154,7 @@ class Trials<K> implements Finder {
     const premises = locationsOf(needed.keys())
     const orders = [show(keysOf(container)), show(keysOf(container, permutation))] as const
     this.#orders.add({ premises, dependence: { asked: this.#call.asked, variable: container.location.name, orders } })
-    return premises.length
+    return premises
   }
 
   #repeat(reordering: Reordering, targets: Set<Location>, iterated?: Set<Container>): unknown {

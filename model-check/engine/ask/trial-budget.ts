@@ -8,14 +8,17 @@
 import { type ContainerKind, RANKS } from "../state/location.ts"
 import type { Container } from "../state/reordering.ts"
 
-/** The trials of a function per location and size, before and after the location is known to vary. */
-const BUDGETS: { readonly [kind in ContainerKind]: readonly [fixed: number, varying: number] } = {
-  struct: [2, 24],
-  table: [24, 120],
-  collection: [720, 720],
+/**
+ * The trials of a function per location and size, before and after the location is known to vary. The second number
+ * also limits the orders that one call enumerates.
+ */
+const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; readonly varying: number } } = {
+  struct: { fixed: 2, varying: 24 },
+  table: { fixed: 24, varying: 120 },
+  collection: { fixed: 720, varying: 720 },
 }
 /** Larger containers share one budget. */
-const MAX_SIZE = 7
+const MAX_SIZE = 32
 /** All budgets together are limited to this many trials, plus a share of the calls … */
 const POOL = 4_096
 const POOL_PER_CALL = 1 / 8
@@ -62,10 +65,9 @@ export class TrialBudget {
   /** The most orders that may be enumerated for a container in one call; 0 if its budget is spent. */
   limit(account: Account, container: Container): number {
     const { kind = "struct", varies } = container.location
-    const budget = BUDGETS[kind][Number(varies)]!
     const spent = account.get(keyOf(container)) ?? 0
-    const limit = this.#pool > 0 ? budget : Math.min(budget, GUARANTEED)
-    return spent < limit ? limit : 0
+    const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
+    return spent < limit && (varies || spent < BUDGETS[kind].fixed) ? limit : 0
   }
 
   spend(account: Account, containers: ReadonlyArray<Container>, trials: number): void {

@@ -10,7 +10,11 @@ const SAMPLE = 16
 /** A sample has all orders of each container up to this size. */
 const SMALL = 4
 
-const positions = (size: number): Array<number> => [...Array(size).keys()]
+const positions = (size: number): Array<number> => {
+  const all: Array<number> = []
+  for (let at = 0; at < size; at++) all.push(at)
+  return all
+}
 
 /** The permutation that `pick` selects, given the number of choices at each step. All zeros select the identity. */
 const picked = (size: number, pick: (choices: number) => number): ReadonlyArray<number> => {
@@ -35,8 +39,11 @@ const reorderingOf = (
 }
 
 /** The number of combinations of orders; it may be `Infinity`. */
-export const countOrders = (containers: ReadonlyArray<Container>): number =>
-  containers.reduce((count, { size }) => positions(size).reduce((count, at) => count * (at + 1), count), 1)
+export const countOrders = (containers: ReadonlyArray<Container>): number => {
+  let count = 1
+  for (const { size } of containers) for (let factor = 2; factor <= size; factor++) count *= factor
+  return count
+}
 
 /** Reverses every container, which changes its first entry, its last entry, and the order of every pair. */
 export const reversed = (containers: ReadonlyArray<Container>): Reordering =>

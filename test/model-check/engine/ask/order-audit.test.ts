@@ -6,6 +6,7 @@ import { CompiledModel } from "../../../../model-check/engine/step/compiled-mode
 import { replay } from "../../../../model-check/testing/replay.ts"
 import { list, type Model, range, record, set, variables } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/order-independent.ts"
+import { slow } from "../../../slow.ts"
 
 const KEYS = ["a", "b", "c"]
 const Members = Schema.ReadonlySet(Schema.String)
@@ -146,10 +147,27 @@ it("rejects a dependence on arguments that differ only in their order", () => {
   expect(outcomeOf(taking((members = []) => first([...members].toSorted())))).toBe("holds")
 })
 
-it("still tries the reverse order when the budget is spent", () => {
+slow("still tries the reverse order when the budget is spent", () => {
   const actions = { count: action((s) => s.n < 2_000 && { n: s.n + 1 }) }
   const properties = { p: always((s) => first(s.queue) === "a" ? s.n >= 0 : s.n !== 1_999) }
   expect(outcomeOf(modelOf({ actions, properties }))).toContain("insertion order of queue")
+})
+
+slow("keeps the budget for a late call that iterates", () => {
+  const actions = { count: action((s) => s.n < 1_000 && { n: s.n + 1 }) }
+  const properties = { p: always((s) => s.queue.has("a") && (s.n !== 999 || [...s.queue].join() !== "b,c,a")) }
+  expect(outcomeOf(modelOf({ actions, properties }))).toContain("insertion order of queue")
+})
+
+slow("tries each entry of a large set in each position", () => {
+  const { action, always, model } = variables({ members: Members })
+  const large = model({
+    name: "large",
+    initial: { members: new Set("abcd") },
+    actions: { add: action({ key: [..."efghijk"] }, (s, { key }) => ({ members: new Set(s.members).add(key) })) },
+    properties: { p: always((s) => s.members.size < 11 || [...s.members][5] !== "j") },
+  })
+  expect(outcomeOf(large)).toContain("insertion order of members")
 })
 
 it("does not mistake a comparison with === for a dependence", () => {
