@@ -345,11 +345,13 @@ export class WitnessSearch {
     if (!this.#transitions.isTooLate(this.#state, kind)) return false
     const overwriting = this.#overwriting.get(this.#parts?.[entry]) ?? []
     const { length } = overwriting
+    // A blind write on the same partition has the same effect in every state, so one memoised transition will do.
+    const before = this.#parts === undefined ? this.#state : this.#transitions.initial
     for (let tried = 0, at = this.#rescuer.get(kind) ?? 0; tried < length; tried++, at = at + 1 < length ? at + 1 : 0) {
       const change = overwriting[at]
       if (change < this.#done[this.#thread[change]]) continue
       if (this.#parts !== undefined && this.#invoked[change] > this.#returned[entry]) continue
-      const overwritten = this.#transitions.after(this.#state, this.#kind[change], 0)
+      const overwritten = this.#transitions.after(before, this.#kind[change], 0)
       if (overwritten === NONE || this.#transitions.isTooLate(overwritten, kind)) continue
       this.#rescuer.set(kind, at)
       return false

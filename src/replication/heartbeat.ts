@@ -119,8 +119,6 @@ export const heartbeatTiming = (
   clock: HeartbeatClock,
   delay: Ticks,
 ): HeartbeatTiming => {
-  knownOptions("heartbeatTiming", delay, ["min", "max"])
-  knownOptions("heartbeatTiming", clock, ["late", "rate"])
   const { mayBeWrong = false, period, timeout } = knownOptions("heartbeatTiming", options, [
     "period",
     "timeout",

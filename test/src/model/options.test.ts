@@ -13,8 +13,11 @@ import { models, replay } from "../../replay.ts"
 import { capturedWarnings } from "../../warnings.ts"
 
 /** The functions whose object argument is a value, such as a state or a clock, rather than options. */
-const TAKES_VALUE =
-  /^(least|long|apply|is[A-Z]|[A-Z])|^(ignoredWeights|outcomes|interchangeable|noSessions|raftObject|nextView|ifDone|semanticLock|rereadValue|tutorialProposer)$/
+const TAKES_VALUE = [
+  /^(least|long|apply|is[A-Z]|[A-Z])/,
+  /^(ignoredWeights|outcomes|interchangeable|tutorialProposer|heartbeatTiming)$/,
+  /^(noSessions|raftObject|nextView|ifDone|semanticLock|rereadValue)$/,
+]
 
 /** The keys that a function reads from its argument, unless it takes that for an array or a string. */
 const keysReadBy = (call: (argument: object) => unknown): ReadonlyArray<string> => {
@@ -29,7 +32,7 @@ const keysReadBy = (call: (argument: object) => unknown): ReadonlyArray<string> 
 
 /** Found by probing, so that a new constructor cannot be forgotten. */
 const constructors = [balance, commit, consensus, lock, replication, service].flatMap(Object.entries)
-  .filter(([name, value]) => typeof value === "function" && !TAKES_VALUE.test(name))
+  .filter(([name, value]) => typeof value === "function" && !TAKES_VALUE.some((pattern) => pattern.test(name)))
   .flatMap(([name, construct]) =>
     [[], [[]], [[], []]].map((before) => {
       const call = (options: object): unknown => construct(...before, options)
