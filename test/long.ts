@@ -1,6 +1,7 @@
 /**
- * `npm run test:long`, for nights and releases: all tests but those against real servers, with a new seed, ten times as many random models as usual, and all that takes
- * long. Among that are all configurations of the suites, each with its counts: then a change is seen that `npm test` has no time for.
+ * `npm run test:long`, for nights and releases: every configuration of the suites, and the slow, long and package
+ * tests, with a new seed and ten times the random cases. `--shard=i/n` runs one of n pieces. Other arguments go to
+ * Vitest, and leave the suites out.
  *
  * @module
  */
@@ -14,7 +15,13 @@ const env = {
   TOUCHSTONE_MOMENTS: "20",
   ...process.env,
 }
+
+const run = (command: string, ...args: ReadonlyArray<string>): void => {
+  if (spawnSync(command, args, { env, stdio: "inherit" }).status !== 0) process.exitCode = 1
+}
+
+const args = process.argv.slice(2)
 console.log(`TOUCHSTONE_SEED=${env.TOUCHSTONE_SEED}`)
-process.exitCode =
-  spawnSync("vitest", ["run", "--project=!conformance", ...process.argv.slice(2)], { env, stdio: "inherit" }).status ??
-    1
+if (/^(--shard[= ]\S+)?$/.test(args.join(" "))) run("npm", "run", "model-check", "--", "--all", ...args)
+// The quick tier's random tests run in the slow tier too, and the command has checked the suites.
+run("vitest", "run", "--project=slow*", "--project=package", "--exclude=**/suites.slow.test.ts", ...args)

@@ -11,6 +11,20 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
+    container: node:24-bookworm
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    steps:
+      - uses: actions/checkout@v4
+      - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
+      - run: npm ci
+      - run: npm run test:long -- --shard=${{ matrix.shard }}/4
+
+  servers-and-site:
+    runs-on: ubuntu-latest
     # The tests use Debian's servers and Chromium.
     container: node:24-bookworm
     timeout-minutes: 360
@@ -18,9 +32,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
       - run: npm ci
-      - run: npm run test:long
       - run: TOUCHSTONE_ALL=true npm run test:conformance
-        if: ${{ !cancelled() }}
       # It needs the packages that the conformance tests have installed.
       - run: npx tsc -p test/conformance/packages && npx tsc -p test/conformance/applications
         if: ${{ !cancelled() }}
