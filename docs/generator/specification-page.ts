@@ -9,6 +9,7 @@ import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"
 import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
+import { kitSection } from "./kit-section.ts"
 import { folded, inline, proseMarkup, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
@@ -181,6 +182,7 @@ export const specificationPage = (subject: Subject, links: Links): Page => {
       stories(subject, links),
       propertySection(subject, links),
       resultSection(subject),
+      kitSection(subject),
       source(subject, links),
       related(subject, links),
     ].join("\n"),

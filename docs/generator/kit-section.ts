@@ -1,0 +1,48 @@
+/**
+ * The section of a specification page that shows its conformance kit. The example comes from the guide, where it is tested.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs"
+import { codeMarkup, folded } from "./markup.ts"
+import { guidePath } from "./navigation.ts"
+import type { Subject } from "./subject.ts"
+
+const GUIDE = "docs/conformance.md"
+
+/** The pages for each heading of the guide. */
+export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = {
+  Lock: ["lock/pessimistic-lock", "lock/fenced-lease", "lock/redlock", "tutorials/redis-lock"],
+  "Optimistic lock": ["lock/optimistic-lock"],
+  Idempotency: ["service/idempotency-key"],
+  "Atomic commit": ["commit/two-phase-commit", "commit/presumed-abort", "tutorials/two-phase-commit"],
+  Consensus: ["consensus/single-decree-paxos", "tutorials/paxos"],
+  "Replicated store": [
+    "consensus/multi-paxos",
+    "replication/abd-register",
+    "replication/raft-cluster",
+    "replication/raft-reads",
+  ],
+  "Load balancer": [
+    "balance/round-robin",
+    "balance/smooth-weighted-round-robin",
+    "balance/haproxy-round-robin",
+    "balance/uniform-random",
+    "balance/weighted-random",
+    "tutorials/round-robin",
+  ],
+}
+
+/** Empty if no kit checks the subject's problem. */
+export const kitSection = ({ name }: Pick<Subject, "name">): string => {
+  const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading]!.includes(name))
+  if (heading === undefined) return ""
+  const section = readFileSync(GUIDE, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))
+  const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(section ?? "") ?? []
+  const [kit] = /\bassert[A-Z]\w+/.exec(example) ?? []
+  if (kit === undefined) throw new Error(`${GUIDE} has no example of a kit under the heading ${heading}`)
+  const url = `../${guidePath(GUIDE)}#${heading.toLowerCase().replaceAll(" ", "-")}`
+  return `<h2 id="test">Test your implementation</h2>
+<p><a href="${url}"><code>${kit}</code></a> tests your own async code.</p>
+${folded("A complete test", "", codeMarkup(example))}`
+}
