@@ -68,7 +68,7 @@ export interface HostedProcess<S, M, R> {
 const keyOf = (name: string): string => `process:${name}`
 
 /** More inputs than this without another event in between are an endless loop. */
-const MAX_INPUTS = 1_000
+const MAX_INPUTS = 100
 
 const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 

@@ -87,12 +87,13 @@ export const paxos: Reference = (seed, options, nodes = 3) => {
   }, options)
 }
 
-export const raft: Reference = (seed, options, nodes = 3) => {
+export const raft = (seed: Seed, options?: KitOptions, nodes = 3, preVote = true) => {
   const servers = namesOf(Array.from({ length: nodes }))
   const settings = {
     object: keyValueStore(),
     servers,
     clients: [],
+    preVote,
     timing: { heartbeat: 5, election: 15 },
     reads: { isRead: ({ _tag }: { _tag: string }) => _tag === "Get" },
   }
