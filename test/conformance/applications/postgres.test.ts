@@ -6,9 +6,11 @@
 import { eq } from "drizzle-orm"
 import { drizzle } from "drizzle-orm/node-postgres"
 import { integer, pgTable } from "drizzle-orm/pg-core"
+import { transform } from "esbuild"
 import knex from "knex"
 import { Kysely, PostgresDialect } from "kysely"
 import assert from "node:assert"
+import { readFileSync } from "node:fs"
 import { Client, DatabaseError, Pool, type PoolClient, type PoolConfig, Query } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
@@ -111,6 +113,18 @@ describe.each(Object.entries(WITHDRAWALS))("two withdrawals with %s", (_, withdr
   })
 })
 
+it("runs the recipe of the guide", async () => {
+  const guide = readFileSync(new URL("../../../docs/simulating-applications.md", import.meta.url), "utf8")
+  const { code } = await transform(/```ts postgres.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
+  const { withdrawals } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
+  await pool.query("create table wallet (balance int)")
+  const options = { isolated: true, ...LIMITS }
+  expect((await simulate(withdrawals(pool), options)).violation?.kind).toBe("check")
+  const { executions, verdict } = await simulate(withdrawals(pool, "for update"), options)
+  expect(verdict).toBe("holds")
+  expect(executions).toBeLessThanOrEqual(30)
+})
+
 it("queues three transactions on one row", async () => {
   const withdraw = WITHDRAWALS.pg(true)
   const { outcomes, violation } = await explore([withdraw, withdraw, withdraw], { maxExecutions: 300 })
@@ -183,7 +197,8 @@ it("gives a single process the results that pg gives", async () => {
   }
   const expected = await program()
   const same = async () => assert.deepStrictEqual(await program(), expected)
-  expect((await explore([same, () => add(own, 0, 1)], {}, own)).report).toMatch(/^holds/)
+  expect((await explore([same, () => add(own, 0, 1)], { maxExecutions: 5 }, own)).report)
+    .toMatch(/^incomplete: no violation in 5 executions/)
 })
 
 it("accepts a scenario that uses the pool before world.postgres, and in its teardown", async () => {

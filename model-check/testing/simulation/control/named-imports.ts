@@ -28,7 +28,7 @@ const findSnapshots = async (): Promise<void> => {
     },
   })
   try {
-    await Promise.all(BUILT_INS.flatMap((name) => [import(name), import(`node:${name}`)]))
+    await Promise.all(BUILT_INS.flatMap((name) => [name, `node:${name}`]).map((specifier) => import(specifier)))
   } finally {
     Object.defineProperty(prototype, "namespace", descriptor)
   }

@@ -45,6 +45,7 @@ export interface PoolClient extends EventEmitter {
 /** A pool as it is at run time. */
 export interface Pool extends EventEmitter {
   readonly options: object
+  readonly _idle?: ReadonlyArray<{ readonly timeoutId?: NodeJS.Timeout }>
   readonly Client: new(options: object) => EventEmitter
   connect(callback?: Callback): Promise<PoolClient>
   query(config: QueryConfig): Promise<QueryResult>

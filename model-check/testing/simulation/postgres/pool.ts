@@ -6,6 +6,7 @@
  */
 import type { Actor } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
+import { VirtualTimer } from "../control/timers.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { origins, simulatedClient } from "./client.ts"
@@ -46,6 +47,8 @@ export const interceptPool = (
   if (owners.get(pool) === network) return
   if (owners.has(pool)) throw invalid("two simulations use the same pool concurrently; run them sequentially")
   owners.set(pool, network)
+  // If the setup has used the pool already, its idle timers are virtual, and would close real sockets in a step.
+  for (const { timeoutId } of pool._idle ?? []) if (timeoutId instanceof VirtualTimer) clearTimeout(timeoutId)
 
   const server = new Server(pool)
   const remote = remoteNamed(name)
