@@ -323,6 +323,32 @@ describe("installed into an empty folder", () => {
       .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
   })
 
+  it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
+    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
+    const examples = Array.from(
+      readFileSync(join(root, "docs/fuzzing.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
+      ([, code]) => code!.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
+    )
+    expect(examples).toHaveLength(2)
+    const searches = `
+      import { checkConsensus, checkOptimisticLock } from "touchstone/conformance"
+      import { simulate } from "touchstone/simulation"
+      assert.equal((await checkConsensus({ node: () => ({ propose: (value) => value }) })).property, "agreement")
+      const store = (value = 0) => ({ get: async () => value, add: async (amount) => value += amount })
+      const client = (db) => ({ read: () => db.get(), update: (change) => db.add(change(0)) })
+      assert.match((await checkOptimisticLock({ store, client }, { effort: 0.05 })).report, /passed[^]*generated/)
+      const scenario = (world) => {
+        const db = world.remote("db", store())
+        for (const name of ["a", "b"]) world.process(name, async () => await db.get() || db.add(1))
+        return async () => await db.get() === 1
+      }
+      assert.equal((await simulate(scenario, { search: "random" })).verdict, "violated")`
+    for (const code of [...examples, searches]) {
+      writeFileSync(join(project, "main.ts"), `import assert from "node:assert/strict"\n${code}`)
+      expect(await execute(process.execPath, ["main.ts"], project)).toEqual({ status: 0, output: "" })
+    }
+  })
+
   it("is a command that begins a project, which works by what it prints", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const begun = await execute(command, ["init", "my-protocol"], folder)

@@ -88,8 +88,7 @@ export interface ModelCommands<S> {
  * })
  * const run = fc.asyncProperty(fc.commands([fc.nat().map(command)]), (commands) =>
  *   fc.asyncModelRun(() => ({ model: begin(), real: { free: 2 } }), commands))
- * const { failed } = await fc.check(run)
- * failed // => false
+ * await fc.assert(run) // => undefined
  * ```
  *
  * @category Model-based testing

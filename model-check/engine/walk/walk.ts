@@ -496,7 +496,7 @@ export class Walker {
  *   const walked = walk(choices)
  *   if (walked.violation !== undefined) throw new Error(traceLines(model, walked.trace).join("\n"))
  * })
- * fc.check(holds, { numRuns: 20, seed: 1 }).failed // => false
+ * await fc.assert(holds, { numRuns: 20, seed: 1 }) // => undefined
  * ```
  *
  * @category Fuzzing

@@ -94,6 +94,12 @@ const textOf = ({ loop, replay, steps, violation }: FuzzedBehaviour): string => 
   ].join("\n  ") + "\n"
 }
 
+type Shrinks = ReturnType<fc.Arbitrary<FuzzedBehaviour>["shrink"]>
+
+/** fast-check 4 wraps an iterator in its own `Stream`. Version 5 has no such class, and takes the iterator itself. */
+const shrinksOf = (values: IteratorObject<fc.Value<FuzzedBehaviour>>): Shrinks =>
+  Reflect.get(fc, "stream")?.(values) ?? values
+
 /** The arbitrary behind {@link behaviours}. */
 export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements FuzzedBehaviours {
   readonly reachedBy: { [property: string]: number }
@@ -130,11 +136,13 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     return false
   }
 
-  shrink(_: FuzzedBehaviour, context: unknown): fc.Stream<fc.Value<FuzzedBehaviour>> {
-    if (context === undefined) return fc.Stream.nil()
+  shrink(_: FuzzedBehaviour, context: unknown): Shrinks {
+    if (context === undefined) return shrinksOf([].values())
     const { course: { start, taken }, walker, ...next } = context as Origin
-    return fc.stream(chunks(taken.length, next)).map((chunk) =>
-      this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
+    return shrinksOf(
+      chunks(taken.length, next).map((chunk) =>
+        this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
+      ),
     )
   }
 
@@ -196,8 +204,10 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
  *   actions: { up: action((s) => ({ n: s.n + 1 })), down: action((s) => ({ n: s.n - 1 })) },
  *   properties: { low: always((s) => s.n < 2) },
  * })
- * const { counterexample } = fc.check(fc.property(behaviours(counter), ({ violation }) => violation === undefined))
- * counterexample?.[0].steps.map(({ action }) => action) // => [null, "up", "up"]
+ * const isCorrect = fc.asyncProperty(behaviours(counter), async ({ steps, violation }) => {
+ *   if (violation !== undefined) throw new Error(steps.slice(1).map(({ action }) => action).join(", "))
+ * })
+ * await fc.assert(isCorrect).catch(({ cause }) => cause.message) // => "up, up"
  * ```
  *
  * @category Fuzzing

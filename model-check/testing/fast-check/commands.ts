@@ -52,9 +52,9 @@ export interface CommandSequence<V extends Variables, S> extends Iterable<fc.Asy
  *   book: (hall: { free: number }) => ({ free: --hall.free }),
  *   cancel: (hall) => ({ free: ++hall.free }),
  * })
- * const { failed } = await fc.check(fc.asyncProperty(sequences, (sequence) =>
- *   fc.asyncModelRun(() => ({ model: {}, real: { free: 2 } }), sequence)))
- * failed // => false
+ * const conforms = fc.asyncProperty(sequences, (sequence) =>
+ *   fc.asyncModelRun(() => ({ model: {}, real: { free: 2 } }), sequence))
+ * await fc.assert(conforms) // => undefined
  * ```
  *
  * @category Model-based testing
