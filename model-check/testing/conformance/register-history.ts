@@ -42,7 +42,7 @@ export class RegisterHistory {
   problem(): string | undefined {
     const history = new HistoryRecorder<RegisterOperation, RegisterResult>()
     for (const [_tag, { hasSucceeded, isWrite, process, value }] of this.#events) {
-      // An operation with an unknown outcome matters only if its value was read. Each other one would double the search.
+      // A call with an unknown outcome matters only if its value was read. Each other one would double the search.
       if (!hasSucceeded && !(isWrite && this.#read.has(value))) continue
       history.record(
         _tag === "Invoked"

@@ -1,8 +1,8 @@
 /**
  * The kit for replicated key-value stores: each key must be a linearizable register (Herlihy and Wing, 1990).
  *
- * The kit knows neither the leader nor the timeouts. It takes the node that completed the last write for the leader, and
- * the time until the first write for the length of an election.
+ * The kit knows neither the leader nor the timeouts. It takes the node that completed the last write for the leader,
+ * and the time until the first write for the length of an election.
  *
  * @module
  */
@@ -64,8 +64,8 @@ interface Session {
 interface Phase {
   /**
    * What happens to `node`: a partition of its minority, or only of the link to the next node; or a restart. After a
-   * `failover` partition, the phase lasts until the majority has completed a write. `tornWrite` partitions the node
-   * in the middle of a write.
+   * `failover` partition, the phase lasts until the majority has completed a write. `tornWrite` partitions the
+   * node in the middle of a write.
    */
   readonly fault: "none" | "partition" | "link" | "failover" | "tornWrite" | "restart"
   readonly node: number | "leader"

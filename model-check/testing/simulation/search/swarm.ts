@@ -1,5 +1,5 @@
 /**
- * Swarm testing (Groce, Zhang, Eide, Chen and Regehr, ISSTA 2012): each execution draws its own fault profile, workload,
+ * Swarm testing (Groce et al., ISSTA 2012): each execution draws its own fault profile, workload,
  * latencies and random numbers. A violation is shrunk by delta debugging its faults, and by fast-check's shrinkers for
  * its workload.
  *
