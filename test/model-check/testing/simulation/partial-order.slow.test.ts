@@ -41,6 +41,33 @@ const outcomesOf = (
   })
 }
 
+type Process = IsolatedProgram["processes"][number]
+
+const example = (
+  faults: IsolatedProgram["faults"],
+  ...processes: Array<[Process["role"], ...Process["code"][number]]>
+): IsolatedProgram => ({
+  processes: processes.map(([role, ...instruction]) => ({ role, code: [instruction] })),
+  ordered: false,
+  faults,
+})
+
+it.each([
+  ["an unreferenced immediate", example({}, ["plain", "skip", "swap"], ["plain", "background", "swap"])],
+  [
+    "the timer of a daemon",
+    example({}, ["plain", "sleep", "swap"], ["daemon", "sleep", "swap"], ["plain", "skip", "swap"]),
+  ],
+  ["the crash of a daemon", example({ crash: 1 }, ["reliable", "skip", "swap"], ["daemon", "sleep", "swap"])],
+  [
+    "a loss with a larger footprint",
+    example({ lost: 1 }, ["plain", "call", "yields"], ["logsFailures", "call", "swap"]),
+  ],
+])("partial-order reduction covers a step that need not be taken: %s", async (_, program) => {
+  const { outcomes } = await outcomesOf(program, byDeviations, true)
+  expect((await outcomesOf(program, byPartialOrder, true)).outcomes).toEqual(outcomes)
+})
+
 // The long tier multiplies the counts by ten. A program with more executions is replaced by another.
 it.each([
   { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
@@ -66,4 +93,4 @@ it.each([
     { ...replay, numRuns: models(count) },
   )
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(count / 10))
-})
+}, 1_800_000)
