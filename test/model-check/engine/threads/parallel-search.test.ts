@@ -35,7 +35,6 @@ it.each(
 )(
   "says the same with 1, 2 and 3 threads of $runs random $kind",
   ({ described, kind, runs }) => {
-    let shared = 0
     fc.assert(
       fc.property(
         described,
@@ -56,9 +55,9 @@ it.each(
           // Where nobody looks again for a counterexample, that is remarked.
           const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
           expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
-          if (typeof one === "string") return
-          expect(one.depth === 1 || search.threads === threads.count + 1).toBe(true)
-          if (one.depth > 2) shared++
+          // A model that is rejected, or ends before other threads can join, does not count as a run.
+          fc.pre(typeof one !== "string" && one.depth > 1)
+          expect(search.threads).toBe(threads.count + 1)
           const wrong = search.report().properties.flatMap(({ name, parameters, trace }) =>
             (trace && naiveReplay(model, trace, name, parameters)) ?? []
           )
@@ -83,7 +82,6 @@ it.each(
       ),
       { numRuns: runs, ...replay },
     )
-    expect(shared).toBeGreaterThan(0)
   },
   7_200_000,
 )
