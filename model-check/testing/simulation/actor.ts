@@ -115,6 +115,8 @@ export class Actor {
   isPaused = false
   /** Whether a remote has done real I/O, so that its calls complete in real time. */
   isReal = false
+  /** The first real I/O of a remote, in words. */
+  firstIo: (() => string) | undefined
   readonly #crashListeners: Array<() => void> = []
   #serial = 0
   #draws = 0

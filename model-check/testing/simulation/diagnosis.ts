@@ -32,6 +32,12 @@ export const thrown = ({ trace }: Stopped, error: unknown): string =>
     ? `${atPlace(trace && error.stack)}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
     : `: ${shown(error)}`
 
+/** How to bring the I/O with this stack under control. */
+export const remedyForIo = (stack: string): string =>
+  /node_modules[\\/]pg(?:-pool)?[\\/]/.test(stack)
+    ? "Give the pool to world.postgres, so that its statements are scheduled."
+    : "Put the client behind world.remote, so that its calls are scheduled."
+
 /** What each unfinished process waits for, and where. */
 export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
   population.processes.filter(({ isDaemon, status }) => status === "running" && !isDaemon).map((actor) => {

@@ -9,7 +9,7 @@ import { type Actor, currentActor, keepsAlive, type PendingEvent } from "./actor
 import { Agenda, type Choice } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
 import type { Controller } from "./controller.ts"
-import { thrown, waitingIn, whyCut } from "./diagnosis.ts"
+import { remedyForIo, thrown, waitingIn, whyCut } from "./diagnosis.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { NO_FAULTS } from "./fault-profile.ts"
 import type { Granularity } from "./granularity.ts"
@@ -23,7 +23,7 @@ import { shown } from "./remote/payload.ts"
 import type { Sample } from "./sample.ts"
 import type { InjectedFault, Scenario } from "./scenario.ts"
 import { invalid, SimulationError } from "./simulation-error.ts"
-import { atPlace, captureStack } from "./source-place.ts"
+import { atPlace, captureLazily, captureStack } from "./source-place.ts"
 import { Trace } from "./trace.ts"
 import { performed, Population } from "./world.ts"
 
@@ -272,18 +272,19 @@ export class Execution implements Controller {
     this.#violation ??= { kind: "error", message: `${actor.name} ${how}${thrown(this, error)}`, error }
   }
 
-  didIo(
-    actor: Actor,
-    what: string,
-    advice = "Put the client behind world.remote, so that its calls are scheduled.",
-  ): void {
+  didIo(actor: Actor, what: string, advice?: string): void {
     if (actor.kind === "remote") {
+      if (!actor.isReal) {
+        const origin = captureLazily()
+        actor.firstIo = () => `${what}${atPlace(origin.stack)}`
+      }
       actor.isReal = true
       this.#deferTasks((owner) => owner === actor)
       if (this.#realTime.hasWaited) this.#session.assumptions.repeatedIo(actor, this.agenda.events)
     }
-    if (actor.kind === "process" || this.explores(actor)) this.#escaped(actor, what, advice)
-    else this.#realTime.hasIo = true
+    if (actor.kind === "process" || this.explores(actor)) {
+      this.#escaped(actor, what, advice ?? remedyForIo(captureStack()))
+    } else this.#realTime.hasIo = true
   }
 
   abort(error: SimulationError): SimulationError {

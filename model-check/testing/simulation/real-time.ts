@@ -132,6 +132,7 @@ export class RealTime {
       // The next probe, or the setup, may use the same connection as this one.
       const isProbing = probe !== undefined && probe.areBlocked === undefined && waited < this.#limit
       if ((open.length === 0 && !isProbing) || this.#hasFailed()) return
+      for (const call of open) this.#checkIsSelfContained(call, calls, waited >= this.#limit)
       if (probe?.failure !== undefined) throw probe.failure.error
       // A call that completed during the probe may have released a lock, so the answer would be out of date.
       if (probe?.areBlocked && probe.calls === open.length) return void (this.#areBlocked = true)
@@ -152,6 +153,24 @@ export class RealTime {
       }
       waited += await this.#loop.sleep(canBlock && probe === undefined ? POLL : SLICE)
     }
+  }
+
+  /** A real call is one step, so it can never receive the reply to a scheduled call of its own. */
+  #checkIsSelfContained(
+    { connection: { isHandler, remote } }: OpenCall,
+    calls: ReadonlySet<OpenCall>,
+    hasStalled: boolean,
+  ): void {
+    // Any other remote may have sent a call that it does not await.
+    if (!isHandler && !hasStalled) return
+    const own = [...this.#agenda.events, ...calls.values().map(({ request }) => request)]
+      .find(({ actor, message }) => actor === remote && message !== undefined)
+    if (own === undefined) return
+    throw new SimulationError({
+      reason: "escaped",
+      message: `${remote.name} ${remote.firstIo?.() ?? "does real I/O"}, and also calls ${own.message!.remote.name}. ` +
+        "Put that I/O behind world.remote or world.postgres too, so that both are scheduled.",
+    })
   }
 
   async #drained(): Promise<void> {

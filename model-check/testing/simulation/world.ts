@@ -58,6 +58,24 @@ export const performed = (network: Network, who: string, result: unknown): unkno
   return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
 }
 
+/** The getters of a world. In an object literal, V8 would define them anew for each execution, which is slow. */
+class Readings {
+  readonly #network: Controller
+
+  constructor(network: Controller) {
+    this.#network = network
+  }
+
+  get now(): number {
+    return this.#network.now
+  }
+
+  get faults(): World["faults"] {
+    checkNotIsolated(this.#network, "world.faults")
+    return this.#network.faults
+  }
+}
+
 /** Collects what a scenario adds to its world. */
 export class Population {
   /** The current incarnation of each process. */
@@ -88,17 +106,7 @@ export class Population {
     this.#returned = returned
     this.scenario = new Actor(network, "scenario", "the scenario", { history: this.shared, order: 2 ** 20 })
     this.cluster = new Cluster(network)
-    this.world = {
-      ...this.#definers,
-      ...steeringOf(network),
-      get now() {
-        return network.now
-      },
-      get faults() {
-        checkNotIsolated(network, "world.faults")
-        return network.faults
-      },
-    }
+    this.world = Object.assign(new Readings(network), this.#definers, steeringOf(network))
   }
 
   readonly #definers: Omit<World, keyof ReturnType<typeof steeringOf> | "now" | "faults"> = {

@@ -22,17 +22,18 @@ beforeAll(async () => {
 })
 afterAll(() => used.disposeAsync())
 
-const post = (path: string) => () => fetch(`https://shop.example${path}`, { method: "POST" })
-
 const paying = (version: string, customers: number): Scenario => async (world) => {
   await world.postgres(shop.pool).query("delete from orders; insert into orders values (1, 500, false)")
   const charges = new Set<unknown>()
-  world.fetch(shop.app.fetch, { origin: "https://shop.example" })
+  // All steps of a handler are dependent, so concurrent requests run in their processes, where the reduction applies.
+  const send = customers === 1 ? world.fetch(shop.app.fetch, { origin: "https://shop.example" }) : shop.app.request
   world.fetch((request: Request) => {
     charges.add(request.headers.get("idempotency-key") ?? request)
     return Response.json({})
   }, { origin: "https://payments.example" })
-  for (const name of ["a", "b"].slice(0, customers)) world.process(name, post(`/${version}/orders/1/pay`))
+  for (const name of ["a", "b"].slice(0, customers)) {
+    world.process(name, () => send(`https://shop.example/${version}/orders/1/pay`, { method: "POST" }))
+  }
   return () => assert.equal(charges.size, 1)
 }
 
@@ -52,4 +53,9 @@ it.each<[string, (version: string) => Scenario, SimulationOptions, RegExp]>([
   const limited = { ...options, maxSeconds: 500, stallSeconds: 100 }
   expect((await simulate(scenario("v1"), limited)).report).toMatch(violation)
   expect((await simulate(scenario("v2"), limited)).report).toMatch(/^holds/)
+})
+
+it("points to world.postgres if a process uses the real pool", async () => {
+  await expect(simulate((world) => world.process("a", () => shop.pool.query("select 1")))).rejects
+    .toThrow("Give the pool to world.postgres")
 })

@@ -1,14 +1,19 @@
 /**
- * Lets actors write to standard output and standard error, which is I/O that has no effect on them.
+ * Lets actors write to standard output, standard error and pino's files, which is I/O that has no effect on them.
  *
  * @module
  */
 import fs from "node:fs"
 import { outside } from "../actor.ts"
+import { captureStack } from "../source-place.ts"
 import type { Interception } from "./interception.ts"
 
 const STDOUT = 1
 const STDERR = 2
+
+/** sonic-boom is the package through which pino writes. */
+const isLog = (descriptor: unknown): boolean =>
+  descriptor === STDOUT || descriptor === STDERR || /[\\/]sonic-boom[\\/]/.test(captureStack())
 
 /** Hides the logging of actors from the detection of real I/O. */
 export const interceptLogging = (interception: Interception): void => {
@@ -22,7 +27,7 @@ export const interceptLogging = (interception: Interception): void => {
   for (const key of ["write", "writev"] as const) {
     interception.substitute(fs, key, (_, args, original) => {
       const [descriptor, data] = args
-      if (descriptor !== STDOUT && descriptor !== STDERR) return original(...args)
+      if (!isLog(descriptor)) return original(...args)
       try {
         process.nextTick(args.at(-1), null, Reflect.apply(fs[`${key}Sync`], fs, args.slice(0, -1)), data)
       } catch {

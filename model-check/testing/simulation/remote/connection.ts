@@ -66,6 +66,8 @@ export interface Connection {
   readonly network: Network
   readonly remote: Actor
   readonly options: RemoteOptions
+  /** Whether the remote is application code, which can be expected to await its own calls. */
+  readonly isHandler?: boolean
   /** The two directions between a caller and the remote. There are none if the connection is not ordered. */
   readonly lanesOf: (caller: Actor) => { readonly requests: Lane; readonly replies: Lane } | undefined
 }

@@ -111,6 +111,7 @@ export const serve = (
     network,
     remote: remoteNamed(name ?? url?.host ?? "http"),
     options: { ordered: false, volatile },
+    isHandler: true,
     lanesOf: () => undefined,
   }
   servers.set(network, byOrigin.set(key, { connection, handle: handlerOf(handler) }))

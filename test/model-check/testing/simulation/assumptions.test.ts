@@ -120,6 +120,20 @@ describe("the tasks of a remote", () => {
   })
 })
 
+it.each(["fetch", "remote"] as const)(
+  "names the real I/O behind world.%s that also awaits a scheduled call",
+  async (kind) => {
+    const scenario: Scenario = (world) => {
+      const db = world.remote("db", nothing)
+      const handler = (_request: unknown) => Promise.all([readDisk(), db()]).then(() => new Response())
+      const call = kind === "fetch" ? world.fetch(handler) : world.remote("http", handler)
+      world.process("a", () => call("https://shop.example"))
+    }
+    await expect(simulate(scenario, { stallSeconds: kind === "fetch" ? Infinity : 0.05 })).rejects
+      .toThrow(/^http does real I\/O .* at test.*assumptions.test.ts:\d+, and also calls db/)
+  },
+)
+
 it.each<[string, RegExp, (wake: () => void) => unknown]>([
   ["never woken", /^violated.*\n.*a starts\ndeadlock\n {2}a waits at .*\nOnly unreferenced timers/, () => {}],
   ["woken by another", /^holds/, (wake) => setInterval(wake, 205).unref()],

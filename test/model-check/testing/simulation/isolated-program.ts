@@ -107,6 +107,7 @@ export const isolatedScenario =
           property: () => db.mark = name,
           skip: () => at += last % 2,
         }
+        log("start")
         for (; at < code.length; at++) await perform[code[at]![0]](code[at]![1])
         log("end")
       }
