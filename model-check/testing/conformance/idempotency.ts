@@ -17,8 +17,8 @@ import { addProbe, clientName, connect, runClientKit } from "./store-clients.ts"
 import { checkShape } from "./validation.ts"
 
 /**
- * A request handler for {@link checkIdempotency}. The kit supplies the `effect`, such as a payment: it is not idempotent,
- * takes the key of the request, and returns a unique receipt.
+ * A request handler for {@link checkIdempotency}. The kit supplies the `effect`, such as a payment: it is not
+ * idempotent, takes the key of the request, and returns a unique receipt.
  *
  * @category Idempotency
  */
@@ -43,8 +43,8 @@ interface Plan {
   /** The keys of the requests that each server gets concurrently. */
   readonly servers: ReadonlyArray<ReadonlyArray<string>>
   /**
-   * Whether a key that may stay blocked is retried after `timeout`, when its claim may have expired. A handler that polls
-   * meanwhile takes many steps, so not all workloads do that.
+   * Whether a key that may stay blocked is retried after `timeout`, when its claim may have expired. A handler that
+   * polls meanwhile takes many steps, so not all workloads do that.
    */
   readonly retriesLate: boolean
 }

@@ -1,5 +1,5 @@
 /**
- * Conformance kits: test your own lock, commit protocol, consensus, replicated store, idempotent handler or load balancer.
+ * Conformance kits: test your lock, commit protocol, consensus, replicated store, idempotent handler or load balancer.
  * A kit supplies the workloads, faults and schedules, and checks the specification of the problem.
  *
  * @module touchstone/conformance

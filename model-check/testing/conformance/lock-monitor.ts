@@ -1,8 +1,8 @@
 /**
  * Checks each grant of a lock against the oracle's `mutex` and `fencedLock`.
  *
- * The oracle's `leased` must assume that a lease began as early as a history allows, which excuses too much when a client
- * has waited in `acquire`. A simulation knows the time of each grant and fault, so this monitor expires leases itself.
+ * The oracle's `leased` must assume that a lease began as early as a history allows, which excuses too much after a
+ * wait in `acquire`. A simulation knows the time of each grant and fault, so this monitor expires leases itself.
  *
  * @module
  */

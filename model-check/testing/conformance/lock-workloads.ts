@@ -10,7 +10,7 @@ import { clientName, type Workload } from "./store-clients.ts"
 /** The ways to get a lock. */
 export const ACQUIRE_METHODS = ["tryAcquire", "acquire"] as const
 
-/** When a client arrives, and how long it holds the lock each time. Between two durations of a turn it calls `extend`. */
+/** When a client arrives, and how long it holds the lock each time. It extends between the durations of a turn. */
 type Script = readonly [arrival: number, ...turns: ReadonlyArray<ReadonlyArray<number>>]
 
 /** A workload of the lock kit. */
@@ -18,8 +18,8 @@ export interface LockPlan {
   readonly method: typeof ACQUIRE_METHODS[number]
   readonly scripts: ReadonlyArray<Script>
   /**
-   * Whether a further client takes the lock first, and crashes. The search would find that crash too, but rarely together
-   * with a race between the clients that take over.
+   * Whether a further client takes the lock first, and crashes. The search would find that crash too, but rarely
+   * together with a race between the clients that take over.
    */
   readonly isAbandoned?: boolean
 }

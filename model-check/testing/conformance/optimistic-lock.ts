@@ -1,8 +1,8 @@
 /**
  * The kit for optimistic concurrency control (Kung and Robinson, 1981): version columns, ETags, compare-and-set.
  *
- * As in `spec/lock/optimistic-lock.ts`, the value must be the sum of all acknowledged updates and of some with an unknown
- * outcome. Update i adds 100^i, so the digits of a wrong sum say which update was lost or repeated.
+ * As in `spec/lock/optimistic-lock.ts`, the value must be the sum of all acknowledged updates and of some with an
+ * unknown outcome. Update i adds 100^i, so the digits of a wrong sum say which update was lost or repeated.
  *
  * @module
  */

@@ -14,7 +14,7 @@ export interface KitResult {
    * - `holds`: every schedule of every workload ran without a violation;
    * - `passed`: the whole budget was spent on a sample of them, without a violation;
    * - `violated`: an execution violates a property;
-   * - `incomplete`: none does, but an execution was cut off, the workloads never reached their case, or this is a replay.
+   * - `incomplete`: none does, but an execution was cut off, no workload reached its case, or this is a replay.
    */
   readonly verdict: "holds" | "passed" | "violated" | "incomplete"
   /** The name of the violated property. */
