@@ -127,7 +127,7 @@ export interface Criterion {
     operations: ReadonlyArray<RecordedOperation>,
     process: string | undefined,
   ) => ReadonlyArray<RecordedOperation>
-  /** Converts operations to search threads. Only the results of those in `answers` are taken as known. */
+  /** Converts operations, in invocation order, to search threads. Only the results in `answers` are taken as known. */
   readonly threadsOf: (
     operations: ReadonlyArray<RecordedOperation>,
     answers: ReadonlySet<RecordedOperation>,

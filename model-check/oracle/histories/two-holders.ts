@@ -24,7 +24,7 @@ const ENOUGH = 500
 /**
  * The operations that show two overlapping holders. The last is the second holder's acquisition.
  *
- * @param operations - the operations that did not fail.
+ * @param operations - the operations that did not fail, in invocation order.
  * @param hasTime - whether to continue.
  * @returns `undefined` if the object is not a lock, the violation is of another kind, or time runs out.
  */
@@ -78,10 +78,13 @@ export const twoHolders = (
   const mayFollow = (one: Taken, other: Taken): boolean =>
     overAt(other.recorded) >= one.recorded.invoked &&
     (after(one.held, other.recorded).length > 0 || isReleased(one, other))
+  const places = new Map(operations.map((one, place) => [one, place]))
   /** Whether no order explains these answers, whatever the others were that were given meanwhile. */
   const isWrong = (answers: ReadonlyArray<RecordedOperation<any, any>>): boolean => {
     const meanwhile = between(Math.min(...answers.map(({ invoked }) => invoked)), Math.max(...answers.map(overAt)))
-    const orders = search(new Transitions(object), threadsOf([...answers, ...meanwhile], new Set(answers), undefined))
+    // Program order is taken from the order of the list.
+    const inOrder = [...answers, ...meanwhile].toSorted((one, other) => places.get(one)! - places.get(other)!)
+    const orders = search(new Transitions(object), threadsOf(inOrder, new Set(answers), undefined))
     orders.run(ENOUGH)
     return orders.ending === "none"
   }

@@ -134,6 +134,17 @@ describe("leased", () => {
     expect(two).toBeGreaterThan(wrong / 4)
   })
 
+  it("finds no two owners where one unlocked before it locked again", () => {
+    const history = [
+      asked("a", "Lock", 2, 4),
+      asked("b", "Lock", 2, 2),
+      asked("b", "Unlock", 3, 4, { unlocked: true }),
+      asked("b", "Lock", 7, 8),
+    ]
+    expect(isExplained(history)).toBe(true)
+    expect(hasTwoHolders(history, byTime, timesOf(history, "milliseconds"))).toBe(false)
+  })
+
   it("agrees with a judge that tries all moments", () => {
     let [yes, no, ended] = [0, 0, 0]
     fc.assert(
