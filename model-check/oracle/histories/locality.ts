@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { linearizeJointly } from "../../../src/history/joint-registers.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
 import { components, digraph } from "../transactions/cycle.ts"
 import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
@@ -84,6 +85,17 @@ const jointly = (criterion: Criterion): Criterion => ({
     new WitnessSearch(transitions, threads, bytes, recorded.map(({ operation }) => criterion.object.part?.(operation))),
 })
 
+/** A witness of several partitions together, if the fast path for registers finds one. */
+const registerWitness = (
+  { object, threadsOf }: Criterion,
+  operations: Operations,
+  hasTime: () => boolean,
+): Operations | undefined => {
+  if (!("apply" in object)) return undefined
+  const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isAnswered)), undefined)
+  return linearizeJointly(object, threads, hasTime)?.map((entry) => recorded[entry])
+}
+
 /**
  * Decides the linearizability of a history whose partitions are each linearizable.
  *
@@ -109,10 +121,12 @@ export const acrossPartitions = <Operation, Result>(
     const alone = groups.filter(({ length }) => length === 1).flat()
     const groupOf = indexed(groups.filter(({ length }) => length > 1).map((group) => group.flatMap((at) => lists[at])))
     const joined = [...Map.groupBy(operations.filter((one) => groupOf.has(one)), (one) => groupOf.get(one)).values()]
-    const verdict = searchPartitions(check, jointly(criterion), joined)
+    const found = joined.map((list) => registerWitness(criterion, list, check.hasTime))
+    const verdict = searchPartitions(check, jointly(criterion), joined.filter((_, at) => found[at] === undefined))
     if (verdict.verdict !== "consistent") return verdict
+    const searched = verdict.witnesses.values()
     lists = [...alone.map((at) => lists[at]), ...joined]
-    witnesses = [...alone.map((at) => witnesses[at]), ...verdict.witnesses]
+    witnesses = [...alone.map((at) => witnesses[at]), ...found.map((witness) => witness ?? searched.next().value!)]
     groups = conflictGroups(whole, lists, witnesses)
   }
   const partitionOf = indexed(partitions)

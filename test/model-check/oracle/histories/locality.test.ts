@@ -1,6 +1,10 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
+import { isAnswered } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { explain, judge, keyValueStore, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
+import { linearizeJointly } from "../../../../src/history/joint-registers.ts"
+import { sourcesOf } from "../../../../src/history/sources.ts"
 import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { bruteForce, type Subject } from "./random-history.ts"
@@ -78,6 +82,23 @@ it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts
   expect(decidedByProgramOrder).toBeGreaterThan(0)
 })
 
+it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", (time) => {
+  const verdicts = new Set<boolean>()
+  fc.assert(
+    fc.property(histories(2), (history) => {
+      const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
+      const { threadsOf } = criterionOf(store, inOrder, "linearizable", time)
+      const { threads } = threadsOf(inOrder, new Set(history.filter(isAnswered)), undefined)
+      fc.pre(sourcesOf(store, threads.flat()) !== undefined)
+      const isFound = linearizeJointly(store, threads) !== undefined
+      expect(isFound).toBe(bruteForce(subject, history, { consistency: "linearizable", time }))
+      verdicts.add(isFound)
+    }),
+    { ...replay, numRuns: models(1_500) },
+  )
+  expect(verdicts.size).toBe(2)
+})
+
 const storeBuffering = [
   put("p", "x", 1, 0, 1),
   put("q", "y", 1, 0, 1),
@@ -114,4 +135,15 @@ slow("decides a history of many keys and processes in which most times are equal
     .toSorted((one, other) => one.process.localeCompare(other.process))
   expect(judge(store, byProcess, { bytes: 2 ** 24 }).verdict).toBe("consistent")
   expect(judge(store, [...history, ...storeBuffering], { bytes: 2 ** 24 }).verdict).toBe("inconsistent")
+})
+
+slow("confirms a long history with a coarse clock that is listed by process", () => {
+  const values = new Map<string, number>()
+  const history = fc.sample(fc.nat(99), { seed: 1, numRuns: 10_000, unbiased: true }).map((choice, index) => {
+    const [process, key, time] = [`p${choice % 10}`, `k${Math.floor(choice / 10) % 5}`, Math.floor(index / 33)]
+    if (choice < 50) return get(process, key, values.get(key) ?? null, time, time)
+    values.set(key, index)
+    return put(process, key, index, time, time)
+  }).toSorted((one, other) => one.process.localeCompare(other.process))
+  expect(judge(store, history, { bytes: 2 ** 22 }).verdict).toBe("consistent")
 })

@@ -1,0 +1,178 @@
+/**
+ * A fast search for one linearization of several registers, where each read identifies its write.
+ *
+ * A write *holds* its register until all its reads have taken effect, so the set of linearized operations determines
+ * the state. Reads, and writes that nobody reads, take effect as soon as they can. The only choice is which write holds
+ * a register next, and most wrong choices show immediately, as a deadlock. The problem is still NP-complete (Gibbons
+ * and Korach, *Testing shared memories*, 1997), so the search may give up, and never refutes a history.
+ *
+ * @module
+ */
+import type { SequentialObject } from "./sequential-object.ts"
+import { AT_FIRST, sourcesOf } from "./sources.ts"
+import { type Entry, predecessorsIn } from "./witness.ts"
+
+/** The search gives up after this many dead ends without progress. */
+const MAX_DEAD_ENDS = 20_000
+
+interface Register {
+  /** The reads of the current value that have not taken effect. */
+  readonly readers: Set<Access>
+}
+
+/** A read or a write. */
+interface Access extends Pick<Entry, "invoked" | "returned"> {
+  readonly entry: number
+  readonly register: Register
+  readonly isWrite: boolean
+  /** Its predecessors in program order, and the write that it read. */
+  readonly after: Array<Access>
+  readonly reads: Array<Access>
+  isDone: boolean
+}
+
+/** The operations that must take effect, in the order of return; `undefined` unless each read identifies its write. */
+const accessesOf = (
+  object: SequentialObject<any, any, any>,
+  threads: ReadonlyArray<ReadonlyArray<Entry>>,
+): ReadonlyArray<Access> | undefined => {
+  const entries = threads.flat()
+  const accesses = Array<Access>(entries.length)
+  for (const own of Map.groupBy(entries.keys(), (entry) => object.part?.(entries[entry].operation)).values()) {
+    const sources = sourcesOf(object, own.map((entry) => entries[entry]))
+    if (sources === undefined || "wrong" in sources) return undefined
+    const register: Register = { readers: new Set() }
+    for (const entry of own) {
+      const { invoked, operation, returned } = entries[entry]
+      const isWrite = object.isQuery?.(operation) !== true
+      accesses[entry] = { entry, invoked, returned, register, isWrite, after: [], reads: [], isDone: false }
+    }
+    for (const [index, source] of sources) {
+      const read = accesses[own[index]]
+      if (source === AT_FIRST) register.readers.add(read)
+      else {
+        read.after.push(accesses[own[source]])
+        accesses[own[source]].reads.push(read)
+      }
+    }
+  }
+  let start = 0
+  for (const { length } of threads) {
+    for (let entry = start + 1; entry < start + length; entry++) accesses[entry].after.push(accesses[entry - 1])
+    start += length
+  }
+  for (const [later, all] of predecessorsIn(entries)) for (const one of all) accesses[later].after.push(accesses[one])
+  return accesses.filter(({ entry, reads }) => entries[entry].answer !== undefined || reads.length > 0)
+    .map((access) => {
+      // A write is due when its first read is, even if it timed out.
+      const returned = access.reads.reduce((first, read) => Math.min(first, read.returned), access.returned)
+      return Object.assign(access, { returned })
+    })
+    .toSorted((one, other) => one.returned - other.returned || one.invoked - other.invoked)
+}
+
+/**
+ * Looks for a linearization that respects program order across partitions.
+ *
+ * @param threads - an entry without a result must be alone in its thread.
+ * @returns indices into the concatenated threads, or `undefined`, which proves nothing.
+ */
+export const linearizeJointly = (
+  object: SequentialObject<any, any, any>,
+  threads: ReadonlyArray<ReadonlyArray<Entry>>,
+  hasTime: () => boolean = () => true,
+): ReadonlyArray<number> | undefined => {
+  const accesses = accessesOf(object, threads)
+  if (accesses === undefined) return undefined
+  /** The earliest invocation from each access on. */
+  const earliest = accesses.map(({ invoked }) => invoked)
+  for (let at = earliest.length - 2; at >= 0; at--) earliest[at] = Math.min(earliest[at], earliest[at + 1])
+  const order: Array<Access> = []
+  /** The first access that has not taken effect. */
+  let due = 0
+
+  const take = (access: Access): void => {
+    order.push(access)
+    access.isDone = true
+    access.register.readers.delete(access)
+    for (const read of access.reads) access.register.readers.add(read)
+    while (accesses[due]?.isDone) due++
+  }
+  const undo = (access: Access): void => {
+    access.isDone = false
+    if (access.isWrite) access.register.readers.clear()
+    else access.register.readers.add(access)
+  }
+  /** The accesses that real time allows next. */
+  const frontier = (): ReadonlyArray<Access> => {
+    const found: Array<Access> = []
+    for (let at = due; at < accesses.length && earliest[at] <= accesses[due].returned; at++) {
+      if (!accesses[at].isDone && accesses[at].invoked <= accesses[due].returned) found.push(accesses[at])
+    }
+    return found
+  }
+  const isEnabled = ({ after, isWrite, register }: Access): boolean =>
+    (!isWrite || register.readers.size === 0) && after.every(({ isDone }) => isDone)
+  /** Takes all accesses that hold no register, since they disable nothing. */
+  const propagate = (): void => {
+    for (let length = -1; length < order.length;) {
+      length = order.length
+      for (const access of frontier()) if (access.reads.length === 0 && isEnabled(access)) take(access)
+    }
+  }
+  /** The accesses that the reads of a write wait for; `undefined` if one needs the register, which is a deadlock. */
+  const awaitedBy = (write: Access): ReadonlySet<Access> | undefined => {
+    const awaited = new Set(write.reads)
+    const add = (access: Access): void => {
+      if (!access.isDone && access !== write) awaited.add(access)
+    }
+    let at = due
+    for (const { after, invoked, isWrite, register } of awaited) {
+      if (isWrite && register === write.register) return undefined
+      after.forEach(add)
+      if (isWrite) register.readers.forEach(add)
+      while (at < accesses.length && accesses[at].returned < invoked) add(accesses[at++])
+    }
+    return awaited
+  }
+  /** The writes to try, from last to first. */
+  const choices = (next: ReadonlyArray<Access>): Array<Access> => {
+    const writes = Map.groupBy(next.filter(({ isWrite }) => isWrite), ({ register }) => register)
+    const found: Array<readonly [Access, number]> = []
+    for (const write of next.filter(isEnabled)) {
+      // No other write of its register can come first.
+      if (write.returned === accesses[due].returned && writes.get(write.register)!.length === 1) return [write]
+      const awaited = awaitedBy(write)
+      if (awaited === undefined) continue
+      // It releases its register without a further choice.
+      if (awaited.values().every(({ reads }) => reads.length === 0)) return [write]
+      found.push([write, awaited.size])
+    }
+    return found.toSorted((one, other) => other[1] - one[1]).map(([write]) => write)
+  }
+
+  const stack: Array<{ readonly length: number; readonly due: number; readonly writes: Array<Access> }> = []
+  const deadEnds = new Set<string>()
+  /** Identifies the set of linearized accesses by the minimal ones outside it. */
+  const key = (): string =>
+    frontier().filter(({ after }) => after.every(({ isDone }) => isDone)).map(({ entry }) => entry).join()
+  let longest = 0
+  for (propagate(); due < accesses.length; propagate()) {
+    if (order.length > longest) deadEnds.clear()
+    longest = Math.max(longest, order.length)
+    if (deadEnds.size > MAX_DEAD_ENDS || !hasTime()) return undefined
+    if (deadEnds.size === 0 || !deadEnds.has(key())) {
+      stack.push({ length: order.length, due, writes: choices(frontier()) })
+    }
+    for (;; stack.pop()) {
+      const choice = stack.at(-1)
+      if (choice === undefined) return undefined
+      while (order.length > choice.length) undo(order.pop()!)
+      due = choice.due
+      if (choice.writes.length > 0) break
+      deadEnds.add(key())
+    }
+    take(stack.at(-1)!.writes.pop()!)
+  }
+  return order.map(({ entry }) => entry)
+}
