@@ -6,6 +6,7 @@
  */
 import { Data, Option, Schema } from "effect"
 import { isEach, isParameter } from "../../../src/model/definition.ts"
+import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { meant } from "../../../src/model/nearest.ts"
 import { isPlain } from "../../../src/model/plain.ts"
@@ -123,9 +124,11 @@ const partsOf = (
           logged.forEach((item) => refuseImpossible(of.items, item, place, `a possible item of ${called}`))
         }
         return [{ path, isSo: (value) => agrees(value, logged) }]
-      default:
+      default: {
         refuseImpossible(of, logged, place, `a possible value of ${called}`)
-        return [{ path, isSo: (value) => agrees(value, logged) }]
+        const current = Schema.isSchema(of) ? migrateLogged(of.ast, logged) : logged
+        return [{ path, isSo: (value) => agrees(value, current) }]
+      }
     }
   }
   const within = (

@@ -13,6 +13,7 @@ import { withDerivedField } from "../../system/valid-change.ts"
 import { applyOnce, type ClientRequest, type Sessions } from "../sessions.ts"
 import { hash } from "./hash.ts"
 import type { Settings } from "./options.ts"
+import { withWrites } from "./recent-writes.ts"
 import type { State } from "./state.ts"
 
 const BUCKETS = 64
@@ -78,10 +79,5 @@ export const query = ({ object }: Settings, state: State, operation: Schema.Json
  */
 export const raftObject = ({ recentWrites, sessions }: Pick<State, "recentWrites" | "sessions">): Schema.Json => {
   if (recentWrites === undefined || unmerged.has(sessions)) return sessions.object
-  const store = new Map(Object.entries(sessions.object as Store))
-  for (const [key, values] of Object.values(recentWrites).flatMap((bucket) => Object.entries(bucket))) {
-    if (values.length === 0) store.delete(key)
-    else store.set(key, values[0]!)
-  }
-  return Object.fromEntries(store)
+  return withWrites(sessions.object as Store, recentWrites)
 }

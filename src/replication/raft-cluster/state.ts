@@ -10,6 +10,7 @@ import type { Next } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { RaftClusterMessage, RaftLogEntry, RaftSnapshot } from "./message.ts"
+import { RecentWrites } from "./recent-writes.ts"
 
 /** A set of servers. It is sorted, since the order of arrival makes no difference. */
 const Servers = Schema.Array(Schema.String)
@@ -90,9 +91,7 @@ export const server = machine({
      * For a large key-value store, the keys written since the last snapshot, in hash buckets: `[value]`, or `[]` if
      * deleted. `sessions.object` includes them.
      */
-    recentWrites: Schema.optionalKey(
-      Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Array(Schema.Json))),
-    ),
+    recentWrites: RecentWrites,
   },
   messages: RaftClusterMessage,
   timers: ["election", "heartbeat", "lease"],
