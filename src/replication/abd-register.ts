@@ -18,8 +18,9 @@
  * **Guarantees.** The register is linearizable for any number of clients, despite delayed, reordered, lost or
  * duplicated messages and any number of crashes. It uses no clock, timeout or failure detector.
  *
- * **Liveness.** Every operation completes while a quorum for each phase is up and messages between running processes
- * arrive. With majorities, any minority may be down.
+ * **Liveness.** An operation completes if a quorum for each phase stays up throughout it, and messages between running
+ * processes arrive. With majorities, any minority may fail. A replica that restarts counts as failed for the operations
+ * in progress, since its crash may lose a response and clients do not retransmit.
  *
  * | condition | what happens without it | shown by |
  * |---|---|---|

@@ -33,7 +33,7 @@ const large: ReadonlyArray<readonly [suite: string, configuration: string, const
   [
     "replication/abd-register",
     "replica-crashes",
-    { replicas: 5, writers: 3, writes: 2, readers: 2, reads: 3, crashes: 4, crashing: "all", stops: 2 },
+    { replicas: 5, writers: 3, writes: 2, readers: 2, reads: 3, crashes: 1, crashing: "all", stops: 1 },
     300,
   ],
   ["replication/primary-backup", "stops", { servers: 5, writers: 2, failures: 4 }, 100],
@@ -132,4 +132,14 @@ describe("no walk violates a property", () => {
     const unrefined = variant(model, model.name, () => ({ properties: Object.fromEntries(properties) }))
     fuzz(unrefined, models(10), most)
   })
+})
+
+it("ABD stays safe, but can block, when stops and restarts together affect a majority", () => {
+  const constants = { replicas: 5, writers: 3, writes: 2, readers: 2, reads: 3, crashes: 4, crashing: "all", stops: 2 }
+  const model = modelOf("replication/abd-register", "replica-crashes", constants)
+  const { answered, ...safety } = model.properties
+  fuzz({ ...model, properties: safety }, models(10), 300)
+  const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
+  const { counterexample } = search({ ...model, properties: { answered: answered! } }, effort)
+  expect(String(counterexample)).toMatch(/deliverAndCrash[^]*violates answered/)
 })

@@ -20,7 +20,7 @@ export const abdRegisterPage: ProtocolPage = {
   promises: "The register is linearizable. There is no failure detector, so no suspicion can be wrong.",
   assumes: "Replicas keep their value across crashes, and no process is Byzantine. Any two quorums intersect.",
   doesNotPromise:
-    "Operations block while a majority is down. Read-modify-write operations, such as locks and counters, need consensus and are not supported.",
+    "An operation can block if a majority is down, or crashes during it: clients do not retransmit. Read-modify-write operations, such as locks and counters, need consensus and are not supported.",
   costs:
     "With n replicas, a read or a write takes 4n messages in 2 round trips. A single writer needs only 1 round trip.",
   good: {
