@@ -4,7 +4,6 @@
  *
  * @module touchstone/conformance
  */
-export type { Disk, NodeContext, Peer } from "../simulation/index.ts"
 export { assertAtomicCommit, type AtomicCommitSubject, checkAtomicCommit, type CommitState } from "./atomic-commit.ts"
 export type { BalancerUnderTest } from "./balancer-monitor.ts"
 export { assertBalancer, type BalancerSubject, checkBalancer } from "./balancer.ts"

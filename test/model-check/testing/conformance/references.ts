@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { randomInt } from "node:crypto"
 import { keyValueStore } from "../../../../model-check/oracle/index.ts"
 import {
   type BalancerSubject,
@@ -231,7 +232,7 @@ export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject[
           const request = { key: "", candidates: backends.filter(({ name }) => !down.has(name)) }
           const chances = algorithm.chances(state, request)
           if (chances.length === 0) return null
-          const chosen = algorithm.choose(state, request, thrown(chances, Math.random()))
+          const chosen = algorithm.choose(state, request, thrown(chances, randomInt(2 ** 32) / 2 ** 32))
           state = chosen.state
           return chosen.backend
         },

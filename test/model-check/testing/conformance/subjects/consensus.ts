@@ -4,7 +4,8 @@
  * @module
  */
 import crypto from "node:crypto"
-import { checkConsensus, type NodeContext } from "../../../../../model-check/testing/conformance/index.ts"
+import { checkConsensus } from "../../../../../model-check/testing/conformance/index.ts"
+import type { NodeContext } from "../../../../../model-check/testing/simulation/index.ts"
 import { type Family, family } from "./family.ts"
 
 type Vote = readonly [ballot: number, value: string]

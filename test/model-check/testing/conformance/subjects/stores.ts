@@ -4,12 +4,8 @@
  * @module
  */
 import { Effect } from "effect"
-import {
-  checkReplicatedStore,
-  type Disk,
-  type NodeContext,
-  type Peer,
-} from "../../../../../model-check/testing/conformance/index.ts"
+import { checkReplicatedStore } from "../../../../../model-check/testing/conformance/index.ts"
+import type { Disk, NodeContext, Peer } from "../../../../../model-check/testing/simulation/index.ts"
 import { type Family, family } from "./family.ts"
 
 /** The first replies of a majority. */
