@@ -11,6 +11,7 @@ import knex from "knex"
 import { Kysely, PostgresDialect } from "kysely"
 import assert from "node:assert"
 import { readFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
 import { Client, DatabaseError, Pool, type PoolClient, type PoolConfig, Query } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
@@ -177,6 +178,76 @@ it("times queries out in virtual time, although they may take effect", async () 
   const retrying = () => add(impatient, 0, 1).catch(() => add(impatient, 0, 1))
   expect(await explore([retrying], { faults: { late: 1 } }, impatient))
     .toMatchObject({ verdict: "holds", outcomes: ["51,50", "52,50"] })
+})
+
+it("names the atomicity of statements only if they could overlap", async () => {
+  const increment = () => add(pool, 0, 1)
+  expect((await explore([increment, increment])).report).toContain("A statement of postgres is atomic")
+  expect((await explore([() => increment().then(increment)])).report).toMatch(/^holds.*$/)
+})
+
+it("counts the connections of a process, and in the final check those of all that have not crashed", async () => {
+  const own = newPool({ max: 1 })
+  const counts = () => [own.totalCount, own.idleCount, own.waitingCount].join()
+  const sums = new Set<string>()
+  const { report } = await simulate(async (world) => {
+    await world.postgres(own).query(RESET)
+    world.process("leaky", async () => {
+      await (await own.connect()).query("select 1")
+      void own.connect()
+      assert.equal(counts(), "1,0,1")
+    })
+    return () => sums.add(counts())
+  }, { ...LIMITS, faults: { crash: 1 } })
+  expect(report).toMatch(/^holds/)
+  expect([...sums, counts()]).toEqual(["2,1,1", "1,1,0", "0,0,0"])
+})
+
+it.each([{ idleTimeoutMillis: 1_000 }, { maxLifetimeSeconds: 1 }])("expires a connection: %j", async (options) => {
+  const own = newPool(options)
+  const keepsLock = async (delay: number) => {
+    await own.query("select pg_advisory_lock($1)", [delay])
+    await sleep(delay)
+    return (await own.query("select pg_advisory_unlock($1) as held", [delay])).rows[0].held
+  }
+  const body = async () => assert.deepEqual([await keepsLock(999), await keepsLock(1_001)], [true, false])
+  expect((await explore([body], {}, own)).report).toMatch(/^holds/)
+})
+
+it.each<[Array<string>, PoolConfig, string]>([
+  [["set local lock_timeout = '1min'", "lock account"], {}, "55P03 after 60000"],
+  [["set local lock_timeout to '70s'; lock account"], {}, "55P03 after 70000"],
+  [["lock account"], { statement_timeout: 50_000, lock_timeout: 60_000 }, "57014 after 50000"],
+  [["lock account"], { lock_timeout: 200_000 }, "locked after 99999"],
+  [["set lock_timeout = 0", "lock account"], { lock_timeout: 60_000 }, "locked after 99999"],
+])("ends a lock wait in virtual time: %j, %j", async (statements, options, expected) => {
+  const own = newPool(options)
+  const holder = () => transaction((client) => client.query("lock account").then(() => sleep(100_000)), own)
+  const waiter = async () => {
+    await sleep(1)
+    const start = Date.now()
+    const outcome = await transaction(async (client) => {
+      for (const statement of statements) await client.query(statement)
+    }, own).then(() => "locked", ({ code }) => code)
+    assert.equal(`${outcome} after ${Date.now() - start}`, expected)
+  }
+  expect((await explore([holder, waiter], {}, own)).report).toMatch(/^holds/)
+})
+
+it("ends a cycle of lock waits by a timeout that is shorter than deadlock_timeout", async () => {
+  const crossing = async () => {
+    const clients = [await pool.connect(), await pool.connect()]
+    for (const [id, client] of clients.entries()) {
+      await client.query(`begin; set local lock_timeout = 999; select from account where id = ${id} for update`)
+    }
+    await Promise.all(clients.map((client, id) => add(client, 1 - id, 1)))
+  }
+  expect((await explore([crossing])).violation?.error).toMatchObject({ code: "55P03" })
+})
+
+it("names a timeout that expires on the server's clock", async () => {
+  const slow = () => pool.query("set local statement_timeout = 1; select pg_sleep(60)").catch(() => {})
+  expect((await explore([slow])).report).toContain("expired on the server's clock")
 })
 
 it("gives a single process the results that pg gives", async () => {

@@ -5,11 +5,12 @@
  */
 import type { Actor, PendingEvent } from "../actor.ts"
 import { Call, type Reply } from "../remote/call.ts"
-import { type Connection, connectionLost, type OpenCall } from "../remote/connection.ts"
+import { type Connection, connectionLost, type Network, type OpenCall } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { invalid } from "../simulation-error.ts"
 import type { Callback, QueryConfig, QueryResult } from "./driver.ts"
 import type { Session } from "./session.ts"
+import { isTimeout, type Timeout } from "./timeouts.ts"
 
 /** The server's clock and random numbers are real, so its timestamps and UUIDs differ between executions. */
 const GENERATED = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
@@ -37,12 +38,17 @@ export interface Query {
   readonly callback: Callback
 }
 
+/** For each execution, the sessions of all pools whose statement was sent and has no result yet. */
+const unanswered = new WeakMap<Network, Set<Session>>()
+
 class Statement extends Call {
   protected readonly isAwaited = true
   protected readonly name: string
   protected readonly label: string
   readonly #link: Link
   readonly #query: Query
+  #timer: PendingEvent | undefined
+  #hasTimedOut = false
 
   constructor(link: Link, query: Query) {
     super(link.connection, query.caller, query.stack)
@@ -55,12 +61,22 @@ class Statement extends Call {
     // Knex numbers its savepoints with a counter that outlives executions.
     const content = comparable([sql.replace(/(?<=\bsavepoint ).*/i, ""), values])
     this.carry(this.label, [content], () => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`)
+    const { network } = this.connection
+    const others = unanswered.get(network) ?? new Set<Session>()
+    if (others.values().some(({ isClosed }) => !isClosed)) {
+      network.assume(
+        `A statement of ${this.name} is atomic unless it waits for a lock; to explore a race within one, such as ` +
+          "INSERT … WHERE NOT EXISTS, split it into its read and its write.",
+      )
+    }
+    unanswered.set(network, others.add(link.session))
   }
 
   protected perform(): void {
     // The end of the connection came first, so the statement was never sent.
     if (this.#link.session.isClosed) return void this.connection.network.openCalls.delete(this)
     void this.#link.execute(this.#query.config, (error, result) => {
+      this.#answered(error)
       const results: ReadonlyArray<QueryResult> = [result ?? []].flat()
       this.complete({
         isError: Boolean(error),
@@ -68,7 +84,7 @@ class Statement extends Call {
         describe: () => error ? shown(error) : results.map(summaryOf).join("; "),
         deliver: () => this.#query.callback(error, result),
       })
-    })
+    }, (timeout) => this.#startTimer(timeout))
   }
 
   protected reject(reason: unknown): void {
@@ -78,6 +94,35 @@ class Statement extends Call {
   protected loss(): Reply {
     const error = connectionLost(this.connection.remote)
     return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
+  }
+
+  /** Virtual time passes during a statement only if it waits for a lock. */
+  #startTimer({ delay, error, setting }: Timeout): void {
+    const { network, remote } = this.connection
+    this.#timer = {
+      kind: "timer",
+      actor: remote,
+      serial: remote.nextSerial(),
+      timer: { due: network.now + delay, delay },
+      stack: this.request.stack,
+      describe: () => `${this.name}: ${setting} of ${delay} ms expires for ${this.caller.name}`,
+      run: () => {
+        this.#hasTimedOut = true
+        void this.#link.session.cancel(error)
+      },
+    }
+    network.schedule(this.#timer)
+  }
+
+  #answered(error: Error | null | undefined): void {
+    const { network } = this.connection
+    unanswered.get(network)!.delete(this.#link.session)
+    if (this.#timer !== undefined) network.cancel(this.#timer)
+    if (error && isTimeout(error) && !this.#hasTimedOut) {
+      network.assume(
+        `A timeout of ${this.name} expired on the server's clock; to explore the statement's success too, make it longer.`,
+      )
+    }
   }
 }
 
@@ -108,10 +153,10 @@ export class Link {
     else return new Statement(this, query)
   }
 
-  execute(config: QueryConfig, callback: Callback): Promise<void> {
+  execute(config: QueryConfig, callback: Callback, startTimer?: (timeout: Timeout) => void): Promise<void> {
     const { network, remote } = this.connection
     network.didIo(remote, "runs a statement")
-    return this.session.query(config).then(({ error, result }) => callback(error, result), (error) => {
+    return this.session.query(config, startTimer).then(({ error, result }) => callback(error, result), (error) => {
       network.abort(invalid(`world.postgres cannot connect to the server: ${shown(error.errors?.[0] ?? error)}`))
       network.wake()
     })

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import { type Actor, currentActor } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
 import type { Connection, Network } from "../remote/connection.ts"
@@ -27,6 +27,8 @@ export interface PostgresOptions {
    */
   readonly volatile?: boolean
 }
+
+const COUNTS = ["totalCount", "idleCount", "waitingCount", "expiredCount"]
 
 /** The execution that controls each pool. */
 const owners = new WeakMap<Pool, Network>()
@@ -61,14 +63,31 @@ export const interceptPool = (
   const pools = new Map<Actor, Pool>()
   const poolOf = (actor: Actor): Pool => {
     if (!pools.has(actor)) {
-      // Idle timers would add steps to every execution.
-      const own = poolLike(pool, { Client, idleTimeoutMillis: 0, maxLifetimeSeconds: 0 })
+      // Unreferenced idle timers add steps only to an execution that lasts until they are due.
+      const own = poolLike(pool, { Client, allowExitOnIdle: true })
+      // The setup takes real time, so its connections would expire at no repeatable point.
+      for (const key of ["idleTimeoutMillis", "maxLifetimeSeconds"]) {
+        Object.defineProperty(own.options, key, {
+          get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0,
+        })
+      }
       own.emit = pool.emit.bind(pool)
       pools.set(actor, own)
     }
     return pools.get(actor)!
   }
   const interception = new Interception()
+  for (const count of COUNTS) {
+    interception.redefine(pool, count, {
+      get: (): number => {
+        const reader = currentActor()
+        if (reader === undefined) return Reflect.get(Object.getPrototypeOf(pool), count, pool)
+        return pools.entries()
+          .filter(([actor]) => reader.kind === "scenario" ? actor.status !== "crashed" : actor === reader)
+          .reduce((sum, [, own]) => sum + Reflect.get(own, count), 0)
+      },
+    })
+  }
   interception.substitute(pool, "connect", (actor, [callback]) => {
     if (callback === undefined) return poolOf(actor).connect()
     const stack = network.stack()

@@ -5,6 +5,7 @@
  */
 import { outside } from "../actor.ts"
 import { type Pool, type PoolClient, poolLike, type QueryConfig, type QueryResult } from "./driver.ts"
+import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
 
 /** Whether a backend waits for a lock, and whether it waits, through others, for itself. */
 const LOCK_WAIT = `
@@ -14,8 +15,11 @@ const LOCK_WAIT = `
   )
   select case when bool_or(pid = $1) then 'cycle' when count(*) > 0 then 'blocked' end as wait from blockers`
 
+/** The default of `deadlock_timeout`. A shorter timeout ends a cycle of waits first. */
+const DEADLOCK_TIMEOUT = 1_000
+
 const QUERY_CANCELED = "57014"
-const DEADLOCK_DETECTED = "40P01"
+const DEADLOCK: Cancellation = { code: "40P01", message: "deadlock detected" }
 
 const ignore = (): void => {}
 
@@ -58,7 +62,8 @@ export class Server {
     const sessions = [...this.busy]
     const waits = await Promise.all(sessions.map((session) => session.wait()))
     if (waits.includes(null) || this.busy.size !== sessions.length) return false
-    const victim = sessions.findLast((_, index) => waits[index] === "cycle")
+    const cycle = sessions.filter((_, index) => waits[index] === "cycle")
+    const victim = cycle.some(({ timeout }) => timeout && timeout.delay < DEADLOCK_TIMEOUT) ? undefined : cycle.at(-1)
     await victim?.cancel()
     return victim === undefined && !this.#sessions.some(({ isResetting }) => isResetting)
   }
@@ -74,11 +79,14 @@ export class Server {
 export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
+  /** That of its latest statement. */
+  timeout: Timeout | undefined
   readonly #server: Server
+  readonly #timeouts = new Timeouts()
   #client: PoolClient | undefined
   #idle: Promise<unknown> = Promise.resolve()
   #closed: Promise<void> | undefined
-  #isCancelled = false
+  #cancellation: Cancellation | undefined
 
   constructor(server: Server) {
     this.#server = server
@@ -88,19 +96,28 @@ export class Session {
     return this.#closed !== undefined
   }
 
-  /** Rejects only if the server cannot be reached. */
-  query(config: QueryConfig): Promise<{ readonly error: Error | null; readonly result?: QueryResult }> {
+  /**
+   * Rejects only if the server cannot be reached.
+   *
+   * @param startTimer - is called before the statement is sent, if it has a timeout.
+   */
+  query(
+    config: QueryConfig,
+    startTimer?: (timeout: Timeout) => void,
+  ): Promise<{ readonly error: Error | null; readonly result?: QueryResult }> {
     const { busy, pool } = this.#server
     busy.add(this)
-    this.#isCancelled = false
+    this.#cancellation = undefined
     const outcome = outside(async () => {
       try {
-        this.#client ??= await pool.connect()
-        return await this.#client.query(config).then((result) => ({ error: null, result }), (error) => ({
-          error: this.#isCancelled && error.code === QUERY_CANCELED
-            ? Object.assign(error, { code: DEADLOCK_DETECTED, message: "deadlock detected" })
-            : error,
-        }))
+        const client = this.#client ??= await pool.connect()
+        const timeout = this.timeout = await this.#timeouts.before(client, config)
+        if (timeout !== undefined) startTimer?.(timeout)
+        return await client.query(config).then((result) => ({ error: null, result }), async (error) => {
+          // The server sends an error before it releases the transaction's locks.
+          await client.query("").catch(ignore)
+          return { error: error.code === QUERY_CANCELED ? Object.assign(error, this.#cancellation) : error }
+        })
       } finally {
         busy.delete(this)
       }
@@ -110,11 +127,11 @@ export class Session {
   }
 
   async wait(): Promise<"blocked" | "cycle" | null> {
-    return this.#isCancelled ? null : (await this.#inspect(LOCK_WAIT))?.rows[0].wait ?? null
+    return this.#cancellation ? null : (await this.#inspect(LOCK_WAIT))?.rows[0].wait ?? null
   }
 
-  async cancel(): Promise<void> {
-    this.#isCancelled = true
+  async cancel(error: Cancellation = DEADLOCK): Promise<void> {
+    this.#cancellation = error
     await this.#inspect("select pg_cancel_backend($1)")
   }
 
