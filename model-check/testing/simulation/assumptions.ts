@@ -21,6 +21,7 @@ export class Assumptions {
   readonly #atomic = new Set<string>()
   #hasSeveralProcesses = false
   #hasSchedulingPoints = false
+  #hasNullCheck = false
   #hasTimers = false
   /** Whether a message arrived while a timer was pending. */
   #hasBeatenTimer = false
@@ -40,6 +41,13 @@ export class Assumptions {
     if (this.#hasSchedulingPoints) return undefined
     return "nothing interleaved: each process ran in a single step. Put each service behind world.remote. " +
       WRAP_THE_CLIENT
+  }
+
+  /** Why the final check may have passed by mistake, as `row && row.paid` does without a row. */
+  get checkWarning(): string | undefined {
+    return this.#hasNullCheck
+      ? "the final check returns null, which passes. To fail, return false or throw."
+      : undefined
   }
 
   /** Each assumption that excluded a schedule, with the way to lift it. */
@@ -67,6 +75,10 @@ export class Assumptions {
 
   add(sentence: string): void {
     this.#sentences.add(sentence)
+  }
+
+  checkReturnedNull(): void {
+    this.#hasNullCheck = true
   }
 
   started({ caveats, processes, remotes }: Population): void {

@@ -52,7 +52,10 @@ export const whyCut = (execution: Stopped): string => {
   const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`
   const unfinished = waitingIn(execution).map(({ actor, stack }) => `${actor.name} has not returned${atPlace(stack)}`)
   if (unfinished.length > 0) return `${cut}: ${unfinished.join(", ")}`
-  const pending = execution.agenda.events.find(keepsAlive)
+  // The timer of a long poll belongs to the remote, but it is the daemon that keeps calling.
+  const polls = [...execution.openCalls].map(({ request }) => request).filter(({ actor }) => actor.isDaemon)
+  const alive = execution.agenda.events.find(keepsAlive)
+  const pending = polls.find(({ message }) => message!.remote === alive?.actor) ?? alive
   if (pending === undefined) return cut
   const advice = pending.kind === "timer"
     ? "; clear it or unref it"

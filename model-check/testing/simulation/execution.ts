@@ -154,6 +154,10 @@ export class Execution implements Controller {
     return this.#session.settings.isolated
   }
 
+  get canInterrupt(): boolean {
+    return this.agenda.events.length > 0 || this.agenda.budgets.lost > 0
+  }
+
   get #hasFailed(): boolean {
     return this.#isAbandoned || this.#violation !== undefined || this.#session.error !== undefined
   }
@@ -558,6 +562,7 @@ export class Execution implements Controller {
       const { error } = outcome
       this.#violation ??= { kind: "check", message: `the final check fails${thrown(this, error)}`, error }
     } else if (outcome.value === false) this.#violation ??= { kind: "check", message: "the final check returns false" }
+    else if (outcome.value === null) this.#session.assumptions.checkReturnedNull()
   }
 
   async #deadlock(isIdle: boolean): Promise<void> {

@@ -23,7 +23,10 @@ import type { ArbitraryLike } from "./sample.ts"
 export interface ProcessOptions {
   /** Whether the process runs again from the start after a crash. The default is `false`. */
   readonly restart?: boolean
-  /** A background task, which need not return. The execution waits for its messages, but not for its timers. */
+  /**
+   * A background task, which need not return. The execution waits for its calls, but not for its timers. If it always
+   * has a call in progress, as a long poll does, end the execution with `world.stop()`.
+   */
   readonly daemon?: boolean
   /** No fault hits the process or its messages, as befits the driver of a test. */
   readonly reliable?: boolean

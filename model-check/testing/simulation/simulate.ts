@@ -55,7 +55,7 @@ export interface SimulationResult {
   readonly replay?: string
   /** The assumptions that excluded schedules from a search without a violation, each with the way to lift it. */
   readonly assumptions?: ReadonlyArray<string>
-  /** Present if nothing interleaved, so that the search says nothing about races. */
+  /** Present if nothing interleaved, so that the search says nothing about races, or if the final check returned `null`. */
   readonly warning?: string
   /** The verdict for people. For a violation, it lists the schedule. */
   readonly report: string
@@ -172,7 +172,8 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
     throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
   }
   const { isDisconnected, sentences } = assumptions
-  const warning = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
+  const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
+  const warning = vacuity ?? assumptions.checkWarning
   const ending = cut && (await repeated(session, cut)).run.ending
   const reason = ending?.type === "cut" ? ending.reason : isDisconnected ? assumptions.warning : limit
   const replay = cut && tokenOf(faults, cut)

@@ -8,6 +8,7 @@ import { integer, pgTable } from "drizzle-orm/pg-core"
 import { drizzle } from "drizzle-orm/pg-proxy"
 import fastify from "fastify"
 import { Hono } from "hono"
+import { compress } from "hono/compress"
 import ky from "ky"
 import { createRequire } from "node:module"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -70,6 +71,17 @@ describe.each<[string, (add: Add) => FetchHandler]>([
     })
     expect(logs).toEqual(["404"])
   })
+})
+
+it("decodes the response of a compression middleware", async () => {
+  const logs = await logsOf({}, (world, log) => {
+    world.fetch(new Hono().use(compress()).get("/add", (context) => context.text("x".repeat(2_000))))
+    world.process("a", async () => {
+      const response = await fetch(URL)
+      log([response.headers.get("content-encoding"), (await response.text()).length])
+    })
+  })
+  expect(logs).toEqual(["gzip,2000"])
 })
 
 it.each([true, false])("never sends a delete of Drizzle without its condition (ordered: %s)", async (ordered) => {

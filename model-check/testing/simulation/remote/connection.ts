@@ -48,6 +48,8 @@ export interface Network extends Environment {
   readonly step: number
   readonly isTraced: boolean
   readonly isIsolated: boolean
+  /** Whether another event or a lost message could intervene, if the current step were split in two. */
+  readonly canInterrupt: boolean
   readonly openCalls: Set<OpenCall>
   /** Notes that the current step uses state that actors share, so its order among such steps matters. */
   touchShared(): void

@@ -7,6 +7,7 @@ import type { Actor } from "../actor.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { Call, type Reply } from "./call.ts"
 import { type Connection, connectionLost, fetchFailed } from "./connection.ts"
+import { acceptedEncodings, decoded } from "./content-encoding.ts"
 import { ConnectionClosed, EMPTY_STATUSES } from "./node-http.ts"
 import { shown } from "./payload.ts"
 
@@ -32,8 +33,32 @@ interface HttpResponse {
   readonly describe: () => string
 }
 
-const shownBody = (body: ArrayBuffer | null): string =>
+const shownBody = (body: ArrayBuffer | Uint8Array | null): string =>
   body?.byteLength ? ` ${shown(new TextDecoder().decode(body))}` : ""
+
+const assumeWholeBody = ({ network, remote }: Connection): void => {
+  if (!network.canInterrupt) return
+  network.assume(
+    `A body to or from ${remote.name} arrives with its headers, so nothing interleaves or fails while it is read; to ` +
+      "explore that, await a call of a remote where the body is read.",
+  )
+}
+
+/** The body of a response, which notices whether the client reads it. */
+const bodyOf = (connection: Connection, content: Uint8Array | TypeError): ReadableStream =>
+  new ReadableStream({
+    type: "bytes",
+    pull: (controller) => {
+      if (content instanceof TypeError) return controller.error(content)
+      if (content.length > 0) {
+        assumeWholeBody(connection)
+        // The stream detaches the buffer that it is given.
+        controller.enqueue(new Uint8Array(content))
+      }
+      controller.close()
+      controller.byobRequest?.respond(0)
+    },
+  })
 
 const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
   const { connection: { network, remote }, handle } = server
@@ -41,7 +66,9 @@ const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSi
   const received = new Request(url.href.replace(/#.*/, ""), { method, headers, body, signal })
   sources.push(received)
   received.headers.set("host", url.host)
+  received.headers.set("accept-encoding", acceptedEncodings(url, headers))
   if (body !== null) received.headers.set("content-length", String(body.byteLength))
+  if (body?.byteLength) assumeWholeBody(server.connection)
   try {
     const response = await handle(received)
     if (!(response instanceof Response)) {
@@ -51,10 +78,12 @@ const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSi
     }
     if (response.type === "error") throw new ConnectionClosed("other side closed")
     const { headers, status, statusText } = response
-    const content = method === "HEAD" || EMPTY_STATUSES.has(status) ? null : await response.arrayBuffer()
+    const content = method === "HEAD" || EMPTY_STATUSES.has(status)
+      ? null
+      : decoded(new Uint8Array(await response.arrayBuffer()), headers)
     return {
-      response: new Response(content, { headers, status, statusText }),
-      describe: () => `${status}${shownBody(content)}`,
+      response: new Response(content && bodyOf(server.connection, content), { headers, status, statusText }),
+      describe: () => `${status}${content instanceof TypeError ? " with a corrupt encoding" : shownBody(content)}`,
     }
   } catch (error) {
     if (error instanceof ConnectionClosed) throw fetchFailed(error)
@@ -83,6 +112,15 @@ class HttpCall extends Call {
     this.carry(method, [url.href], () => `${this.name}${url.search}${shownBody(body)}`)
     const signal = this.follow(sources[0].signal)
     this.#respond = () => respond(server, request, signal)
+    const { network, remote } = this.connection
+    const disconnected = (): void => {
+      if (!network.openCalls.has(this)) return
+      network.assume(
+        `A running handler of ${remote.name} sees its client's abort immediately, and its crash never; no option lifts this.`,
+      )
+    }
+    signal.addEventListener("abort", disconnected)
+    caller.onCrash(disconnected)
     this.abandonIfAborted()
   }
 

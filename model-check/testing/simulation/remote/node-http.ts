@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { addAbortListener } from "node:events"
 import { IncomingMessage, type RequestListener, ServerResponse } from "node:http"
 import type { Socket } from "node:net"
 import { Duplex } from "node:stream"
@@ -57,8 +58,7 @@ const parse = (bytes: Buffer): Response => {
 }
 
 /**
- * The socket stays open if the client aborts, as behind a load balancer. Closing it would stop body parsers, and hide
- * the work that a handler does after a timeout.
+ * An abort closes the socket. The result still waits for the listener to end its response, since its work goes on.
  *
  * @throws {@link ConnectionClosed}, or what the listener throws.
  */
@@ -86,6 +86,13 @@ export const inject = async (listener: RequestListener, request: Request): Promi
     const closed = (): void => reject(new ConnectionClosed("other side closed"))
     outgoing.on("finish", resolve)
     socket.on("close", closed).on("error", closed)
+    addAbortListener(request.signal, () => {
+      if (outgoing.writableEnded) return
+      // Without a socket, `end` emits no `finish`.
+      outgoing.on("prefinish", closed)
+      socket.off("close", closed).destroy()
+      incoming.destroy(Object.assign(new Error("aborted"), { code: "ECONNRESET" }))
+    })
     Promise.resolve(listener(incoming, outgoing)).catch(reject)
   })
   socket.destroy()

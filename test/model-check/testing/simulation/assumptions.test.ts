@@ -70,6 +70,12 @@ describe("a scenario in which nothing interleaves", () => {
   })
 })
 
+it.each([null, 0, "", undefined])("passes a final check that returns %j, and warns only of null", async (value) => {
+  const { verdict, warning = "" } = await simulate((world) => (calling(nothing, [once])(world), () => value))
+  expect(verdict).toBe("holds")
+  expect(warning).toMatch(value === null ? /^the final check returns null, which passes/ : /^$/)
+})
+
 describe("the tasks of a remote", () => {
   const counter = (yields: Call): Scenario => (world) => {
     let count = 0

@@ -5,6 +5,7 @@ import { createServer, type RequestListener } from "node:http"
 import type { AddressInfo } from "node:net"
 import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
+import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { simulate, type World } from "../../../../model-check/testing/simulation/index.ts"
 import { slow } from "../../../slow.ts"
@@ -55,6 +56,83 @@ it("lets a handler read a late request before it sees the abort", async () => {
     world.process("a", () => fetch(SHOP, { method: "PUT", body: "x", signal: AbortSignal.timeout(1) }).catch(() => {}))
   })
   expect(logs).toEqual(["", "x,false"])
+})
+
+it("closes the response of a Node handler when the client aborts, and lets the handler go on", async () => {
+  const logs = await logsOf({}, (world, log) => {
+    world.fetch(createServer(async (_, response) => {
+      for (const event of ["finish", "close"]) response.on(event, () => log(`${event}@${world.now}`))
+      await sleep(20)
+      log(response.end().destroyed)
+    }))
+    world.process("a", () => fetch(SHOP, { signal: AbortSignal.timeout(10) }).catch(() => fetch(SHOP)))
+  })
+  expect(logs).toEqual(["close@10 true false finish@30 close@30"])
+})
+
+const upload = (): Promise<Response> => fetch(SHOP, { method: "PUT", body: "x" })
+const download = async (): Promise<string> => (await fetch(SHOP)).text()
+
+it.each<[string, () => unknown, RegExp]>([
+  ["concurrent uploads", () => Promise.all([upload(), upload()]), /^A body .* arrives with its headers/],
+  ["concurrent downloads", () => Promise.all([download(), download()]), /^A body .* arrives with its headers/],
+  ["sequential bodies", () => upload().then(download), /^$/],
+  ["unread bodies", () => Promise.all([fetch(SHOP), fetch(SHOP)]), /^$/],
+  ["an abort", () => fetch(SHOP, { signal: AbortSignal.timeout(1) }).catch(() => {}), /^A running handler of http/],
+])("names only the assumptions that matter for %s", async (_, body, expected) => {
+  const { assumptions = [] } = await simulate((world) => {
+    world.fetch(() => sleep(2).then(ok))
+    world.process("a", body)
+  }, { faults: { late: 1 } })
+  expect(assumptions.join()).toMatch(expected)
+})
+
+it("advises world.stop() for the long poll of a daemon, wherever it is cut off", async () => {
+  const poll = (): Promise<unknown> => fetch(SHOP).then(poll)
+  const polling = (stops: boolean) => (world: World): void => {
+    world.fetch(() => sleep(20).then(ok))
+    world.process("a", () => sleep(1).then(() => stops && world.stop()))
+    world.process("d", poll, { daemon: true })
+  }
+  for (const maxSteps of [10, 11, 12, 13]) {
+    expect((await simulate(polling(false), { maxSteps })).report).toMatch(/but d still has a .*; call world.stop\(\)/)
+  }
+  expect((await simulate(polling(true))).verdict).toBe("holds")
+})
+
+slow("decodes content as the real fetch does", async () => {
+  const contents: Array<[string, Buffer]> = [
+    ["gzip", gzipSync("ok")],
+    ["X-Gzip", gzipSync("ok").subarray(0, -4)],
+    ["deflate", deflateSync("ok")],
+    ["deflate", deflateRawSync("ok")],
+    ["gzip, br", brotliCompressSync(gzipSync("ok"))],
+    ["unknown, gzip", gzipSync("ok")],
+    ["gzip", gzipSync("")],
+    ["gzip", Buffer.from("")],
+    ["gzip", Buffer.from("corrupt")],
+  ]
+  const listener: RequestListener = ({ headers, url }, response) => {
+    const [encoding, content] = contents[Number(url!.slice(1))]!
+    response.writeHead(200, headers["accept-encoding"], { "content-encoding": encoding }).end(content)
+  }
+  await using server = createServer(listener).listen(0, "127.0.0.1")
+  await once(server, "listening")
+  const { port } = server.address() as AddressInfo
+  const results = async (): Promise<string> => {
+    const lines: Array<unknown> = []
+    for (const index of contents.keys()) {
+      const response = await fetch(`http://127.0.0.1:${port}/${index}`)
+      const content = await response.text().catch(({ name }) => name)
+      lines.push([response.statusText, response.headers.get("content-encoding"), content])
+    }
+    return lines.join("\n")
+  }
+  const logs = await logsOf({}, (world, log) => {
+    world.fetch(createServer(listener))
+    world.process("a", () => results().then(log))
+  })
+  expect(logs).toEqual([await results()])
 })
 
 it("routes by origin, and keeps the client's context from the handler", async () => {
