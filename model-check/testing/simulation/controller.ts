@@ -8,7 +8,7 @@ import type { Agenda } from "./agenda.ts"
 import type { Monitors } from "./monitors.ts"
 import type { Network } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
-import type { InjectedFault } from "./scenario.ts"
+import type { SimulatedFault } from "./scenario.ts"
 import type { Trace } from "./trace.ts"
 
 /** An execution, with the operations that steer it. */
@@ -19,11 +19,11 @@ export interface Controller extends Network {
   readonly trace: Trace | undefined
   /** Present in a swarm search. */
   readonly sample: Sample | undefined
-  readonly faults: ReadonlyArray<InjectedFault>
+  readonly faults: ReadonlyArray<SimulatedFault>
   /** Lets the search choose a number below `count`, in the middle of a step. */
   pick(count: number): number
   /** Adds a fault to the log. */
-  injected(kind: InjectedFault["kind"], target: string): void
+  injected(kind: SimulatedFault["kind"], target: string): void
   crash(actor: Actor): void
   pause(actor: Actor, interval: PendingEvent["held"]): void
   endFaults(): void

@@ -21,7 +21,7 @@ import { RealTime } from "./real-time.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import type { Sample } from "./sample.ts"
-import type { InjectedFault, Scenario } from "./scenario.ts"
+import type { Scenario, SimulatedFault } from "./scenario.ts"
 import { invalid, SimulationError } from "./simulation-error.ts"
 import { atPlace, captureLazily, captureStack } from "./source-place.ts"
 import { Trace } from "./trace.ts"
@@ -89,7 +89,7 @@ export class Execution implements Controller {
   readonly trace: Trace | undefined
   readonly monitors = new Monitors()
   readonly sample: Sample | undefined
-  readonly faults: Array<InjectedFault> = []
+  readonly faults: Array<SimulatedFault> = []
   readonly seed: number
   /** The number of choices made so far. */
   step = 0
@@ -309,7 +309,7 @@ export class Execution implements Controller {
     return index ?? 0
   }
 
-  injected(kind: InjectedFault["kind"], target: string): void {
+  injected(kind: SimulatedFault["kind"], target: string): void {
     this.faults.push({ kind, target, time: this.now })
   }
 

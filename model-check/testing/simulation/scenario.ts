@@ -42,7 +42,7 @@ export interface ProcessOptions {
  *
  * @category Scenarios
  */
-export interface InjectedFault {
+export interface SimulatedFault {
   readonly kind: "late" | "lost" | "pause" | "crash" | "duplicate" | "partition"
   /** The process or node. For a request or reply it is the caller, and for a partition the nodes of one side. */
   readonly target: string
@@ -118,7 +118,7 @@ export interface World {
   readonly heal: () => void
 
   /** The faults so far. */
-  readonly faults: ReadonlyArray<InjectedFault>
+  readonly faults: ReadonlyArray<SimulatedFault>
   /** Replaces the profile that this execution of a swarm search has drawn. */
   readonly setFaults: (profile: FaultProfile) => void
   /**

@@ -12,7 +12,7 @@ import type { Execution, Session, SimulatedViolation } from "./execution.ts"
 import { FAULTS, settingsOf, type SimulationOptions } from "./options.ts"
 import { shown } from "./remote/payload.ts"
 import { count, diagramOf, scheduleLines } from "./report.ts"
-import type { InjectedFault, Scenario } from "./scenario.ts"
+import type { Scenario, SimulatedFault } from "./scenario.ts"
 import { searchExhaustively } from "./search/exhaustive.ts"
 import { Progress } from "./search/progress.ts"
 import { searchRandomly } from "./search/random.ts"
@@ -42,7 +42,7 @@ export interface SimulationResult {
   /** The number of executions that were cut off. */
   readonly cut: number
   /** How many faults of each kind were injected, in all executions. */
-  readonly faults: { readonly [Kind in InjectedFault["kind"]]?: number }
+  readonly faults: { readonly [Kind in SimulatedFault["kind"]]?: number }
   /** The steps of a violation or a replay, as the report lists them. */
   readonly schedule?: ReadonlyArray<string>
   /** The data for the space-time diagram of a violation. */

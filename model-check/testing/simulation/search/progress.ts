@@ -7,7 +7,7 @@ import { realTime } from "../event-loop.ts"
 import type { Execution, Session, Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
 import type { Sample } from "../sample.ts"
-import type { InjectedFault } from "../scenario.ts"
+import type { SimulatedFault } from "../scenario.ts"
 import { execute, type Run } from "./schedule.ts"
 
 /** Once an execution is cut off, `holds` is out of reach. The search for a violation goes on until this many are. */
@@ -19,7 +19,7 @@ export class Progress {
   steps = 0
   /** The number of executions that were cut off. */
   cuts = 0
-  readonly faults: { [Kind in InjectedFault["kind"]]?: number } = {}
+  readonly faults: { [Kind in SimulatedFault["kind"]]?: number } = {}
   /** The executions that ran to their end without a violation. */
   passed = 0
   /** All schedules with at most this many deviations have passed. */
