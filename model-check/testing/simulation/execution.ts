@@ -10,10 +10,11 @@ import { Agenda, type Choice } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
 import type { Controller } from "./controller.ts"
 import { remedyForIo, thrown, waitingIn, whyCut } from "./diagnosis.ts"
+import type { Ending, SimulatedViolation } from "./ending.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { NO_FAULTS } from "./fault-profile.ts"
 import type { Granularity } from "./granularity.ts"
-import { mix, SequenceHash } from "./hash.ts"
+import { mix, type SequenceHash } from "./hash.ts"
 import { Idleness } from "./idleness.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
@@ -22,9 +23,11 @@ import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import type { Sample } from "./sample.ts"
 import type { Scenario, SimulatedFault } from "./scenario.ts"
-import { invalid, SimulationError } from "./simulation-error.ts"
+import { invalid, type SimulationError } from "./simulation-error.ts"
 import { atPlace, captureLazily, captureStack } from "./source-place.ts"
+import { addStep } from "./state-key.ts"
 import { Trace } from "./trace.ts"
+import { Watchdog } from "./watchdog.ts"
 import { performed, Population } from "./world.ts"
 
 /** What all executions of a simulation share. */
@@ -40,43 +43,8 @@ export interface Session {
 /** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
 export type Strategy = (choices: ReadonlyArray<Choice>, execution: Execution) => number | undefined
 
-/**
- * Why an execution is wrong.
- *
- * @category Running simulations
- */
-export interface SimulatedViolation {
-  /**
-   * - `error`: a process, a timer or a callback threw, an assertion failed, or a rejection was not handled;
-   * - `check`: the final check failed;
-   * - `deadlock`: processes wait, and nothing can happen;
-   * - `history`: a recorded history is not linearizable;
-   * - `property`: an invariant does not hold, or `world.fail` was called.
-   */
-  readonly kind: "error" | "check" | "deadlock" | "history" | "property"
-  /** The name of the property, for that kind. */
-  readonly property?: string
-  readonly message: string
-  /** What was thrown. */
-  readonly error?: unknown
-}
-
-/** How an execution ended. One that was `cut` hit a limit, so its outcome is not known. */
-export type Ending =
-  | { readonly type: "passed" | "abandoned" }
-  | { readonly type: "cut"; readonly reason: string }
-  | { readonly type: "violated"; readonly violation: SimulatedViolation }
-
 /** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
 type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
-
-const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7 } as const
-
-/** More reads of the clock in one step are a loop that waits for it to advance. */
-const CLOCK_READS = 1_000_000
-
-/** Stacks are captured for this many steps before `maxStepsPerInstant`, so that the error has a source line. */
-const SPIN_STACKS = 50
 
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
@@ -108,17 +76,16 @@ export class Execution implements Controller {
   readonly #session: Session
   readonly #strategy: Strategy
   readonly #realTime: RealTime
+  readonly #watchdog: Watchdog
   /** Replies of real servers, which arrive in no repeatable order. */
   readonly #arrivals: Array<PendingEvent> = []
   #current: Choice | undefined
   #violation: SimulatedViolation | undefined
-  #clockReads = 0
   readonly #teardowns: Array<() => unknown> = []
   #isTearingDown = false
   #isStopped = false
   /** Whether the strategy gave up in the middle of a step. */
   #isAbandoned = false
-  #stepsAtInstant = 0
 
   constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
     this.#granularity = granularity
@@ -127,6 +94,7 @@ export class Execution implements Controller {
     sample?.use(sample.stream("profile").pick(session.settings.profiles))
     this.#session = session
     this.#strategy = strategy
+    this.#watchdog = new Watchdog(this, session.settings.maxStepsPerInstant)
     this.agenda = new Agenda(session.settings.faults, granularity.delaysAnyEvent)
     this.population = new Population(this, (actor) => this.#returned(actor))
     this.#realTime = new RealTime(
@@ -186,20 +154,8 @@ export class Execution implements Controller {
     }
   }
 
-  /**
-   * Identifies the state by the sequence of steps that each actor took. If actors share no memory, these sequences
-   * determine it, whatever their interleaving. The last actor is included because it determines the plain schedule.
-   */
-  stateKey(): string {
-    const { processes, shared } = this.population
-    const key = new SequenceHash().add(shared.low).add(shared.high).addTime(this.now).add(this.agenda.last?.id ?? 0)
-    for (const { history } of processes) key.add(history.low).add(history.high)
-    return `${key.low} ${key.high}`
-  }
-
   stack(): string | undefined {
-    const isSpinning = this.#stepsAtInstant > this.#session.settings.maxStepsPerInstant - SPIN_STACKS
-    return this.trace !== undefined || isSpinning ? captureStack() : undefined
+    return this.trace !== undefined || this.#watchdog.needsStacks ? captureStack() : undefined
   }
 
   explores(actor: Actor): boolean {
@@ -221,7 +177,7 @@ export class Execution implements Controller {
   }
 
   schedule(event: PendingEvent): void {
-    if (event.kind !== "reply" && event.kind !== "start") this.#noticeRunning(currentActor())
+    if (event.kind !== "reply" && event.kind !== "start") this.#watchdog.running(currentActor(), this.#current)
     // The network itself may still act for a crashed process: it duplicates a request, or closes a connection.
     const outlivesSender = event.kind === "request" && event.message!.lose === undefined
     if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
@@ -264,14 +220,12 @@ export class Execution implements Controller {
   }
 
   readClock(actor: Actor): number {
-    if (++this.#clockReads > CLOCK_READS) {
-      throw this.#escaped(actor, "busy-waits for the clock", "Virtual time advances only while every process waits.")
-    }
+    this.#watchdog.readClock(actor)
     return this.agenda.now
   }
 
   threw(actor: Actor, error: unknown, how = "throws"): void {
-    if (this.isOver) return this.#noticeRunning(actor)
+    if (this.isOver) return this.#watchdog.running(actor, this.#current)
     if (actor.status === "crashed") return
     this.#violation ??= { kind: "error", message: `${actor.name} ${how}${thrown(this, error)}`, error }
   }
@@ -287,7 +241,7 @@ export class Execution implements Controller {
       if (this.#realTime.hasWaited) this.#session.assumptions.repeatedIo(actor, this.agenda.events)
     }
     if (actor.kind === "process" || this.explores(actor)) {
-      this.#escaped(actor, what, advice ?? remedyForIo(captureStack()))
+      this.#watchdog.escaped(actor, what, advice ?? remedyForIo(captureStack()))
     } else this.#realTime.hasIo = true
   }
 
@@ -460,7 +414,7 @@ export class Execution implements Controller {
     if (index === undefined) return "abandoned"
     this.step++
     this.fresh = []
-    this.#clockReads = 0
+    this.#watchdog.stepped()
     this.#realTime.stepped()
     this.#take(choices[index]!)
     return undefined
@@ -478,10 +432,10 @@ export class Execution implements Controller {
     this.#current = choice
     if (choice.action === "advance") {
       agenda.now = choice.time
-      this.#stepsAtInstant = 0
+      this.#watchdog.clockAdvanced()
     }
     if (choice.actor === undefined) return
-    if (++this.#stepsAtInstant > this.#session.settings.maxStepsPerInstant) this.#noticeSpinning(choice.event)
+    this.#watchdog.took(choice)
     const { action, actor, event } = choice
     const receiver = event?.kind === "request" ? event.message!.remote : actor
     this.trace?.add(agenda.now, choice)
@@ -507,48 +461,14 @@ export class Execution implements Controller {
     }
   }
 
-  #noticeSpinning(event: PendingEvent | undefined): void {
-    if (event === undefined) return
-    const message =
-      `${event.actor.name} loops without sleeping${atPlace(event.stack)}, so virtual time cannot advance; ` +
-      "add a sleep to the retry loop"
-    this.abort(new SimulationError({ reason: "stalled", message }))
-  }
-
   /** Adds the current step to a happens-before hash. */
   #touch(history: SequenceHash): void {
-    if (this.#current === undefined) return
-    const { action, actor, event } = this.#current
-    history.add(actor?.id ?? 0).add(ACTIONS[action]).add(event?.serial ?? -1).add(event?.message?.ordinal ?? 0)
-      .addTime(this.agenda.now)
+    if (this.#current !== undefined) addStep(history, this.#current, this.now)
   }
 
   #returned(actor: Actor): void {
-    this.#noticeRunning(actor)
+    this.#watchdog.running(actor, this.#current)
     if (actor.status === "running") actor.status = "returned"
-  }
-
-  /** Checks that a process, whose code is running, has a reason to run now. */
-  #noticeRunning(actor: Actor | undefined): void {
-    if (actor?.kind !== "process") return
-    if (actor.environment.isOver) {
-      this.#escaped(
-        actor,
-        "continues after its execution has ended",
-        "It waited for something outside the simulation, or for state that an earlier execution left in a module.",
-      )
-    } else if (this.isIsolated && this.isScheduling) {
-      if (actor === this.#current?.actor && this.#current.event?.kind !== "request") return
-      this.abort(invalid(
-        `${actor.name} is woken through shared memory${atPlace(captureStack())}; remove { isolated: true }`,
-      ))
-    }
-  }
-
-  #escaped(actor: Actor, what: string, advice: string, stack = captureStack()): SimulationError {
-    return this.abort(
-      new SimulationError({ reason: "escaped", message: `${actor.name} ${what}${atPlace(stack)}. ${advice}` }),
-    )
   }
 
   async #check(check: () => unknown): Promise<void> {
@@ -576,7 +496,7 @@ export class Execution implements Controller {
         )
       ) ?? (this.#hasFailed ? waiting[0] : undefined)
       if (woken !== undefined) {
-        this.#escaped(
+        this.#watchdog.escaped(
           woken.actor,
           "waits for something outside the simulation",
           "Await it in the setup, or put it behind world.remote.",

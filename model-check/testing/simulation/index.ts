@@ -7,7 +7,7 @@
 export { assertSimulation, holdsInSimulation, type SimulationAssertionOptions } from "./assertion.ts"
 export type { Disk, NodeContext, Peer, SimulatedNode } from "./cluster/node.ts"
 export { simulationLayer } from "./control/fibers.ts"
-export type { SimulatedViolation } from "./execution.ts"
+export type { SimulatedViolation } from "./ending.ts"
 export { type FaultProfile, faultProfiles } from "./fault-profile.ts"
 export type { FaultBudgets, SimulationOptions } from "./options.ts"
 export type { PostgresPool } from "./postgres/driver.ts"

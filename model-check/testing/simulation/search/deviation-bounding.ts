@@ -10,6 +10,7 @@
 import type { Strategy } from "../execution.ts"
 import type { Granularity } from "../granularity.ts"
 import type { Settings } from "../options.ts"
+import { stateKey } from "../state-key.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { type Enumeration, following, type Run, type Schedule } from "./schedule.ts"
 
@@ -75,7 +76,7 @@ class ScheduleTree {
     if (!this.#settings.isolated) return follow
     return (choices, execution) => {
       if (execution.step >= known && choices.length > 1) {
-        const state = execution.stateKey()
+        const state = stateKey(execution.population, execution.agenda)
         if (this.#visited.has(state)) return undefined
         if (this.#visited.size < CACHED_STATES) this.#visited.add(state)
       }

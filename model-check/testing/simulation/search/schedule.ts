@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Ending, Execution, type Session, type Strategy } from "../execution.ts"
+import type { Ending } from "../ending.ts"
+import { Execution, type Session, type Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
 import type { Sample } from "../sample.ts"
 import { SimulationError } from "../simulation-error.ts"

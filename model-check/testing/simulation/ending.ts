@@ -1,0 +1,32 @@
+/**
+ * The outcome of one execution.
+ *
+ * @module
+ */
+
+/**
+ * Why an execution is wrong.
+ *
+ * @category Running simulations
+ */
+export interface SimulatedViolation {
+  /**
+   * - `error`: a process, a timer or a callback threw, an assertion failed, or a rejection was not handled;
+   * - `check`: the final check failed;
+   * - `deadlock`: processes wait, and nothing can happen;
+   * - `history`: a recorded history is not linearizable;
+   * - `property`: an invariant does not hold, or `world.fail` was called.
+   */
+  readonly kind: "error" | "check" | "deadlock" | "history" | "property"
+  /** The name of the property, for that kind. */
+  readonly property?: string
+  readonly message: string
+  /** What was thrown. */
+  readonly error?: unknown
+}
+
+/** How an execution ended. One that was `cut` hit a limit, so its outcome is not known. */
+export type Ending =
+  | { readonly type: "passed" | "abandoned" }
+  | { readonly type: "cut"; readonly reason: string }
+  | { readonly type: "violated"; readonly violation: SimulatedViolation }

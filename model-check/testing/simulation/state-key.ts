@@ -1,0 +1,27 @@
+/**
+ * Happens-before hashing, by which a search of isolated processes recognises a state.
+ *
+ * @module
+ */
+import type { Agenda, Choice } from "./agenda.ts"
+import { SequenceHash } from "./hash.ts"
+import type { Population } from "./world.ts"
+
+const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7 } as const
+
+/** Adds a step to the history of an actor. */
+export const addStep = (history: SequenceHash, { action, actor, event }: Choice, now: number): void => {
+  history.add(actor?.id ?? 0).add(ACTIONS[action]).add(event?.serial ?? -1).add(event?.message?.ordinal ?? 0).addTime(
+    now,
+  )
+}
+
+/**
+ * Identifies the state by the sequence of steps that each actor took. If actors share no memory, these sequences
+ * determine it, whatever their interleaving. The last actor is included because it determines the plain schedule.
+ */
+export const stateKey = ({ processes, shared }: Population, { last, now }: Agenda): string => {
+  const key = new SequenceHash().add(shared.low).add(shared.high).addTime(now).add(last?.id ?? 0)
+  for (const { history } of processes) key.add(history.low).add(history.high)
+  return `${key.low} ${key.high}`
+}

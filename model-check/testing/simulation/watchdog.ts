@@ -1,0 +1,80 @@
+/**
+ * Detects code that the scheduler cannot control: loops that keep virtual time from advancing, and processes that run
+ * out of turn.
+ *
+ * @module
+ */
+import type { Actor } from "./actor.ts"
+import type { Choice } from "./agenda.ts"
+import type { Network } from "./remote/connection.ts"
+import { invalid, SimulationError } from "./simulation-error.ts"
+import { atPlace, captureStack } from "./source-place.ts"
+
+/** More reads of the clock in one step are a loop that waits for it to advance. */
+const CLOCK_READS = 1_000_000
+
+/** Stacks are captured for this many steps before `maxStepsPerInstant`, so that the error has a source line. */
+const SPIN_STACKS = 50
+
+/** Watches one execution, and ends the simulation with an error. */
+export class Watchdog {
+  readonly #network: Network
+  readonly #maxStepsPerInstant: number
+  #clockReads = 0
+  #stepsAtInstant = 0
+
+  constructor(network: Network, maxStepsPerInstant: number) {
+    this.#network = network
+    this.#maxStepsPerInstant = maxStepsPerInstant
+  }
+
+  get needsStacks(): boolean {
+    return this.#stepsAtInstant > this.#maxStepsPerInstant - SPIN_STACKS
+  }
+
+  stepped(): void {
+    this.#clockReads = 0
+  }
+
+  clockAdvanced(): void {
+    this.#stepsAtInstant = 0
+  }
+
+  readClock(actor: Actor): void {
+    if (++this.#clockReads <= CLOCK_READS) return
+    throw this.escaped(actor, "busy-waits for the clock", "Virtual time advances only while every process waits.")
+  }
+
+  /** Counts a step of an actor. */
+  took({ event }: Choice): void {
+    if (++this.#stepsAtInstant <= this.#maxStepsPerInstant || event === undefined) return
+    const message =
+      `${event.actor.name} loops without sleeping${atPlace(event.stack)}, so virtual time cannot advance; ` +
+      "add a sleep to the retry loop"
+    this.#network.abort(new SimulationError({ reason: "stalled", message }))
+  }
+
+  /** Checks that a process, whose code is running, has a reason to run now. */
+  running(actor: Actor | undefined, step: Choice | undefined): void {
+    if (actor?.kind !== "process") return
+    if (actor.environment.isOver) {
+      this.escaped(
+        actor,
+        "continues after its execution has ended",
+        "It waited for something outside the simulation, or for state that an earlier execution left in a module.",
+      )
+    } else if (this.#network.isIsolated && this.#network.isScheduling) {
+      if (actor === step?.actor && step.event?.kind !== "request") return
+      this.#network.abort(invalid(
+        `${actor.name} is woken through shared memory${atPlace(captureStack())}; remove { isolated: true }`,
+      ))
+    }
+  }
+
+  /** Ends the simulation, because an actor is outside its control. */
+  escaped(actor: Actor, what: string, advice: string, stack = captureStack()): SimulationError {
+    return this.#network.abort(
+      new SimulationError({ reason: "escaped", message: `${actor.name} ${what}${atPlace(stack)}. ${advice}` }),
+    )
+  }
+}
