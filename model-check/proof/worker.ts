@@ -4,13 +4,14 @@
  * @module
  */
 import { parentPort, workerData } from "node:worker_threads"
+import type { Serial } from "../../src/system/proof-serial.ts"
 import type { ProveOptions } from "./options.ts"
 import type { ProofResult } from "./result.ts"
 import type { Solver } from "./solving/solver.ts"
 
 export interface Job {
   readonly proofs: ReadonlyArray<
-    { readonly module: string; readonly name: string; readonly serial: string | undefined }
+    { readonly module: string; readonly name: string; readonly serial: Serial | undefined }
   >
   readonly options: Required<ProveOptions>
   /** The URL of a module whose `loadModule` imports the proofs' modules. Node's own `import` unless given. */
@@ -26,6 +27,7 @@ const { loader, options, proofs } = workerData as Job
 const report = (message: Report): void => parentPort!.postMessage(message)
 
 const { serialOf } = await import("../../src/system/proof.ts")
+const { isSameProof } = await import("../../src/system/proof-serial.ts")
 const { behaviourOf } = await import("./checking/behaviour.ts")
 const { Mismatch } = await import("./checking/interpretation.ts")
 const { SolverError, startSolver } = await import("./solving/solver.ts")
@@ -45,9 +47,9 @@ try {
   let solver: Solver | undefined
   for (const { module, name, serial } of proofs) {
     const proof = proofNamed(await loadModule(new URL(module)), module, name)
-    if (serial === undefined || serial !== serialOf(proof)) {
+    if (!isSameProof(serial, serialOf(proof))) {
       throw new Error(
-        `this is not the proof that ${module} exports under that name, or the module was loaded twice; make each ` +
+        `this is not the proof that ${module} exports under that name; make each ` +
           "variant with proof({ name, module }, …), with its own name and the import.meta.url of the file " +
           "that exports it",
       )

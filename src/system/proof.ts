@@ -10,17 +10,15 @@ import { show } from "../model/show.ts"
 import { type InstanceValues, instantiate } from "./proof-instance.ts"
 import type { ProofDefinition } from "./proof-language.ts"
 import { instanceModel } from "./proof-model.ts"
+import { nextSerial, type Serial } from "./proof-serial.ts"
 import { type ProofSummary, summaryOf } from "./proof-summary.ts"
 
 const ProofTypeId = Symbol.for("touchstone/Proof")
 
-/** The definition given to {@link proof}, and the name with the number of earlier such calls for its module. */
+/** The definition given to {@link proof}, and the serial number of that call. */
 interface Origin extends Pick<Proof, "define"> {
-  readonly serial: string
+  readonly serial: Serial
 }
-
-/** The number of proofs made so far, by module and name. */
-const serials = new Map<string, number>()
 
 /**
  * Claims about a system of any size, ready for `prove`. Made by {@link proof}.
@@ -89,18 +87,12 @@ export const proof = (about: { readonly name: string; readonly module: string },
     summary: () => summaryOf(instantiate(define, {})),
     model: (values = {}) => instanceModel(name, instantiate(define, values)),
   }
-  const key = JSON.stringify([module, name])
-  const earlier = serials.get(key) ?? 0
-  serials.set(key, earlier + 1)
-  const origin: Origin = { define, serial: `${name} ${earlier}` }
+  const origin: Origin = { define, serial: nextSerial(module, name) }
   return Object.assign(made, { [ProofTypeId]: origin })
 }
 
-/**
- * Tells apart the proofs of one module and name, such as those of a factory. A module makes its own proofs first, and
- * in the same order in every thread. A copy with another definition has none.
- */
-export const serialOf = (given: Proof): string | undefined => {
+/** The serial number of a proof. A copy with another definition has none. */
+export const serialOf = (given: Proof): Serial | undefined => {
   const { define, serial }: Origin = Reflect.get(given, ProofTypeId)
   return define === given.define ? serial : undefined
 }

@@ -1,9 +1,11 @@
 import { Effect } from "effect"
 import * as fc from "fast-check"
+import { spawnSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { type Proof, prove } from "../../../model-check/proof/index.ts"
 import { models, replay } from "../../replay.ts"
-import { IMPORTS, written } from "./modules.ts"
+import { IMPORTS, ROOT, written } from "./modules.ts"
 
 /** A factory of proofs that a counter with some limit stays within a bound. The exported one has a limit that does. */
 interface Factory {
@@ -62,4 +64,34 @@ describe("prove reports on the object that it is given, or fails", () => {
       expect(await Effect.runPromise(outcome)).toMatch(expected)
     }
   })
+})
+
+it("proves the export of a module that is loaded repeatedly, and no other product of its factory", async () => {
+  const { module } = (await factory(100, 1_000, true)).exported
+  const project = written({
+    // Like an installed package, Touchstone is loaded once, by Node.
+    "vitest.config.js": `export default { test: { globals: true, server: { deps: { external: [/[.]ts$/] } } } }`,
+    "reload.test.js": `
+      import { createRequire } from "node:module"
+      import { Effect } from "${import.meta.resolve("effect")}"
+      import { prove } from "${ROOT.href}model-check/proof/index.ts"
+      const path = ${JSON.stringify(fileURLToPath(module))}
+      it("reloads", { timeout: 0 }, async () => {
+        const first = await import(path)
+        // By the count of calls alone, this could be the export of a second load.
+        const variant = first.make(1_000)
+        vi.resetModules()
+        const second = await import(path)
+        for (const { exported } of [second, createRequire(path)(path)]) {
+          expect(exported).not.toBe(first.exported)
+          expect((await Effect.runPromise(prove(exported))).verdict).toBe("proved")
+        }
+        for (const other of [variant, second.hidden()]) {
+          await expect(Effect.runPromise(prove(other))).rejects.toThrow(${OTHER})
+        }
+      })`,
+  })
+  const vitest = fileURLToPath(new URL("node_modules/vitest/vitest.mjs", ROOT))
+  const { status, stderr } = spawnSync(process.execPath, [vitest, "run"], { cwd: project, encoding: "utf8" })
+  expect(status === 0 ? "passed" : stderr).toBe("passed")
 })
