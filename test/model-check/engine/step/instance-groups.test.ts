@@ -7,6 +7,7 @@ import { encode, type Model, range, record, set, type State, variables } from ".
 import { isModelError } from "../../../../src/model/errors.ts"
 import { agree, choices } from "../../../agreement.ts"
 import { inFull, models, replay } from "../../../replay.ts"
+import { slow } from "../../../slow.ts"
 import { lower } from "../../../thresholds.ts"
 
 const SMALL = {
@@ -165,7 +166,7 @@ describe("on random actions", () => {
     expect(most).toBeGreaterThan(inFull(12))
   }, 7_200_000)
 
-  it("groups change neither a report nor an error, and save calls", () => {
+  slow("groups change neither a report nor an error, and save calls", () => {
     let saved = 0
     let failed = 0
     fc.assert(
