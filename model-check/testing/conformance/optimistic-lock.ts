@@ -2,10 +2,12 @@
  * The kit for optimistic concurrency control (Kung and Robinson, 1981): version columns, ETags, compare-and-set.
  *
  * As in `spec/lock/optimistic-lock.ts`, the value must be the sum of all acknowledged updates and of some with an
- * unknown outcome. Update i adds 100^i, so the digits of a wrong sum say which update was lost or repeated.
+ * unknown outcome. Update i adds 100^i, so the digits of a wrong sum say which update was lost or repeated. The
+ * rival makes more updates than a number has digits, so they share one.
  *
  * @module
  */
+import { setTimeout as sleep } from "node:timers/promises"
 import type { RemoteOptions } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
@@ -35,29 +37,38 @@ export interface OptimisticLockSubject<Store extends object> {
   readonly remote?: RemoteOptions
 }
 
-/** The number of updates of each client. With the probe's there are at most 8, so that their sum is a safe integer. */
-type Plan = ReadonlyArray<number>
+/**
+ * The number of updates of each client. With the probe's there are at most 8, so that their sum is a safe integer. In
+ * the plan "rival", one client writes during every attempt of another, whatever its backoff.
+ */
+type Plan = ReadonlyArray<number> | "rival"
 
+/** An update, with the result of each call that made it. */
 interface Update {
   readonly name: string
   readonly amount: number
-  result: "unknown" | "success" | "conflict"
+  readonly results: Array<"unknown" | "success" | "conflict">
 }
 
 const BASE = 100
 const MAX_DELAY = 30_000
 const FAULTS = ["lost", "crash", "late"] as const
 
+/** The rival stops after so many updates, or after `MAX_DELAY`, so that a client that retries forever succeeds. */
+const MAX_RIVAL_UPDATES = 25
+
 /** The property that a final value violates, and why. */
 const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [string, string] | undefined => {
   if (!Number.isInteger(value) || value < 0 || value >= BASE ** updates.length) {
     return ["noLostUpdate", "it is no sum of the updates"]
   }
-  for (const { amount, name, result } of updates) {
+  for (const { amount, name, results } of updates) {
     const times = Math.floor(value / amount) % BASE
-    if (times > 1) return ["atMostOnce", `it contains ${name} ${times} times`]
-    if (times === 0 && result === "success") return ["noLostUpdate", `it lacks ${name}, which succeeded`]
-    if (times === 1 && result === "conflict") return ["noEffectOnConflict", `it contains ${name}, which returned false`]
+    const least = results.filter((result) => result === "success").length
+    const most = results.filter((result) => result !== "conflict").length
+    if (times > results.length) return ["atMostOnce", `it contains ${name} ${times} times`]
+    if (times < least) return ["noLostUpdate", `it lacks ${name}, which succeeded`]
+    if (times > most) return ["noEffectOnConflict", `it contains ${name}, which returned false`]
   }
   return undefined
 }
@@ -69,45 +80,83 @@ const scenarioOf = <Store extends object>(
 ): KitScenario<"contention"> =>
 (world, reach) => {
   const store = connect(world, subject.store(), subject.remote)
-  const call = watchdog(world, timeout + MAX_DELAY)
+  // The last sleep of an exponential backoff is a multiple of the time for which the rival wrote.
+  const call = watchdog(world, timeout + (plan === "rival" ? 20 : 1) * MAX_DELAY)
   const updates: Array<Update> = []
   let running = 0
 
   /** A client whose updates are recorded. */
   const recorded = (id: string) => {
     const client = checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
-    return {
-      read: () => call(id, "read", () => client.read()),
-      update: async (isAlone: boolean): Promise<void> => {
+    let current: Update | undefined
+    /** Returns how the call ended, unless it succeeded. */
+    const update = async (onAttempt?: () => void): Promise<string | undefined> => {
+      if (current === undefined || id !== "rival") {
         const amount = BASE ** updates.length
-        const update: Update = { name: `${id}'s update(+${amount})`, amount, result: "unknown" }
-        updates.push(update)
-        if (++running > 1 && !isAlone) reach("contention")
-        const outcome = await call(id, "update", () => client.update((value) => value + amount))
-        running--
-        world.note(() => `${id}: update(+${amount}) ${described(outcome)}`)
-        if (outcome.ok) update.result = outcome.value === false ? "conflict" : "success"
-        if (isAlone && update.result !== "success") {
-          world.fail("progress", `${update.name} runs alone, but ${described(outcome)}`)
-        }
-      },
+        updates.push(current = { name: `${id}'s update(+${amount})`, amount, results: [] })
+      }
+      const { amount, results } = current
+      const index = results.push("unknown") - 1
+      if (++running > 1 && world.faults.length === 0) reach("contention")
+      const change = (value: number): number => {
+        onAttempt?.()
+        return value + amount
+      }
+      const outcome = await call(id, "update", () => client.update(change))
+      running--
+      world.note(() => `${id}: update(+${amount}) ${described(outcome)}`)
+      if (outcome.ok) results[index] = outcome.value === false ? "conflict" : "success"
+      return results[index] === "success" ? undefined : described(outcome)
     }
+    const updateAlone = async (retryDelays: ReadonlyArray<number> = []): Promise<void> => {
+      let failure = await update()
+      for (const delay of retryDelays) failure &&= await sleep(delay).then(() => update())
+      const tries = retryDelays.length > 0 ? `, after ${retryDelays.length} other tries that failed` : ""
+      if (failure) world.fail("progress", `${current!.name} runs alone, but ${failure}${tries}`)
+    }
+    return { read: () => call(id, "read", () => client.read()), update, updateAlone }
   }
 
-  for (const [index, times] of plan.entries()) {
-    world.process(clientName(index), async () => {
-      const { read, update } = recorded(clientName(index))
-      const isAlone = plan.length === 1
-      // The workload with one client runs first, so another initial value is not mistaken for a repeated update.
-      const initial = isAlone && (await read()).value
-      if (initial) throw invalid(`read of checkOptimisticLock returns ${shown(initial)} for a new store; start it at 0`)
-      for (let done = 0; done < times; done++) await update(isAlone)
+  const addRivals = (): void => {
+    // A client may have cached the record, until a conflict or for some time.
+    const retryDelays = [1, 1_000, timeout]
+    let phase: "contention" | "rival alone" | "a alone" = "contention"
+    let attempts = 0
+    world.process("rival", async () => {
+      const { update, updateAlone } = recorded("rival")
+      for (let done = 0; done < MAX_RIVAL_UPDATES; done++) {
+        await world.until(() => attempts > done || phase !== "contention")
+        if (attempts <= done || world.now > MAX_DELAY) break
+        await update()
+      }
+      await world.until(() => phase === "rival alone")
+      await updateAlone(retryDelays)
+      phase = "a alone"
+    })
+    world.process("a", async () => {
+      const { update, updateAlone } = recorded("a")
+      await update(() => attempts++)
+      phase = "rival alone"
+      await world.until(() => phase === "a alone")
+      await updateAlone(retryDelays)
     })
   }
 
+  const addClient = (id: string, times: number, isAlone: boolean): void =>
+    world.process(id, async () => {
+      const { read, update, updateAlone } = recorded(id)
+      // The workload with one client runs first, so another initial value is not mistaken for a repeated update.
+      const initial = isAlone && (await read()).value
+      if (initial) throw invalid(`read of checkOptimisticLock returns ${shown(initial)} for a new store; start it at 0`)
+      for (let done = 0; done < times; done++) await (isAlone ? updateAlone() : update())
+    })
+
+  if (plan === "rival") addRivals()
+  else for (const [index, times] of plan.entries()) addClient(clientName(index), times, plan.length === 1)
+
   addProbe(world, async (id) => {
-    const { read, update } = recorded(id)
-    await update(true)
+    const { read, updateAlone } = recorded(id)
+    await updateAlone()
     const outcome = await read()
     if (!outcome.ok) return world.fail("progress", `read runs alone, but ${described(outcome)}`)
     const { value } = outcome
@@ -158,13 +207,17 @@ export const checkOptimisticLock = async <Store extends object>(
     cases: { contention: "two updates overlap" },
     reference: "lock/optimistic-lock",
     fixed: [
-      ...[[2], [1, 1], [1, 3], [1, 1, 1], [1, 1, 1, 1]].map((plan) => ({ plan })),
+      ...[[2], [1, 1], [1, 3], [1, 1, 1]].map((plan) => ({ plan })),
+      { plan: "rival" },
       ...FAULTS.map((fault) => ({ plan: [1, 1], fault })),
     ],
     generated: (fc) =>
       fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 2, maxLength: 4 })
         .filter((plan) => plan.reduce((sum, times) => sum + times) < 8),
-    describe: (plan) => plan.map((times, index) => `${clientName(index)} makes ${count(times, "update")}`).join("; "),
+    describe: (plan) =>
+      plan === "rival"
+        ? "a rival writes during each attempt of a; then each updates alone"
+        : plan.map((times, index) => `${clientName(index)} makes ${count(times, "update")}`).join("; "),
     scenario: (plan) => scenarioOf(subject, settings.timeout, plan),
     maxDelay: MAX_DELAY,
   }, settings)

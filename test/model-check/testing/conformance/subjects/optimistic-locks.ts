@@ -4,6 +4,8 @@
  * @module
  */
 import { Effect } from "effect"
+import { randomInt } from "node:crypto"
+import { setTimeout as sleep } from "node:timers/promises"
 import { checkOptimisticLock } from "../../../../../model-check/testing/conformance/index.ts"
 import { Documents } from "./documents.ts"
 import { family } from "./family.ts"
@@ -57,4 +59,44 @@ export const optimisticLocks = [
         },
       }),
     }, options)),
+  family(
+    "unbounded exponential backoff",
+    { "gives up silently after ten attempts": "noLostUpdate" },
+    (bug, options) =>
+      checkOptimisticLock({
+        store: () => new Documents<number>(),
+        client: (db) => ({
+          read: async () => (await db.get("n")).value ?? 0,
+          async update(change) {
+            for (let tried = 0; tried < (bug ? 10 : Infinity); tried++) {
+              const { revision, value = 0 } = await db.get("n")
+              if (await db.put("n", change(value), { at: revision })) return
+              await sleep(randomInt(20, 40) * 2 ** tried)
+            }
+          },
+        }),
+      }, options),
+  ),
+  family(
+    "a cached document",
+    { "keeps the cache after a conflict": "progress" },
+    (bug, options) =>
+      checkOptimisticLock({
+        store: () => new Documents<number>(),
+        client: (db) => {
+          let cached: { value?: number; revision: number } | undefined
+          return {
+            read: async () => (await db.get("n")).value ?? 0,
+            async update(change) {
+              cached ??= await db.get("n")
+              const value = change(cached.value ?? 0)
+              const revision = await db.put("n", value, { at: cached.revision })
+              if (revision) cached = { value, revision }
+              else if (!bug) cached = undefined
+              return revision
+            },
+          }
+        },
+      }, options),
+  ),
 ]
