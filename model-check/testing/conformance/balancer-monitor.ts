@@ -20,6 +20,7 @@ import type { WatchedCall } from "./watchdog.ts"
 export interface BalancerUnderTest {
   /** Returns the name of a backend. If none is healthy, it may throw, return nothing, or return any backend. */
   pick(): Async<string | null | undefined>
+  /** Like a periodic health check, the kit also reports a status that has not changed. */
   setHealth?(name: string, healthy: boolean): unknown
 }
 
@@ -54,11 +55,9 @@ export class MonitoredBalancer {
     return this.#balancer.setHealth !== undefined
   }
 
-  /** Fails a healthy backend, or recovers a failed one. */
-  async toggle(backend: string): Promise<void> {
-    const healthy = !this.healthy.includes(backend)
+  async setHealth(backend: string, healthy: boolean): Promise<void> {
     const text = `setHealth('${backend}', ${healthy})`
-    this.#world.note(text)
+    this.#world.note(healthy === this.healthy.includes(backend) ? `${text}, which repeats its status` : text)
     this.healthy = POOL.step(this.healthy, { _tag: "SetHealth", backend, healthy }, undefined)[0]!
     const outcome = await this.#call("client", text, () => this.#balancer.setHealth!(backend, healthy))
     if (!outcome.ok) await this.#fail("progress", `${text} ${described(outcome)}`)

@@ -35,8 +35,8 @@ const POLICIES = {
 
 interface Plan {
   readonly weights: ReadonlyArray<number>
-  /** After some picks, a backend fails or recovers. The shares are counted after the last change. */
-  readonly changes: ReadonlyArray<readonly [picks: number, backend: number]>
+  /** After some picks, a backend fails, recovers or repeats its status. The shares are counted at the end. */
+  readonly changes: ReadonlyArray<readonly [picks: number, backend: number, repeats: boolean]>
   /** Whether the picks of a cycle run concurrently. */
   readonly concurrent: boolean
 }
@@ -59,11 +59,12 @@ const totalWeight = (backends: ReadonlyArray<WeightedBackend>): number =>
   backends.reduce((sum, { weight }) => sum + weight, 0)
 
 const plansOf = (fc: typeof FastCheck, maxWeight: number): FastCheck.Arbitrary<Plan> => {
+  const repeats = fc.constantFrom(false, false, false, false, true)
   // Credit that builds up while a backend is down shows only after a long outage.
-  const change = fc.tuple(fc.oneof(fc.nat(8), fc.nat(200)), fc.nat(NAMES.length - 1))
+  const change = fc.tuple(fc.oneof(fc.nat(8), fc.nat(200)), fc.nat(NAMES.length - 1), repeats)
   return fc.record({
     weights: fc.array(fc.integer({ min: 1, max: maxWeight }), { minLength: 1, maxLength: NAMES.length }),
-    changes: fc.oneof(fc.array(change, { maxLength: 1 }), fc.array(change, { maxLength: 6 })),
+    changes: fc.oneof(fc.array(change, { maxLength: 1 }), fc.array(change, { maxLength: 8 })),
     concurrent: fc.boolean(),
   })
 }
@@ -113,12 +114,13 @@ const scenarioOf = (
     const balancer = new MonitoredBalancer(created, NAMES.slice(0, backends.length), world, call, guard)
     if (balancer.tracksHealth) methods.add("setHealth")
     else reach("recovery")
-    for (const [picks, index] of balancer.tracksHealth ? changes : []) {
+    for (const [picks, index, repeats] of balancer.tracksHealth ? changes : []) {
       const { name } = backends[index % backends.length]!
       await balancer.pick(balancer.healthy.length === 0 ? Math.min(picks, 3) : picks)
       await sleep(1)
-      await balancer.toggle(name)
-      if (balancer.healthy.includes(name)) reach("recovery")
+      const wasHealthy = balancer.healthy.includes(name)
+      await balancer.setHealth(name, repeats ? wasHealthy : !wasHealthy)
+      if (!wasHealthy && !repeats) reach("recovery")
     }
     await (balancer.healthy.length === 0 ? balancer.pick(1) : countShares(balancer))
     world.stop()

@@ -23,11 +23,20 @@ const namesOf = (backends: Backends): Array<string> => backends.map(({ name }) =
 const entriesOf = (backends: Backends) => backends.map(({ name, weight }) => ({ object: name, item: name, weight }))
 const weightOf = (backends: Backends, name: string): number => backends.find((other) => other.name === name)!.weight
 
+/** These packages have members but no health status, so only a change may add or remove one. */
+const onChange = (apply: (name: string, healthy: boolean) => unknown) => {
+  const status = new Map<string, boolean>()
+  return (name: string, healthy: boolean): void => {
+    if (healthy !== (status.get(name) ?? true)) apply(name, healthy)
+    status.set(name, healthy)
+  }
+}
+
 const table = (Table: typeof RandomRoundRobin | typeof SequentialRoundRobin): Create => (backends) => {
   const turns = new Table(namesOf(backends))
   return {
     pick: () => turns.next()?.value,
-    setHealth: (name, healthy) => healthy ? turns.add(name) : turns.deleteByValue((value) => value === name),
+    setHealth: onChange((name, healthy) => healthy ? turns.add(name) : turns.deleteByValue((value) => value === name)),
   }
 }
 
@@ -36,12 +45,12 @@ const pool = (failure: "remove" | "weight 0"): Create => (backends) => {
   for (const { name, weight } of backends) servers.add(name, weight)
   return {
     pick: () => servers.next(),
-    setHealth(name, healthy) {
+    setHealth: onChange((name, healthy) => {
       const matches = (value: string): boolean => value === name
       if (failure === "weight 0") servers.update(matches, name, healthy ? weightOf(backends, name) : 0)
       else if (healthy) servers.add(name, weightOf(backends, name))
       else servers.remove(matches)
-    },
+    }),
   }
 }
 
@@ -49,7 +58,10 @@ const peers: Create = (backends) => {
   const servers = new Peers()
   const add = (id: string): void => servers.add({ id, weight: weightOf(backends, id) })
   for (const { name } of backends) add(name)
-  return { pick: () => servers.get()?.id, setHealth: (name, healthy) => healthy ? add(name) : servers.remove(name) }
+  return {
+    pick: () => servers.get()?.id,
+    setHealth: onChange((name, healthy) => healthy ? add(name) : servers.remove(name)),
+  }
 }
 
 describe("the balancer kit", () => {

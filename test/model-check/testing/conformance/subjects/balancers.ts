@@ -41,6 +41,28 @@ export const ring = family("a ring with a cursor", {
 
 export const balancers = [
   ring,
+  family("a queue of healthy backends", {
+    "adds a healthy backend again": "fairShare",
+    "removes another backend if a failure is repeated": "progress",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "roundRobin",
+      create: (backends) => {
+        let queue = backends.map(({ name }) => name)
+        return {
+          setHealth(name, healthy) {
+            if (healthy) {
+              if (!queue.includes(name) || bug === "adds a healthy backend again") queue.push(name)
+            } else if (bug === "removes another backend if a failure is repeated") queue.splice(queue.indexOf(name), 1)
+            else queue = queue.filter((other) => other !== name)
+          },
+          pick() {
+            queue.push(...queue.splice(0, 1))
+            return queue[0]
+          },
+        }
+      },
+    }, options)),
   family("earliest deadline first", {
     "floods a backend that has recovered": "fairShare",
     "inverts the weights": "fairShare",
