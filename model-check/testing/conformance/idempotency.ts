@@ -13,6 +13,7 @@ import type { KitScenario } from "./kit.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
+import { afterSteps } from "./step-limit.ts"
 import { addProbe, clientName, connect, runClientKit } from "./store-clients.ts"
 import { checkShape } from "./validation.ts"
 
@@ -26,13 +27,13 @@ export interface IdempotencySubject<Store extends object> {
   /** Creates an empty store. Its `effect` is synchronous, as if it were part of a transaction. */
   readonly store: (effect: (key: string) => string) => Store
   /**
-   * Creates the handler of one server, which returns the receipt, or returns nothing or throws for "try later". Its
-   * `effect` is a remote call, whose reply can be lost.
+   * Creates the handler of one server, which returns the receipt, or for "try later" throws or returns `null` or
+   * nothing. Its `effect` is a remote call, whose reply can be lost.
    */
   readonly handler: (
     store: Store,
     effect: (key: string) => Promise<string>,
-  ) => (key: string) => Async<string | undefined>
+  ) => (key: string) => Async<string | null | undefined>
   /** Whether a retry gets a receipt even after a fault. By default such a key may stay blocked. */
   readonly recovers?: boolean
   /** How the store is called. */
@@ -43,8 +44,8 @@ interface Plan {
   /** The keys of the requests that each server gets concurrently. */
   readonly servers: ReadonlyArray<ReadonlyArray<string>>
   /**
-   * Whether a key that may stay blocked is retried after `timeout`, when its claim may have expired. A handler that
-   * polls meanwhile takes many steps, so not all workloads do that.
+   * Whether a key that may stay blocked is retried after `timeout` and for hours, when its claim may have expired. A
+   * handler that polls meanwhile takes many steps, so not all workloads do that.
    */
   readonly retriesLate: boolean
 }
@@ -56,6 +57,9 @@ const FAULTS = ["lost", "crash", "late"] as const
 const PATIENCE = 2_000
 const RETRY_DELAY = 100
 
+/** A blocked key is retried at doubling intervals, until either limit is reached. */
+const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
+
 const scenarioOf = <Store extends object>(
   subject: IdempotencySubject<Store>,
   timeout: number,
@@ -63,11 +67,14 @@ const scenarioOf = <Store extends object>(
 ): KitScenario<"duplicate"> =>
 (world, reach) => {
   const log: Array<string> = []
+  let mayHaveForgotten = false
   const receiptOf = (key: string): string | undefined =>
     log.includes(key) ? `receipt-${log.lastIndexOf(key) + 1}` : undefined
   const perform = (key: string): string => {
     log.push(key)
-    if (timesDone(log, key) > 1) world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
+    if (timesDone(log, key) > 1 && !mayHaveForgotten) {
+      world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
+    }
     return receiptOf(key)!
   }
   const store = connect(world, subject.store(perform), subject.remote)
@@ -88,7 +95,7 @@ const scenarioOf = <Store extends object>(
       running.splice(running.indexOf(key), 1)
       const text = (): string => `the request ${shown(key)} ${described(outcome)}`
       world.note(() => `${id}: ${text()}`)
-      if (outcome.value === undefined) return
+      if (outcome.value === undefined || outcome.value === null) return
       answered.add(key)
       const receipt = receiptOf(key)
       if (outcome.value === receipt) return
@@ -113,15 +120,43 @@ const scenarioOf = <Store extends object>(
     })
   }
 
+  /** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
+  const outwaitClaim = async (id: string, blocked: string, completed: string): Promise<void> => {
+    const since = world.now
+    const send = start(id)
+    mayHaveForgotten = true
+    while (timesDone(log, blocked) === 1) {
+      if (world.now > HORIZON.milliseconds) return
+      await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
+      await send(blocked)
+    }
+    // The completed key gets twice as old, since a periodic cleanup may reach it one round later.
+    await sleep(since + world.now)
+    // A new server has no cached receipt.
+    if (!await start(id)(completed, timeout) || timesDone(log, completed) > 1) return
+    world.fail(
+      "atMostOnce",
+      `the effect for ${shown(blocked)} happens twice: its claim expires before completed keys do`,
+    )
+  }
+
   addProbe(world, async (id) => {
     const send = start(id)
+    let blocked: string | undefined
     for (const key of new Set([...servers.flat(), "new"])) {
       const isRequired = key === "new" || subject.recovers || world.faults.length === 0
       if (await send(key) || !(isRequired || retriesLate)) continue
       await sleep(timeout)
-      if (await send(key, isRequired ? timeout : PATIENCE) || !isRequired) continue
-      return world.fail("progress", `the request ${shown(key)} gets no receipt, even when retried after ${timeout} ms`)
+      if (await send(key, isRequired ? timeout : PATIENCE)) continue
+      if (isRequired) {
+        return world.fail(
+          "progress",
+          `the request ${shown(key)} gets no receipt, even when retried after ${timeout} ms`,
+        )
+      }
+      if (log.includes(key)) blocked = key
     }
+    if (blocked !== undefined) await Promise.race([outwaitClaim(id, blocked, "new"), afterSteps(world, HORIZON.steps)])
   })
 }
 

@@ -9,6 +9,8 @@ import { checkIdempotency } from "../../../../../model-check/testing/conformance
 import { Documents } from "./documents.ts"
 import { family } from "./family.ts"
 
+const HOUR = 3_600_000
+
 export const handlers = [
   family("a claim whose duplicates poll", {
     "lets the claim expire": "atMostOnce",
@@ -56,4 +58,18 @@ export const handlers = [
             .pipe(Effect.tapError(() => Effect.sync(() => delete cache[key])))
       },
     }, options)),
+  family(
+    "keys that are retained for eight hours",
+    { "lets a claim expire after one": "atMostOnce" },
+    (bug, options) =>
+      checkIdempotency({
+        store: () => new Documents<string | null>(),
+        handler: (db, ship) => async (key) => {
+          if (!await db.put(key, null, { at: 0, ttl: (bug ? 1 : 8) * HOUR })) return (await db.get(key)).value
+          const receipt = await ship(key)
+          await db.put(key, receipt, { ttl: 8 * HOUR })
+          return receipt
+        },
+      }, options),
+  ),
 ]
