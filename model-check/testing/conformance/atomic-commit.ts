@@ -13,6 +13,7 @@ import { sleep, swarm, tolerated, within } from "./nodes.ts"
 import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
+import { afterSteps } from "./step-limit.ts"
 import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
 
 /**
@@ -52,6 +53,11 @@ interface Workload {
   readonly votes: ReadonlyArray<boolean>
   /** The longest delay or downtime, and about the time for which faults happen. The protocol's timeouts are unknown. */
   readonly scale: number
+  /**
+   * When a prepared participant loses contact with all nodes for a long time. At the last vote, its own may not have
+   * been sent; at the first commit, the decision may be in flight. So both are tried.
+   */
+  readonly outageAt: "last vote" | "first commit" | undefined
 }
 
 type Decision = "committed" | "aborted"
@@ -63,6 +69,9 @@ const STATES: ReadonlyArray<CommitState> = ["working", "prepared", "committed", 
 /** Enough milliseconds for three round trips. */
 const ROUNDS = 30
 
+/** An outage ends at either limit. Participants may poll throughout, so few workloads have one. */
+const OUTAGE = { milliseconds: 3_600_000, steps: 1_500 }
+
 const workloadsOf = (fc: typeof FastCheck, size: number | undefined): FastCheck.Arbitrary<Workload> =>
   fc.record({
     // About half of the transactions can commit, whatever their size.
@@ -72,12 +81,16 @@ const workloadsOf = (fc: typeof FastCheck, size: number | undefined): FastCheck.
       size: "max",
     }),
     scale: fc.constantFrom(10, 100, 1_000, 10_000, 30_000),
+    outageAt: fc.oneof(
+      { weight: 49, arbitrary: fc.constant(undefined) },
+      { weight: 1, arbitrary: fc.constantFrom("last vote", "first commit") },
+    ),
   })
 
 const scenarioOf =
   (subject: AtomicCommitSubject, settings: KitSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
   (world, reach) => {
-    const { scale, votes } = world.choose("workload", workloads)
+    const { outageAt, scale, votes } = world.choose("workload", workloads)
     const veto = votes.indexOf(false)
     world.note(() => `the votes are ${votes.map((vote, id) => `p${id}: ${vote ? "yes" : "no"}`).join(", ")}`)
     const coordinator: SimulatedNode<Runner> = world.node("coordinator", ({ disk }) => {
@@ -128,6 +141,20 @@ const scenarioOf =
     const hasEnded = (): boolean =>
       result !== undefined && states.every((state) => firstTo.committed ? state === "committed" : state !== "prepared")
 
+    /** Returns the milliseconds for which a participant was isolated. */
+    const outage = async (): Promise<number> => {
+      if (!outageAt || settings.without.some((fault) => fault === "lost" || fault === "partition")) return 0
+      const isDue = (): boolean =>
+        outageAt === "last vote" ? states.every((state) => state === "prepared") : firstTo.committed !== undefined
+      await within(ROUNDS + scale, world.until(isDue))
+      const uncertain = participants[states.indexOf("prepared")]
+      if (!isDue() || uncertain === undefined) return 0
+      const start = world.now
+      world.partition([uncertain])
+      await within(OUTAGE.milliseconds, afterSteps(world, OUTAGE.steps))
+      return world.now - start
+    }
+
     world.process("kit", async () => {
       const crash = subject.recovers ? [0, 0.1, 0.25] : 0
       const crashInBroadcast = subject.recovers ? [0, 0.25] : 0
@@ -135,11 +162,13 @@ const scenarioOf =
         tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, crashInBroadcast, maxDelay: scale }, settings),
       )
       void run()
-      await sleep(ROUNDS + scale)
+      const [isolation] = await Promise.all([outage(), sleep(ROUNDS + scale)])
       world.endFaults()
       // A late message may still undo a transaction that seems to have ended.
       await sleep(ROUNDS + scale)
-      const isOver = await within(settings.timeout, world.until(hasEnded).then(() => true))
+      // An exponential backoff may have grown to a multiple of the outage.
+      const timeout = settings.timeout + 10 * isolation
+      const isOver = await within(timeout, world.until(hasEnded).then(() => true))
       const isFaultFree = world.faults.length === 0
       if (isOver ? isFaultFree && veto < 0 && !result!.ok : isFaultFree || subject.recovers) {
         const summary = `run ${result ? described(result) : "is pending"}, and ${
@@ -147,7 +176,7 @@ const scenarioOf =
         }`
         world.fail(
           "progress",
-          `${isFaultFree ? "without any fault" : `${settings.timeout} ms after the faults`}, ${summary}`,
+          `${isFaultFree ? "without any fault" : `${timeout} ms after the faults`}, ${summary}`,
         )
       }
       if (firstTo.committed) reach("commit")

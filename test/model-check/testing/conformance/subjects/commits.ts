@@ -27,6 +27,7 @@ const BUGS = {
   "does not log the vote": "progress",
   "does not ask after a restart": "progress",
   "aborts after three failed inquiries": "agreement",
+  "aborts after two minutes of failed inquiries": "agreement",
   "commits on a timeout": "validity",
   "times out before any reply": "nonTriviality",
 }
@@ -36,7 +37,8 @@ export const presumedAbort = (bug?: keyof typeof BUGS): AtomicCommitSubject<Bran
   state: (branch) => branch.state(),
   participant: ({ coordinator, disk, vote }) => {
     let state = disk.get<CommitState>("state") ?? "working"
-    const times = bug === "aborts after three failed inquiries" ? 3 : Infinity
+    const patience = bug === "aborts after two minutes of failed inquiries" ? 170 : Infinity
+    const times = bug === "aborts after three failed inquiries" ? 3 : patience
     const resolve = Effect.tryPromise(() => coordinator.inquire()).pipe(
       Effect.retry({ schedule: Schedule.spaced(700), times }),
       Effect.orElseSucceed((): CommitState => "aborted"),
