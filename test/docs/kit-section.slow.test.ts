@@ -1,11 +1,12 @@
 import { expect, it } from "vitest"
 import { KIT_PAGES, kitSection } from "../../docs/generator/kit-section.ts"
-import { textOf } from "../../docs/generator/markup.ts"
 import { suites } from "../../model-check/suites/index.ts"
 
 it.each(Object.values(KIT_PAGES).flat())("shows a complete test on the page of %s", (name) => {
   expect(suites.map((suite) => suite.name)).toContain(name)
-  expect(textOf(kitSection({ name }))).toMatch(/(assert\w+) tests your[^]*touchstone\/conformance[^]*await\s+\1/)
+  expect(kitSection({ name }).replaceAll(/<.*?>/g, "")).toMatch(
+    /(assert\w+) tests your[^]*touchstone\/conformance[^]*await\s+\1/,
+  )
 })
 
 it("links to the section of the page's own kit", () => {
