@@ -35,6 +35,7 @@ export interface LockUnderTest<Handle> {
   tryAcquire?(): Async<Handle | false | null | undefined>
   /** Waits for the lock. Any result is a handle. The lease counts from the return or, after a fault, from the call. */
   acquire?(): Async<Handle>
+  /** Gives the lock up. Its lease may have expired already. */
   release(handle: Handle): unknown
   /** Starts a new lease, counted from the call, and returns whether the client still has the lock. */
   extend?(handle: Handle): Async<boolean>
@@ -48,6 +49,7 @@ export interface LockUnderTest<Handle> {
 export interface LockSubject<Store extends object, Handle> {
   /** Creates an empty store, or an array of independent servers. Each call of one is a request and a reply. */
   readonly store: () => Store
+  /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => LockUnderTest<Handle>
   /** The milliseconds for which a holder may rely on the lock. Without it, no client crashes and no message is lost. */
   readonly lease?: number

@@ -28,7 +28,9 @@ import { watchdog } from "./watchdog.ts"
 export interface OptimisticLockSubject<Store extends object> {
   /** Creates a store whose record has the value 0. Each call of it is a request and a reply. */
   readonly store: () => Store
+  /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => {
+    /** Returns the current value. */
     read(): Async<number>
     /** Writes `change` of the current value. It may retry. `false` means a conflict, and any other result success. */
     update(change: (value: number) => number): unknown

@@ -26,8 +26,11 @@ export type Peer<Methods> = 0 extends 1 & Methods ? any : {
  * @category Nodes
  */
 export interface Disk {
+  /** Returns a copy of the stored value. */
   readonly get: <Value = any>(key: string) => Value | undefined
+  /** Stores a copy of the value, durably and atomically. */
   readonly set: (key: string, value: unknown) => void
+  /** Removes a key. */
   readonly delete: (key: string) => void
 }
 

@@ -12,6 +12,7 @@ import type { EventEmitter } from "node:events"
  */
 export interface PostgresPool {
   readonly totalCount: number
+  /** Checks out a client. */
   connect(): Promise<unknown>
 }
 

@@ -16,8 +16,14 @@ import { shown } from "./payload.ts"
  */
 export type FetchHandler =
   | ((request: Request) => Response | PromiseLike<Response>)
-  | { readonly fetch: (request: Request) => Response | PromiseLike<Response> }
-  | { readonly listen: (...args: never) => unknown }
+  | {
+    /** Handles a request, as in Hono. */
+    readonly fetch: (request: Request) => Response | PromiseLike<Response>
+  }
+  | {
+    /** Marks Express, Fastify or a server of `node:http`. It is never called. */
+    readonly listen: (...args: never) => unknown
+  }
 
 /** The members by which the frameworks are recognised. */
 interface Application {
