@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { isRecord } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
 import { meant } from "./nearest.ts"
 import { warn } from "./warning.ts"
@@ -26,13 +25,17 @@ const ENVIRONMENT: Nested = {
   ghosts: [],
 }
 
+/** `isRecord` would add all of Schema to a bundle that uses one small constructor. */
+const isOptions = (value: unknown): value is Options =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+
 /** A name's letters, without case, order or separators. */
 const letters = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g, "").split("").toSorted().join("")
 
 /** The remedy for a misspelt key. A constant beside the option of a similar name is taken to be just a constant. */
 const misspelling = (key: string, options: Options, known: Keys): string | undefined => {
   const similar = [...known.filter((name) => letters(name) === letters(key)), ...meant(key, known)]
-  const option = similar.find((name) => options[name] === undefined || isRecord(options[key]))
+  const option = similar.find((name) => options[name] === undefined || isOptions(options[key]))
   return option && `did you mean ${option}?`
 }
 
@@ -47,7 +50,7 @@ const misplacement = (key: string, options: Options, known: Keys, nested: Nested
   if (!options[key] || !(known.includes("network") || known.includes("faults"))) return undefined
   const owner = known.find((option) => ENVIRONMENT[option]?.includes(key))
   if (owner !== undefined) return valuesIn(owner).some(Boolean) ? undefined : `move it into ${owner}`
-  const isEnvironment = Object.hasOwn(ENVIRONMENT, key) && (isRecord(options[key]) || key === "detector")
+  const isEnvironment = Object.hasOwn(ENVIRONMENT, key) && (isOptions(options[key]) || key === "detector")
   return isEnvironment ? "this system does not support it, so remove it" : undefined
 }
 
@@ -81,10 +84,10 @@ export const knownOptions = <A extends object, K extends keyof A & string>(
   known: ReadonlyArray<K> & NoInfer<[keyof A] extends [K] ? unknown : { readonly missing: Exclude<keyof A, K> }>,
   nested: NoInfer<{ readonly [option in K]?: Keys }> = {},
 ): A => {
-  if (!isRecord(options)) return options
+  if (!isOptions(options)) return options
   const unset = new Set<string>(known.filter((key) => options[key] === undefined))
   for (const [option, keys = []] of Object.entries<Keys | undefined>(nested)) {
-    for (const inner of [options[option]].flat().filter(isRecord)) {
+    for (const inner of [options[option]].flat().filter(isOptions)) {
       reportUnknown(
         `${of}.${option}`,
         inner,
