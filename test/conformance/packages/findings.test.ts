@@ -13,10 +13,11 @@ it("docs/case-studies.md names the versions that are tested", () => {
     page.matchAll(/npmjs\.com\/package\/(.+)\/v\/([\d.]+)\)/g),
     ([, name, version]) => [name, version],
   )
-  expect(named).toHaveLength(9)
+  expect(named).toHaveLength(10)
   expect(tested).toMatchObject(Object.fromEntries(named))
   const rows = Array.from(page.matchAll(/^\| \[.*?\) \| ([\d.]+) \|/gm), ([, version]) => version)
-  expect(rows).toEqual(named.map(([, version]) => version))
+  // The last link is in the text on the conformance kits.
+  expect(rows).toEqual(named.slice(0, -1).map(([, version]) => version))
 })
 
 it("docs/case-studies.md names the affected and fixed versions that are simulated", () => {
