@@ -11,7 +11,7 @@ import type { KitFault, KitSettings } from "./options.ts"
 /** The faults of the kits for replicas. */
 export const REPLICA_FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "crash", "partition"]
 
-/** @throws {@link SimulationError} if no minority of so many nodes could fail. */
+/** @throws {@link SimulationError} if the cluster is too small for a minority to fail. */
 export const clusterSize = (kit: string, nodes = 3): number => {
   if (nodes < 3) {
     throw invalid(`nodes in the subject of ${kit} is ${nodes}; it must be at least 3, so that one may fail`)
@@ -39,7 +39,7 @@ export const tolerated = (profile: FaultProfile, { without }: KitSettings): Faul
   ...without.includes("crash") && { crashInBroadcast: 0 },
 })
 
-/** A swarm search of so many steps at the default effort. Executions have no faults until the kit sets some. */
+/** A swarm search with this step budget at the default effort. Executions have no faults until the kit sets some. */
 export const swarm = (steps: number, { effort, seed }: KitSettings): SimulationOptions => ({
   search: "swarm",
   seed,

@@ -56,7 +56,7 @@ const BASE = 100
 const MAX_DELAY = 30_000
 const FAULTS = ["lost", "crash", "late"] as const
 
-/** The rival stops after so many updates, or after `MAX_DELAY`, so that a client that retries forever succeeds. */
+/** The rival stops after this many updates, or after `MAX_DELAY`, so that a client that retries forever succeeds. */
 const MAX_RIVAL_UPDATES = 25
 
 /** The property that a final value violates, and why. */

@@ -55,7 +55,7 @@ type Key = "x" | "y"
 type Method = keyof Replica
 type Case = "contention" | "failover"
 
-/** A client makes its calls one after the other. It starts after so many eighths of the phase. */
+/** A client makes its calls sequentially. `start` is in eighths of the phase. */
 interface Session {
   readonly start: number
   readonly calls: ReadonlyArray<{ readonly node: number | "leader"; readonly method: Method; readonly key: Key }>

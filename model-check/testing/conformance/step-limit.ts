@@ -5,5 +5,5 @@
  */
 import type { World } from "../simulation/index.ts"
 
-/** Resolves when the execution has taken about so many further steps. */
+/** Resolves when the execution has taken about this many further steps. */
 export const afterSteps = (world: World, steps: number): Promise<void> => world.until(() => steps-- <= 0)

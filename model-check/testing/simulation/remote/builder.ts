@@ -45,7 +45,7 @@ export class Builder {
    * Evaluates the earlier statements that only fill the builder. In the program they are synchronous, so no fault and no
    * reordering may skip one: a `delete` would run without its `where`.
    *
-   * @param reordered - is told of a statement that ran ahead of its request, and may have been a call of its own.
+   * @param reordered - is called for a statement that ran ahead of its request, and may have been a call of its own.
    */
   fillUpTo(first: Invocation, reordered: (invocation: Invocation) => void): void {
     for (const invocation of this.invocations) {

@@ -68,7 +68,7 @@ const cutsOffSteps = ({ agenda: { budgets, events, now }, population }: Executio
 const nextChoice = ({ backtrack, sleep }: Pick<Node, "backtrack" | "sleep">): ChoiceId | undefined =>
   backtrack.values().find((id) => !sleep.has(id))
 
-/** A depth-first search of the schedules with at most so many faults. */
+/** A depth-first search of the schedules with a bounded number of faults. */
 class ReducedSearch {
   /** Whether the budgets allow a schedule with more faults. */
   hasMoreFaults = false
