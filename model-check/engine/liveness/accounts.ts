@@ -10,7 +10,7 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** A strong obligation is unseen until its action is enabled; a weak one is owed from the start. */
+/** Strong fairness requires a step only once its action has been enabled; weak fairness is pending from the start. */
 const [UNSEEN, OWED, MET] = [0n, 1n, 3n]
 
 const bitAt = (position: number): bigint => OWED << BigInt(2 * position)

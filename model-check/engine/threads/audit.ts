@@ -106,7 +106,7 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // Only one runner of a cluster is told that a successor is new. Another round lets all report that reason.
+  // Only one runner of a cluster sees a successor as new. Another round lets all report that reason.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

@@ -18,9 +18,9 @@ import { twoHolders } from "./two-holders.ts"
 /** Steps between two looks at the clock: few at first, since most parts of most histories need few. */
 const FIRST_SLICE = 256
 const LAST_SLICE = 8_192
-/** After so many steps, and again after twice as many, it is worth a look whether there is an answer that nothing could have brought about. */
+/** The steps before the first check for a result that no operation can explain. The interval then doubles. */
 const PATIENCE = 4_096
-/** So many operations are read one by one. */
+/** The most operations that an explanation can list and stay readable. */
 const READ = 12
 
 /** Equal ones once. */
