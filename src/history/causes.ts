@@ -18,22 +18,22 @@ import type { ZoneVerdict } from "./zones.ts"
 
 interface Write {
   readonly process: number
-  /** How many writes of its process there are before it. */
+  /** Its index among the writes of its process. */
   readonly rank: number
-  /** What comes before it at the replica of its process, and so everywhere. */
+  /** The vector clock of the writes that precede it at its own replica, and therefore at every replica. */
   readonly before: Int32Array
 }
 
-/** What a process did: it wrote, or it read what somebody, or nobody, had written. */
+/** A write, or a read of the write `seen` (`undefined` for the initial value). */
 interface Step {
   readonly entry: number
   readonly write: Write | undefined
   readonly seen: Write | undefined
-  /** All writes to what it read, by process. */
+  /** All writes to the same register, by process. */
   readonly others: ReadonlyArray<ReadonlyArray<Write>>
 }
 
-/** The last of some writes of one process that have reached a replica. */
+/** Finds, by binary search, the last of one process's writes that has reached a replica. */
 const lastOf = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | undefined => {
   let [low, high] = [0, writes.length]
   while (low < high) {
@@ -46,10 +46,10 @@ const lastOf = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | unde
 }
 
 /**
- * Adds what follows from the answers to one process to what comes before its writes.
+ * Derives ordering constraints from one process's reads, and adds them to the vector clocks of its writes.
  *
- * @param writes - those of each process.
- * @returns whether that was anything new; `undefined` if there can be no such replica.
+ * @param writes - the writes of each process.
+ * @returns whether any of those clocks advanced; `undefined` if the constraints are unsatisfiable.
  */
 const followsAt = (
   process: number,
@@ -57,10 +57,10 @@ const followsAt = (
   writes: ReadonlyArray<ReadonlyArray<Write>>,
   hasTime: () => boolean,
 ): boolean | undefined => {
-  /** What comes before writes of others here, where that is more than everywhere. */
+  /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
   const here = new Map<Write, Int32Array>()
   const before = (write: Write): Int32Array => here.get(write) ?? write.before
-  /** How many writes of a process have come when a write, and what comes before it, have. */
+  /** The number of writes of `process` among `write` and its predecessors. */
   const countWith = (write: Write, process: number): number => {
     const count = before(write)[process] as number
     return process === write.process ? Math.max(count, write.rank + 1) : count
@@ -71,7 +71,7 @@ const followsAt = (
   let isNewToOthers = false
   while (hasTime()) {
     const reached = new Int32Array(writes.length)
-    /** Those before which more comes than was known. */
+    /** The writes that gained predecessors in this round. */
     let changed = new Set<Write>()
     const follows = (write: Write, earlier: Write): void => {
       const known = before(write)
@@ -119,7 +119,7 @@ const followsAt = (
   return false
 }
 
-/** What was done by all, in an order in which nothing comes before its causes. */
+/** Sorts all operations topologically, in causal order. */
 const orderOf = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<number> => {
   const order: Array<number> = []
   const next = steps.map(() => 0)
@@ -172,7 +172,7 @@ export const judgeByCauses = (
   for (const [process, thread] of threads.entries()) {
     for (const recorded of thread) {
       const number = entry++
-      // What nobody was told of and nobody has seen need not have happened.
+      // A pending write that no read observed can be omitted.
       if (sources.has(number) || (recorded.answer === undefined && !seen.has(number))) continue
       const own = writes[process] as Array<Write>
       const write = { process, rank: own.length, before: new Int32Array(threads.length) }

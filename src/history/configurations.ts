@@ -10,9 +10,9 @@
  */
 export class Configurations {
   readonly #bits: Int32Array
-  /** How many words there are for operations that were answered. */
+  /** The number of words used for completed operations. */
   readonly #answered: number
-  /** For each bit, what it makes of the hash. */
+  /** The Zobrist key of each bit. */
   readonly #random: Int32Array
   #hash = 0
   /** All words before this index are full. */
@@ -20,19 +20,20 @@ export class Configurations {
   /** The words of completed operations are empty from this index on. */
   high = 0
 
-  // Records of [hash, state, low, high, the one before with the same of these and the same words from low to high, …words]
+  // Records of [hash, state, low, high, previous, …words]. `previous` chains the records that differ only in their
+  // pending operations.
   #records = new Int32Array(1 << 8)
   #length = 1
-  /** By open addressing, the last record of those that differ only in what is open. */
+  /** An open-addressing hash table that holds the newest record of each chain. */
   #table = new Int32Array(1 << 5)
   #count = 0
 
-  /** @param answered - the number of completed operations; `open` is that of pending ones. */
+  /** @param answered - the number of completed operations; `open` is the number of pending ones. */
   constructor(answered: number, open: number) {
     this.#answered = Math.ceil(answered / 32)
     this.#bits = new Int32Array(this.#answered + Math.ceil(open / 32))
     this.#random = new Int32Array(32 * this.#answered)
-    // The same ones each time (Marsaglia, *Xorshift RNGs*, 2003).
+    // A fixed seed keeps the search deterministic (Marsaglia, *Xorshift RNGs*, 2003).
     let random = 0x9e3779b9
     for (let bit = 0; bit < answered; bit++) {
       random ^= random << 13

@@ -125,7 +125,7 @@ type Operation = Pending | Completed
 
 const isCompleted = (operation: Operation): operation is Completed => "result" in operation
 
-/** An operation, and how many of its own client's had been answered when it was invoked. */
+/** An operation, with the number of its own client's operations that had completed when it was invoked. */
 type Placed = readonly [operation: Operation, own: number]
 
 const placed = (client: string, { abandoned = [], completed, pending }: ClientHistory) => ({
@@ -134,13 +134,13 @@ const placed = (client: string, { abandoned = [], completed, pending }: ClientHi
   givenUp: abandoned.map((operation): Placed => [operation, operation.after[client] ?? 0]),
 })
 
-/** How many operations had been answered when this one was invoked: the time of its invocation. */
+/** The logical time of an invocation: the number of operations completed before it. */
 const invokedAt = ([{ after }, own]: Placed, client: string): number =>
   Object.entries(after).reduce((sum, [other, answers]) => other === client ? sum : sum + answers, own)
 
 /**
- * When the operations of each client were answered, in the same time: as late as can be, where no invocation tells when. Those that
- * came before an invocation are the first of all, as many as there were.
+ * The latest possible response time of each client's operations, on the scale of `invokedAt`. An invocation that
+ * follows n responses bounds their times by n - 1; a response that no invocation follows gets `Infinity`.
  */
 const answeredAt = (history: History): ReadonlyMap<string, ReadonlyArray<number>> => {
   const clients = Object.entries(history)
@@ -164,8 +164,9 @@ const answeredAt = (history: History): ReadonlyMap<string, ReadonlyArray<number>
 }
 
 /**
- * The operations as threads that take effect one after the other. Where real time counts, an abandoned one may take effect at any time
- * after its invocation, as if another client had asked for it; else it keeps its place in the order of its client.
+ * Splits a history into threads, each of which takes effect in order. Under real-time order, an abandoned operation
+ * gets its own thread, because it may take effect at any time after its invocation. Otherwise it keeps its position in
+ * program order.
  */
 const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyArray<Entry>> => {
   const times = realTime ? answeredAt(history) : undefined
@@ -178,7 +179,7 @@ const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyA
       returned,
     })
     if (times === undefined) {
-      // What was given up comes before what was answered later, and has the same number.
+      // The sort is stable, so an abandoned operation precedes the later operation that has the same index.
       return [
         [...givenUp, ...answered, ...open].toSorted(([, one], [, other]) => one - other).map((placed) => entry(placed)),
       ]
@@ -193,7 +194,7 @@ const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyA
   })
 }
 
-/** @param realTime - whether an operation that was answered before another one was invoked must come before it. */
+/** @param realTime - whether an operation that returned before another was invoked must precede it. */
 const hasWitness = <S>(object: SequentialObject<S, any, any>, history: History, realTime: boolean): boolean => {
   const search = new WitnessSearch(new Transitions(object), threadsOf(history, realTime))
   search.run()

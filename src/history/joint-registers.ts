@@ -2,9 +2,9 @@
  * A fast search for one linearization of several registers, where each read identifies its write.
  *
  * A write *holds* its register until all its reads have taken effect, so the set of linearized operations determines
- * the state. Reads, and writes that nobody reads, take effect as soon as they can. The only choice is which write holds
- * a register next, and most wrong choices show immediately, as a deadlock. The problem is still NP-complete (Gibbons
- * and Korach, *Testing shared memories*, 1997), so the search may give up, and never refutes a history.
+ * the state. Reads, and writes that are never read, take effect as soon as they can. The only choice is which write
+ * holds a register next, and most wrong choices show immediately, as a deadlock. The problem is still NP-complete
+ * (Gibbons and Korach, *Testing shared memories*, 1997), so the search may give up, and never refutes a history.
  *
  * @module
  */

@@ -31,7 +31,7 @@ export const judgeLock = (
     else own.push(index)
   }
   const blocks: Array<Block> = []
-  /** Somebody was refused what he asked for, or left what he had not. It changes nothing, and has no place in the order of blocks. */
+  /** Whether an acquire was denied, or a non-holder released. Such operations change nothing and belong to no block. */
   let isAnyRefused = false
   for (const own of owners.values()) {
     own.sort((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked)
@@ -45,7 +45,7 @@ export const judgeLock = (
       else if (what === "Locked") {
         if (held !== undefined) return { wrong: own }
         const { answer, operation } = entries[index] as Entry
-        // What is no answer to an operation is for others to judge.
+        // Leave an invalid result to the general search.
         if (step(initial, operation, answer as Answer<unknown>).length === 0) return undefined
         held = { write: index, reads: [], answered: returned, first: index, invoked, last: index }
         blocks.push(held)
@@ -57,7 +57,7 @@ export const judgeLock = (
         held = undefined
       }
     }
-    // Nobody else gets it any more.
+    // The lock is never released, so no block can follow this one.
     if (held !== undefined) held.invoked = Infinity
   }
   const found = orderOf(blocks, entries)

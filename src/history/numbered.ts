@@ -7,7 +7,7 @@ import { encode } from "../model/encoding.ts"
 import { Names } from "../model/names.ts"
 import type { NumberStore } from "../model/number-lists.ts"
 
-/** What a value takes besides its name, and what a name takes in a map, in bytes. */
+/** The estimated overhead of one value or map entry, in bytes. */
 const VALUE = 64
 
 /** Assigns IDs to values, starting at 0. Equal values get the same ID, and shared parts are read once. */

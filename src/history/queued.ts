@@ -14,20 +14,20 @@ import { SOME_ANSWER } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
-/** What was put in, and taken out unless it is still there. */
+/** A queue element: the entries of its enqueue and, unless it is still queued, its dequeue. */
 interface Item {
   readonly put: number
   readonly taken: number | undefined
-  /** When it may have been put in, and when taken out. */
+  /** The interval of the enqueue, followed by that of the dequeue. */
   readonly from: number
   readonly until: number
   readonly takenFrom: number
   readonly takenUntil: number
-  /** What its process took out before it in the same time, as who empties the queue does. */
+  /** The preceding dequeue of the same process in the same interval, as in a drain operation. */
   readonly after: number | undefined
 }
 
-/** Somebody found nothing. */
+/** A dequeue that found the queue empty, and its linearization point. */
 interface Empty {
   readonly entry: number
   readonly at: number
@@ -37,11 +37,14 @@ const entriesOf = (items: ReadonlyArray<Item>): ReadonlyArray<number> =>
   items.flatMap(({ put, taken }) => taken === undefined ? [put] : [put, taken])
 
 /**
- * The items in the order in which they were in the queue: each comes after those that were certainly put in before it, or taken out before it, and
- * after the one that its process took out before it; or nothing, if there is no such order.
+ * Sorts the items topologically into queue order. An item follows those that were certainly enqueued or dequeued before
+ * it, and its `after`. Returns `undefined` if there is a cycle.
  */
 const inOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined => {
-  /** Lets an item pass when none is left that must come before it, by the times of one kind of operations. */
+  /**
+   * Releases an item once no remaining item precedes it in one interval order: that of the enqueues, or of the
+   * dequeues.
+   */
   const gate = (from: (item: Item) => number, until: (item: Item) => number) => {
     const waiting = items.toSorted((one, other) => from(one) - from(other))
     const over = items.toSorted((one, other) => until(one) - until(other))
@@ -83,7 +86,7 @@ const inOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined =>
   return found
 }
 
-/** The operations on these items, each when it is its turn. */
+/** Merges the enqueues and dequeues of the sorted items by their earliest linearization points. */
 const operationsOn = (items: ReadonlyArray<Item>): ReadonlyArray<number> => {
   let [putAt, takenAt] = [-Infinity, -Infinity]
   const times = items.map(({ from, takenFrom }) => {
@@ -103,13 +106,13 @@ const operationsOn = (items: ReadonlyArray<Item>): ReadonlyArray<number> => {
   return order
 }
 
-/** When each of those who found nothing may have looked; or operations that say that there was always something for one of them. */
+/** Finds a linearization point for each empty dequeue, or the items that kept the queue non-empty throughout one. */
 const whenEmpty = (
   items: ReadonlyArray<Item>,
   empty: ReadonlyArray<number>,
   entries: ReadonlyArray<Entry>,
 ): ReadonlyArray<Empty> | { readonly wrong: ReadonlyArray<Item>; readonly look: number } => {
-  /** Times in which there was always something: what was put in before the last one was taken out. */
+  /** The maximal intervals in which the queue was certainly non-empty. */
   const full: Array<{ readonly start: number; end: number; readonly items: Array<Item> }> = []
   const inside = items.filter(({ takenFrom, until }) => until < takenFrom)
   for (const item of inside.toSorted((one, other) => one.until - other.until)) {
@@ -152,7 +155,7 @@ export const takenFromNowhere = (
   if (queued === undefined) return undefined
   const numbered = new Numbered()
   const put = new Map<number, Array<number>>()
-  /** By value, and by process where each has a copy. */
+  /** The dequeues by value, and also by process if each has a replica. */
   const taken = new Map<number | string, Array<{ readonly entry: number; readonly until: number }>>()
   const add = <Key, Value>(to: Map<Key, Array<Value>>, key: Key, value: Value): void => {
     const list = to.get(key)
@@ -184,7 +187,7 @@ export const takenFromNowhere = (
  * Checks the history of a queue without a search. It applies if no value was enqueued twice, and every dequeue that
  * took a value has a result.
  *
- * @param entries - a history in which {@link takenFromNowhere} finds nothing.
+ * @param entries - a history in which {@link unmatchedDequeues} finds nothing.
  * @param follows - whether an entry follows the previous one although their times are equal.
  * @returns `undefined` if it does not apply.
  */
@@ -211,7 +214,7 @@ export const judgeQueue = (
     } else if (what._tag === "Empty") empty.push(index)
     else isAnyUnknown = true
   }
-  /** What is no answer to an operation is for others to judge. */
+  /** Whether a result is valid for its operation. Invalid results are left to the general search. */
   const isAnswer = (index: number, state: unknown): boolean => {
     const { answer, operation } = entries[index] as Entry
     return answer === undefined || numbered.of(apply(state, operation)[1]) === numbered.of(answer.result)
@@ -225,7 +228,7 @@ export const judgeQueue = (
   const items = Array.from(put).flatMap(([value, index]): ReadonlyArray<Item> => {
     const { answer, invoked, returned } = entries[index] as Entry
     const out = taken.get(value)
-    // What nobody was told of and nobody has seen need not have happened.
+    // A pending enqueue whose value was never dequeued can be omitted.
     if (out === undefined && answer === undefined) return []
     const other = out === undefined ? { invoked: Infinity, returned: Infinity } : entries[out] as Entry
     return [{
@@ -238,7 +241,7 @@ export const judgeQueue = (
       after: out !== undefined && follows(out) ? out - 1 : undefined,
     }]
   })
-  // Whoever was not answered may have taken what is left.
+  // A pending dequeue may have taken any of the remaining items.
   if (isAnyUnknown && items.some(({ taken }) => taken === undefined)) return undefined
   const all = entries.flatMap(({ answer }, index) => answer === undefined ? [] : [index])
   const looks = whenEmpty(items, empty, entries)
@@ -246,7 +249,7 @@ export const judgeQueue = (
     wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
   })
   if ("wrong" in looks) return wrong(looks.wrong, looks.look)
-  /** Between two that found nothing, all that was put in was taken out. */
+  /** The items of each segment between two empty dequeues. Each is enqueued and dequeued within its segment. */
   const between = Array.from({ length: looks.length + 1 }, (): Array<Item> => [])
   for (const item of items) {
     const time = Math.min(item.until, item.takenFrom)
@@ -265,7 +268,7 @@ export const judgeQueue = (
       takenUntil: Math.min(item.takenUntil, end),
     })
   }
-  // Who has emptied the queue may have gone on after somebody found nothing: when, is for others to find out.
+  // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
   const mayBeElsewhere = looks.length > 0 && items.some(({ after }) => after !== undefined)
   const order: Array<number> = []
   for (const [index, items] of between.entries()) {

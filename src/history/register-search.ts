@@ -41,7 +41,7 @@ const NONE = -1
 /** Each response that is reached for the first time earns this many steps of backtracking, up to a maximum. */
 const CREDIT = 64
 const MOST_CREDIT = 1 << 18
-/** The responses between two looks at the clock. */
+/** The number of responses between two checks of the time limit. */
 const SLICE = 1 << 14
 
 /**
@@ -94,14 +94,14 @@ class ByValue {
   }
 }
 
-/** The words of a decision. The other choice is tried if `ALTERNATIVE` holds its write. */
+/** The word offsets within a decision record. The other choice is tried if `ALTERNATIVE` holds its write. */
 const RESPONSE = 0
 const ALTERNATIVE = 1
-/** What a decision replaced: `#since` if it exposed its write, and otherwise the entry of `#heldUntil`. */
+/** Values saved for undo: the old `#since` if the write was exposed, and the overwritten entry of `#heldUntil`. */
 const SINCE = 2
 const HELD = 3
 const DECISION = 4
-/** As `SINCE`: the write was hidden. */
+/** Stored at `SINCE` if the write was hidden. */
 const HIDDEN = -2
 /** The number of recent decisions that can be undone; a power of two. */
 const UNDOABLE = 1 << 12
@@ -119,7 +119,7 @@ class RegisterSearch {
   #depth = 0
   #since = -1
   #current = 0
-  /** Per value other than the current one: the last time at which the register held it, and per value, by which write. */
+  /** Per value: the last time at which the register held it (unless it is current), and its last write. */
   readonly #heldUntil: Int32Array
   readonly #lastWrite: Int32Array
   /** Per read that has returned: the write that it saw. Per linearized write: the previous `#lastWrite` of its value. */
@@ -213,13 +213,13 @@ class RegisterSearch {
     return hidden !== NONE || exposed !== NONE
   }
 
-  /** The first response of a read of a value that is invoked after a time, or {@link NEVER}. */
+  /** The earliest response time among the reads of `value` invoked after `time`, or {@link NEVER}. */
   #due(value: number, time: number): number {
     const at = this.#reads.from(value, time)
     return at < this.#reads.starts[value + 1] ? this.#reads.least[at] : NEVER
   }
 
-  /** Of the writes of a value that are invoked before a time and not yet linearized, the one that returns first. */
+  /** The write of `value` that returns first, among those invoked before `before` and not yet linearized. */
   #available(value: number, now: number, before: number, except: number): number {
     const { invoked } = this.#history
     const { least, operations, starts } = this.#writes

@@ -21,20 +21,20 @@ export class KeepsState extends Data.TaggedError("KeepsState")<{ readonly operat
 
 /** The source of a read that saw the initial state. */
 export const AT_FIRST = -1
-/** What was read was written more than once, or by nobody knows which. */
+/** Marks an ambiguous result, which more than one write could explain. */
 const SEVERAL = -2
 
-/** A part of the object: the states that there may have been, with the entries that wrote them. */
+/** The possible states of one partition, with the entries that wrote them. */
 interface Part {
   readonly states: Array<unknown>
   readonly writes: Array<number>
-  /** For each question, the write that an answer comes from. */
+  /** For each query, maps a result to the write that explains it. */
   readonly answers: Map<number, ReadonlyMap<number, number>>
 }
 
 /**
- * Maps each read to the write that it saw, or to {@link AT_FIRST}. It applies if every operation is a blind write or
- * read-only, and each result identifies its write.
+ * Maps each read to the write that it saw, or to {@link INITIAL_WRITE}. It applies if every operation is a blind write
+ * or read-only, and each result identifies its write.
  *
  * @returns `undefined` if it does not apply; `wrong` for an entry whose result no write explains.
  * @throws {@link KeepsState}; QueryChangesState.

@@ -40,10 +40,10 @@ export class NoAnswer
   }
 }
 
-/** There is no such state. */
+/** Stands for a missing successor state. */
 export const NONE = -1
 
-/** For each part of an object on which something was done, the number of its state, unless that is as at first. */
+/** The state ID of each partition that is not in its initial state. */
 type PartStates = { readonly [part: string]: number }
 
 /**
@@ -55,13 +55,13 @@ export class Transitions {
   readonly #numbered = new Numbered()
   readonly #kinds: Array<Recorded> = []
   readonly #isQuery: Array<boolean> = []
-  /** By kind, the number of the answer, if there is one. */
+  /** By kind: the ID of the result, or `NONE`. */
   readonly #answers: Array<number> = []
   readonly #kindOf = new Map<string, number>()
-  /** Kinds of what was seen before. */
+  /** Caches `kindOf` by object identity. */
   readonly #known = new Map<Recorded, number>()
 
-  /** To which state a kind leads from a state, both counted from 1; or `NONE`, or less for a list of them. */
+  /** Maps (state + 1, kind) to successor + 1, to `NONE`, or to -2 - i for the successors in `#lists[i]`. */
   readonly #next = new Children(this.#numbered.store)
   readonly #lists: Array<ReadonlyArray<number>> = []
   /** The initial state of each partition. */
@@ -119,7 +119,7 @@ export class Transitions {
       this.#object.isTooLate(this.#numbered.values[this.#partOf(state, operation)], operation, answer.result)
   }
 
-  /** The state of the part that an operation has to do with. */
+  /** The state of the partition that an operation touches. */
   #partOf(state: number, operation: unknown): number {
     const part = this.#object.part?.(operation)
     if (part === undefined) return state
@@ -127,7 +127,7 @@ export class Transitions {
     return Object.hasOwn(states, part) ? states[part] as number : this.#first
   }
 
-  /** The state of the object when that part of it has come to another one. */
+  /** The object's state after the operation's partition has changed to `after`. */
   #withPart(state: number, operation: unknown, after: number): number {
     const part = this.#object.part?.(operation)
     if (part === undefined) return after
@@ -171,7 +171,7 @@ export class Transitions {
     return child
   }
 
-  /** A state, or {@link NONE}, or less for a list of them. */
+  /** Computes a transition: a state ID, {@link NONE}, or -2 - i for the successors in `#lists[i]`. */
   #nextOf(
     state: number,
     operation: unknown,
@@ -203,7 +203,7 @@ export class Transitions {
     let left = steps
     for (const part of parts.values()) {
       const suspects = new Map<number, number>()
-      /** Without their answers. */
+      /** Maps the kind of each update to the kind of the same operation without a result. */
       const changes = new Map<number, number>()
       let most = 0
       for (const entry of part.toReversed()) {
@@ -214,7 +214,7 @@ export class Transitions {
         changes.set(kind, changes.get(kind) ?? this.kindOf({ operation: recorded.operation, answer: undefined }))
         most++
       }
-      // Each takes effect once: so many changes at most have been made when the last one is answered.
+      // Breadth-first search. Each update takes effect at most once, so their number bounds the depth.
       const seen = new Set([this.initial])
       let last = [this.initial]
       for (let made = 0; made <= most && last.length > 0 && suspects.size > 0; made++) {

@@ -46,7 +46,7 @@ export const predecessorsIn = (entries: ReadonlyArray<Entry>): ReadonlyMap<numbe
 /** How a search ended: a witness was `found`, there is `none`, or it ran out of `memory`. */
 export type SearchEnding = "found" | "none" | "memory"
 
-/** There was nothing else to try. */
+/** Marks a step that has no alternative to backtrack to. */
 const FORCED = -1
 /** The number of entries on each side of an update whose results are checked immediately after it. */
 const LOOKAHEAD = 64
@@ -62,46 +62,51 @@ export class WitnessSearch {
   readonly #transitions: Transitions
   readonly #most: number
 
-  // By thread: the number after its last entry, and how far it is.
+  // By thread: the index after its last entry, and the index of its next entry.
   readonly #end: Int32Array
   readonly #done: Int32Array
   // By entry.
   readonly #thread: Int32Array
   readonly #invoked: Float64Array
   readonly #returned: Float64Array
-  /** Its place in the order in which they returned. */
+  /** Its position in response order. */
   readonly #rank: Int32Array
-  /** The first entry from here on in the thread that was answered, or the last one of the thread. */
+  /** The first completed entry at or after it in its thread, or else the thread's last entry. */
   readonly #answered: Int32Array
   readonly #kind: Int32Array
   readonly #bit: Int32Array
   readonly #parts: ReadonlyArray<unknown> | undefined
   readonly #predecessors: ReadonlyMap<number, ReadonlyArray<number>>
-  /** The one before in the order of return that is of the same kind, if they are interchangeable where both may come next. */
+  /**
+   * The previous entry of the same kind in response order, if the two are interchangeable when both are ready; else -1.
+   */
   readonly #twin: Int32Array
-  /** Those that overwrite the state, by partition if partitions are given. */
+  /** The blind writes, by partition if partitions are given. */
   readonly #overwriting: ReadonlyMap<unknown, ReadonlyArray<number>>
   /** If partitions are given: the entries of each, in invocation order. */
   readonly #members: ReadonlyMap<unknown, ReadonlyArray<number>> | undefined
-  /** By kind: where in `#overwriting` the last write was found that made its result possible. The next scan starts there. */
+  /**
+   * By kind: where in `#blindWrites` the last write was found that made its result possible. The next scan starts
+   * there.
+   */
   readonly #rescuer = new Map<number, number>()
-  /** By rank: when the first of those from there on was invoked. */
+  /** By rank: the earliest invocation time among the entries of that rank or higher. */
   readonly #earliest: Float64Array
 
-  // The entries that are next in their threads, in the order of return, in a ring. (After Knuth, *Dancing links*, 2000, what is taken out
-  // remembers where it was.) The number after the last entry stands for the beginning and the end.
+  // The entries that are next in their threads, as a circular doubly linked list in response order. A removed node
+  // keeps its links, so it can be restored (Knuth, *Dancing links*, 2000). The sentinel is `entries.length`.
   readonly #next: Int32Array
   readonly #previous: Int32Array
 
-  // Where the search stands.
+  // The current search position.
   readonly #configurations: Configurations
   #state: number
   #left: number
   #depth = 0
-  /** The entry that is tried next, or the number after the last one if there is none; -1 where the search has just come. */
+  /** The entry to try next; the sentinel if all were tried, or -1 in a configuration that was just entered. */
   #pick = -1
   #alternative = 0
-  // By depth: what was picked, and what was before.
+  // The undo stack, by depth: the chosen entry, and the values to restore.
   readonly #picked: Int32Array
   readonly #before: Int32Array
   readonly #doneBefore: Int32Array
@@ -280,7 +285,7 @@ export class WitnessSearch {
     else this.#take(pick, state, this.#alternative)
   }
 
-  /** When the first of those that are to come was over: none that was invoked later may come before it. */
+  /** The earliest response time of the remaining entries. An entry invoked after it cannot come next. */
   #limit(): number {
     return this.#returned[this.#next[this.entries.length] as number] as number
   }
@@ -293,8 +298,8 @@ export class WitnessSearch {
   }
 
   /**
-   * Of those that may come next, one that only asks, and would now be answered as it was; or -1. In whatever order there is a witness from
-   * here on, it may as well come first.
+   * A ready read-only entry whose result matches the current state, or -1. It can be moved to the front of any witness,
+   * so it needs no backtracking.
    */
   #query(): number {
     const limit = this.#limit()
@@ -303,7 +308,7 @@ export class WitnessSearch {
       if ((this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
       const kind = this.#kind[entry] as number
       if (!this.#transitions.isQuery(kind) || !this.#isReady(entry, limit)) continue
-      // Where one that was not answered is before it in its thread, that may still take effect.
+      // Skip it while a pending entry earlier in its thread may still take effect.
       if (this.#done[this.#thread[entry] as number] !== entry || this.#answered[entry] !== entry) continue
       if (this.#transitions.after(this.#state, kind, 0) !== NONE) return entry
     }
@@ -311,8 +316,8 @@ export class WitnessSearch {
   }
 
   /**
-   * One of those that may come next and can never be answered as it was, or -1. Where nothing overwrites what is there, it may also be the first one
-   * after these: otherwise that would mostly be looked at in vain.
+   * A ready entry whose result can no longer occur, or -1. If the history has no blind writes, this also looks just
+   * past the ready entries; with blind writes that would rarely prune anything.
    */
   #tooLate(): number {
     const limit = this.#limit()
@@ -339,7 +344,7 @@ export class WitnessSearch {
       .find((entry) => entry >= this.#done[this.#thread[entry]] && this.#isLost(entry)) ?? -1
   }
 
-  /** Whether it is too late for an answer, and nothing is left that would overwrite the state. */
+  /** Whether an entry's result requires a blind write first, and no remaining write can provide it. */
   #isLost(entry: number): boolean {
     const kind = this.#kind[entry] as number
     if (!this.#transitions.isTooLate(this.#state, kind)) return false
@@ -381,7 +386,7 @@ export class WitnessSearch {
     return stubborn
   }
 
-  /** The first of those that may come next, from this one on in the order of return. */
+  /** The first entry worth trying, starting at `from` in response order; or the sentinel. */
   #candidate(from: number): number {
     const limit = this.#limit()
     const end = this.entries.length
@@ -394,7 +399,7 @@ export class WitnessSearch {
     return end
   }
 
-  /** Whether an equal one may come next that was over earlier: they can change places in any witness. */
+  /** Whether an equal entry that returned earlier is ready. The two can be swapped in any witness. */
   #hasTwin(entry: number, limit: number): boolean {
     const first = this.#rank[this.#next[this.entries.length] as number] as number
     for (let twin = this.#twin[entry] as number; twin >= 0; twin = this.#twin[twin] as number) {
@@ -404,7 +409,7 @@ export class WitnessSearch {
     return false
   }
 
-  /** Lets an operation take effect. Of those that were not answered before it in its thread, none will any more. */
+  /** Linearizes an operation, and drops the pending operations before it in its thread. */
   #take(pick: number, state: number, alternative: number): void {
     const depth = this.#depth++
     const thread = this.#thread[pick] as number
@@ -432,15 +437,15 @@ export class WitnessSearch {
     this.#pick = -1
   }
 
-  /** Of the entries that are next in a thread after one that was answered, the last. */
+  /** The last entry of its thread that becomes available once the completed entry `pick` is linearized. */
   #lastReady(pick: number): number {
     return pick + 1 < (this.#end[this.#thread[pick] as number] as number) ? this.#answered[pick + 1] as number : pick
   }
 
   /**
-   * Takes the last operation back, to go on with what it leads to otherwise.
+   * Undoes the last operation, and selects its next alternative.
    *
-   * @returns whether it was forced, so that nothing may come in its place.
+   * @returns whether it was forced, and so has no alternative.
    */
   #undo(): boolean {
     const depth = --this.#depth
@@ -478,13 +483,15 @@ export class WitnessSearch {
     this.#previous[next] = previous
   }
 
-  /** Puts back what was removed last. */
+  /** Relinks the most recently removed entry. */
   #restore(entry: number): void {
     this.#next[this.#previous[entry] as number] = entry
     this.#previous[this.#next[entry] as number] = entry
   }
 
-  /** Nothing more may come next. (Forced operations are taken back in a loop: there may be as many as the history has.) */
+  /**
+   * Backtracks from a dead end. It loops rather than recurses, because the whole history may consist of forced steps.
+   */
   #back(): void {
     do {
       if (this.#left < this.#fewestLeft) this.#note(this.#possible())
@@ -495,7 +502,7 @@ export class WitnessSearch {
     } while (this.#undo())
   }
 
-  /** Those that were answered, and may come next. */
+  /** The completed entries that are ready. */
   #possible(): ReadonlyArray<number> {
     const possible: Array<number> = []
     const stubborn = this.#stubborn(this.#limit())
@@ -507,7 +514,7 @@ export class WitnessSearch {
     return possible
   }
 
-  /** Notes the longest order that was tried, and what cannot come after it. */
+  /** Records the longest order so far, and the entries that cannot follow it. */
   #note(stuck: ReadonlyArray<number>): void {
     this.#fewestLeft = this.#left
     this.#longest.length = this.#shared

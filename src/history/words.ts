@@ -8,7 +8,7 @@ import { Schema } from "effect"
 import { meant, nearest } from "../model/nearest.ts"
 import { show } from "../model/show.ts"
 
-/** Schemas by the `_tag` of what they describe. */
+/** Schemas by `_tag`. */
 type Cases = { readonly [tag: string]: Schema.Top & { readonly fields: Schema.Struct.Fields } }
 
 /** The operations and results that an object accepts. */
@@ -21,7 +21,7 @@ export interface Words {
   readonly named?: (operation: any, answer: any) => { readonly name: string; readonly isNew: boolean } | undefined
 }
 
-/** A copy of an object may understand more, and so it has no words of its own. */
+/** Keyed by identity, since a copy of an object may accept more operations. */
 const wordsOfObjects = new WeakMap<object, Words>()
 
 /** Attaches a vocabulary to an object. */
@@ -49,7 +49,7 @@ const missingField = (value: object, fields: Schema.Struct.Fields): string | und
   return undefined
 }
 
-/** What is wrong with a value, if it is none of some cases. What it says besides is not looked at. */
+/** An error message if a value has an unknown tag or lacks a required field. Extra fields are ignored. */
 const misnamed = (what: string, value: unknown, cases: Cases): string | undefined => {
   const tag = tagOf(value)
   const fields = tag !== undefined && Object.hasOwn(cases, tag) ? (cases[tag] as Cases[string]).fields : undefined
@@ -78,7 +78,7 @@ const whyMisnamed = (what: string, value: unknown, cases: Cases, missing: string
 export const unknownOperation = (words: Words, operation: unknown): string | undefined =>
   misnamed("an operation", operation, words.operations)
 
-/** What a field says that it cannot say. Any number will do where there are numbers. */
+/** An error message if a field violates its Schema. A numeric field accepts any number or bigint. */
 const wrongField = (value: object, cases: Cases): string | undefined => {
   const tag = tagOf(value) as string
   const fields = Object.entries((cases[tag] as Cases[string]).fields)
@@ -92,7 +92,7 @@ const wrongField = (value: object, cases: Cases): string | undefined => {
     `the ${wrong[0]} of ${tag} cannot be ${show((value as { readonly [name: string]: unknown })[wrong[0]])}`
 }
 
-/** What is wrong with an answer to an operation, whatever came before. */
+/** An error message if a result is invalid for an operation in every state. */
 const wrongAnswer = (words: Words, operation: object, result: unknown): string | undefined => {
   const tag = tagOf(operation) as string
   if (result === undefined) return `${tag} has no result; does its function return one?`

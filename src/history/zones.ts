@@ -34,13 +34,14 @@ export const orderOf = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Ent
     wrong: [...new Set([one.first, one.last, other.first, other.last])].filter((entry) => entry !== undefined),
   })
   const byAnswer = blocks.toSorted((one, other) => one.answered - other.answered)
-  // Those during which there was nothing else for some time; these times must not overlap.
+  // Forward zones: the block must cover the interval from its first response to its last invocation, so two cannot
+  // overlap.
   const lasting = byAnswer.filter(({ answered, invoked }) => answered < invoked)
   for (const [index, block] of lasting.entries()) {
     const before = lasting[index - 1]
     if (before !== undefined && block.answered < before.invoked) return pair(before, block)
   }
-  /** Those that may have taken no time at all, by the number of lasting ones that must come before them. */
+  /** Backward zones, which can take effect at a single instant, by the number of forward zones that precede them. */
   const between = new Map<number, Array<Block>>()
   for (const block of byAnswer) {
     if (block.answered < block.invoked) continue
@@ -106,12 +107,12 @@ export const judgeByZones = (
   for (const [index, source] of sources) {
     const { invoked, returned } = entries[index] as Entry
     const block = blocks.get(source) as Block
-    // It was there before anybody wrote it.
+    // The read returned before its write was invoked.
     if (source !== AT_FIRST && returned < (entries[source] as Entry).invoked) return { wrong: [index] }
     block.reads.push(index)
     if (returned <= block.answered) [block.answered, block.first] = [returned, index]
     if (invoked > block.invoked) [block.invoked, block.last] = [invoked, index]
   }
-  // What nobody was told of and nobody has seen need not have happened.
+  // A pending write that no read observed can be omitted.
   return orderOf([...blocks.values()].filter(({ first, write }) => write === undefined || first !== undefined), entries)
 }

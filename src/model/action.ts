@@ -55,7 +55,7 @@ export type Dependent = (others: AnyState) => Parameter
  */
 export type DependentParameters = { readonly [name: string]: Parameter | Dependent }
 
-/** Whether `A` is known: of a list whose values are not, nothing is. */
+/** Whether `A` is `unknown` (but not `any`). */
 type IsUnknown<A> = unknown extends A ? (0 extends 1 & A ? false : true) : false
 
 /**

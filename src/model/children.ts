@@ -6,7 +6,7 @@
 import type { NumberStore } from "./number-lists.ts"
 
 const SMALLEST_TABLE = 1_024
-/** The bytes of a child, in a table that is half empty. */
+/** The bytes per child, at a load factor of one half. */
 const CHILD = 24
 
 /** An open-addressing table of children. Node and child numbers are never 0. */
@@ -30,7 +30,7 @@ export class Children {
     }
   }
 
-  /** Moves the entries to memory that others can read, and returns their offset and the slot mask. */
+  /** Moves the entries into the memory that `place` provides, and returns their offset and the slot mask. */
   moveTo(
     place: { readonly house: (entries: Int32Array<ArrayBuffer>) => Int32Array<ArrayBuffer> },
   ): { readonly entries: number; readonly mask: number } {

@@ -1,18 +1,18 @@
 /**
- * Scopes: which abstraction a view applies to the numbers in a part of a state, and who owns them.
+ * Scopes: the abstraction that a view applies to the numbers in a part of a state, and the owner of those numbers.
  *
  * @module
  */
 
 /**
- * Counters that each process increments on its own, and the rule that tells whose a number is. The innermost of these
- * decides: a key that is an owner's name (`state.c1.id`), a channel with one owner among its ends (`c1 → server`), or one
- * of `fields` in an enclosing object (`{ caller: "c1", id: 3 }`).
+ * Counters that each process increments on its own, and the rule that determines the owner of a number. The innermost
+ * of these decides: a key that is an owner's name (`state.c1.id`), a channel with one owner among its ends (`c1 →
+ * server`), or one of `fields` in an enclosing object (`{ caller: "c1", id: 3 }`).
  *
  * @category State-space reduction
  */
 export interface CounterOwners {
-  /** The processes that count. The numbers of each are renumbered independently of all others. */
+  /** The processes that own counters. The numbers of each are renumbered independently of all others. */
   readonly owners: ReadonlyArray<string>
   /** Fields that name the owner of the numbers beside and below them. The first that holds an owner's name applies. */
   readonly fields?: ReadonlyArray<string>
@@ -43,7 +43,7 @@ export interface Numbers {
 
 /** The abstractions of counters: see {@link Numbers}. */
 export const KINDS = ["order", "difference", "nothing"] as const
-/** One of them. */
+/** One of the {@link KINDS}. */
 export type Kind = (typeof KINDS)[number]
 
 /** Signals that a function distinguishes states that a view treats as equivalent. The caller adds the context. */
@@ -57,10 +57,10 @@ export const SHARED = 0
 /** The owner of a number that must have one, in a scope that names none. */
 export const NOBODY = -1
 
-/** A scope caches this many scopes below it: the keys of a record may be unbounded. */
+/** The maximum number of child scopes that a scope caches: the keys of a record may be unbounded. */
 const CACHED = 256
 
-/** The place of a part: 20 bits, which other places hardly have. */
+/** Extends the 20-bit hash of a path by one name. */
 const placeBelow = (place: number, name: string): number => {
   let hash = place + 1
   for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193)

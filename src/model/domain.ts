@@ -11,7 +11,7 @@ import { foreign, refuseForeign } from "./foreign-schema.ts"
 import { makingOf } from "./instance.ts"
 import { show } from "./show.ts"
 
-/** No domain larger than this is enumerated, unless somebody asks for it. */
+/** The default size limit of a domain. */
 const LIMIT = 65_536
 
 /**
@@ -31,12 +31,14 @@ const limitOf = ({ most = LIMIT }: Largest): number => {
   })
 }
 
-/** No more suspended schemas are unfolded within one another: there may be no end to them. */
+/** The maximum nesting of suspended Schemas, which may be recursive. */
 const UNFOLDED = 64
 
 type Check = SchemaAST.Check<never>
 
-/** The bounds that the checks of a number schema set, excluded ones too, and whether they ask for integers. */
+/**
+ * The bounds that a number Schema's checks set (exclusive ones count as inclusive), and whether they require integers.
+ */
 const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: number; integer: boolean } => {
   const range = { minimum: -Infinity, maximum: Infinity, integer: false }
   for (const check of checks) {
@@ -59,7 +61,7 @@ const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: numbe
   return range
 }
 
-/** Says that a domain is too large, if it is. */
+/** An error message if a domain exceeds the size limit. */
 const tooLarge = (size: number, most: number): string | undefined =>
   size > most
     ? `it has ${size} values, more than the limit of ${most}; raise the limit with { most: ${size} }`
@@ -78,7 +80,7 @@ const product = <A>(
   )
 }
 
-/** The values of all parts together, unless there are too many. */
+/** Concatenates domains, or returns the reason why the result cannot be enumerated. */
 const sum = <A>(parts: ReadonlyArray<ReadonlyArray<A> | string>, most: number): ReadonlyArray<A> | string => {
   const union: Array<A> = []
   for (const part of parts) {
@@ -88,7 +90,7 @@ const sum = <A>(parts: ReadonlyArray<ReadonlyArray<A> | string>, most: number): 
   return tooLarge(union.length, most) ?? union
 }
 
-/** Stands for an optional key that is not there. */
+/** Stands for an absent optional key. */
 const ABSENT = Symbol("absent")
 
 /** The values of each part, or the reason why one of them cannot be enumerated. */
@@ -106,32 +108,32 @@ const all = (
   return domains
 }
 
-/** The instances of a declared class: one for each value of what they are made of, where it makes one. */
+/** The instances of a declared class: one for each plain value that its codec decodes. */
 const instances = (ast: SchemaAST.Declaration, most: number, unfolded: number): ReadonlyArray<unknown> | string => {
   const name = String(ast.annotations?.["identifier"] ?? ast.annotations?.["expected"] ?? "an anonymous class")
   const making = makingOf(ast)
   if (making === undefined) return `it is ${name}, which has no codec to describe its contents`
   const parts = candidates(making.from, most, unfolded)
-  // What has no parts of its own is known by its name, not by what it is encoded as.
+  // Without type parameters, report the class by name rather than by its encoded form.
   if (typeof parts === "string") return ast.typeParameters.length === 0 ? `it is ${name}, which is infinite` : parts
   const made = Result.try(() => parts.map(making.make).filter(Result.isSuccess).map(({ success }) => success))
-  // Nothing at all would pass for a domain without values.
+  // If no instance can be built, fail: the domain would otherwise appear empty.
   return Result.isSuccess(made) && made.success.length >= Math.min(1, parts.length)
     ? made.success
     : `no instances of ${name} can be constructed`
 }
 
-/** A part of a template literal that is a number is written in many ways: `1`, `01`, `1e0`. */
+/** Whether a template literal part is numeric, and so has many spellings: `1`, `01`, `1e0`. */
 const isNumeric = (part: SchemaAST.AST): boolean =>
   part._tag === "Number" ||
   (part._tag === "Union" && part.types.some(isNumeric)) ||
   (part._tag === "TemplateLiteral" && part.parts.some(isNumeric))
 
 /**
- * A finite superset of the values of `ast` (its checks, apart from bounds, are not looked at), or why there is none.
+ * A finite superset of the values of `ast`, or the reason why there is none. Checks other than bounds are ignored.
  *
- * @param most - how many there may be.
- * @param unfolded - how many suspended schemas it is in.
+ * @param most - the size limit.
+ * @param unfolded - the number of enclosing suspended Schemas.
  */
 const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArray<unknown> | string => {
   switch (ast._tag) {
@@ -177,7 +179,7 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
       if (ast.rest.length > 0) return "an array has no maximum length"
       const domains = all(ast.elements, most, unfolded)
       if (typeof domains === "string") return domains
-      // Where one optional element is absent, so are those behind it.
+      // If an optional element is absent, so are all later ones.
       const required = ast.elements.filter((element) => !SchemaAST.isOptional(element)).length
       return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), most)), most)
     }
@@ -249,7 +251,7 @@ export const values = <A>(
     const reason = tooLarge(listed.length, most)
     return reason === undefined ? Result.succeed(listed) : Result.fail(reason)
   } catch (cause) {
-    // An instance of a class that only this Schema knows, or that is more than what it is made of.
+    // An instance that cannot be encoded without this Schema, or does not survive a round trip.
     if (!(cause instanceof UnencodableValue)) throw cause
     return Result.fail(`${cause.value} ${cause.reason}`)
   }
@@ -314,7 +316,7 @@ export const range = (from: number, to: number, largest: Largest = {}): Readonly
   return Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
 }
 
-/** The compiler counts no more names than this. */
+/** The maximum count for which `Names` is a tuple type. */
 type Counted = 64
 
 /**

@@ -18,7 +18,7 @@ const SYMBOLS = "has a symbol key"
 const HIDDEN = "has non-enumerable properties"
 const MORE = "has own properties besides its contents"
 
-/** Whether a date, a map or a set has more than that. A method of its own in place of an inherited one is no data. */
+/** Whether a date, map or set has own data properties. Methods that override inherited ones do not count. */
 const hasOwn = (value: object): boolean =>
   Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")
 
@@ -49,11 +49,11 @@ const refuse = (value: string, reason: string): never => {
 export const encoder = (instances: Instances): (value: unknown) => string => {
   /** A snapshot is known to have nothing but its contents, and listing an object's keys is slow. */
   const encodeAnew = (value: object, isSnapshot: boolean): string => {
-    // It says of itself how its members are had.
+    // A view's string form explains how to get its members.
     if (!isSnapshot && isView(value)) throw new UnencodableValue({ value: String(value) })
     const prototype: unknown = Object.getPrototypeOf(value)
     if (Array.isArray(value) && prototype === Array.prototype) {
-      // The length comes after the elements, and before all else. An element that is missing is undefined.
+      // `length` is the last own key unless the array has extra properties. Holes encode as undefined.
       if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") refuse("an array", MORE)
       let encoded = `a${value.length}:`
       for (let at = 0; at < value.length; at++) encoded += encode(value[at])
@@ -108,7 +108,7 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
     try {
       return encode(value)
     } catch (cause) {
-      // The stack is used up: this costs nothing where a value is as it should be.
+      // A stack overflow reveals a cycle, at no cost for valid values.
       if (!(cause instanceof RangeError)) throw cause
       return refuse(show(value), "is circular, or nested too deeply")
     }

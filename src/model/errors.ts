@@ -34,7 +34,7 @@ export interface Asked {
   readonly number?: number
 }
 
-/** What is asked gives something: an initial state has it, all else returns it. */
+/** The verb for error messages: an initial state "has" a value, a function "returns" it. */
 const returns = ({ kind }: Asked): string => kind === "initial state" ? "has" : "returns"
 
 const place = (asked: Asked): string => {
@@ -198,7 +198,7 @@ export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
 }> {
   override get message(): string {
     const reason = this.cause instanceof Error ? this.cause.message : show(this.cause)
-    // What the library says of the model is not what the user's function has thrown.
+    // A model error comes from the library, so do not say that the user's function threw it.
     return isModelError(this.cause) ? `${place(this.asked)}: ${reason}` : `${place(this.asked)} threw: ${reason}`
   }
 }

@@ -78,7 +78,7 @@ const validateGroup = (model: string, known: Actions<any>, name: string, group: 
     }
     if (actions.indexOf(action) !== index) throw invalid(`lists ${action} twice; list each action once`)
     const { fault, parameters } = known[action]!
-    // A fault keeps no obligation, so the group would force its other actions where `WF(A \/ Fault)` does not.
+    // A fault discharges no obligation, so the group would force its other actions where `WF(A \/ Fault)` does not.
     if (fault !== undefined) throw invalid(`lists the fault ${action}, but faults are optional; remove it`)
     const missing = each.findIndex((parameter) => !Object.hasOwn(parameters, parameter))
     if (missing < 0) continue

@@ -2,9 +2,9 @@
  * Fairness rules: assumptions that `fair(action, …)` cannot express, because they depend on the state or relate several
  * actions. A system compiles into such rules.
  *
- * Each {@link Obligation} is a Streett pair. If a behaviour *owes* it continuously (weak) or infinitely often (strong),
- * the behaviour must *keep* it infinitely often. Without rules, a state owes an obligation when its action is enabled,
- * and a step of that action keeps it.
+ * Each {@link Obligation} is a Streett pair. If it is *pending* continuously (weak) or infinitely often (strong),
+ * the behaviour must *discharge* it infinitely often. Without rules, an obligation is pending when its action is
+ * enabled, and a step of that action discharges it.
  *
  * Rules must be machine closed (Abadi and Lamport, *The existence of refinement mappings*, 1991): every finite
  * behaviour has a fair continuation. Otherwise a property could hold only because no fair behaviour exists.
@@ -33,13 +33,13 @@ export interface EnabledStep {
   readonly update: Update
 }
 
-/** What a step means for fairness, beyond the obligations of its action. */
+/** The effect of a step on fairness, beyond the obligations of its action. */
 export interface StepFairness {
-  /** Further obligations that the step owes and keeps, unless it is a fault. */
+  /** Further obligations that are pending while the step is enabled and that it discharges, unless it is a fault. */
   readonly takes?: ReadonlyArray<Obligation>
-  /** Obligations that start anew with this step, which keeps them: those of the timers that it sets. */
+  /** Obligations that the step restarts, and thereby discharges: those of the timers that it sets. */
   readonly resets?: ReadonlyArray<Obligation>
-  /** The step can happen infinitely often only if these are kept infinitely often. */
+  /** The step can happen infinitely often only if these are discharged infinitely often. */
   readonly needs?: ReadonlyArray<Obligation>
   /** Conditions that the step meets for the `needs` of other steps. Reports do not list them. */
   readonly supplies?: ReadonlyArray<Obligation>
@@ -48,14 +48,14 @@ export interface StepFairness {
 }
 
 /**
- * The fairness of one model, where it is more than that of its actions. In such a model, a step of a fair action keeps
- * its obligations even if it leaves the state unchanged.
+ * The fairness of a model beyond that declared on its actions. In such a model, a step of a fair action discharges its
+ * obligations even if it leaves the state unchanged.
  */
 export interface FairnessRules {
   /** The obligations that replace the one that a fair action declares. */
   readonly refine: (declared: Obligation) => ReadonlyArray<Obligation>
   readonly step?: (step: EnabledStep) => StepFairness
-  /** Obligations that a state owes although their actions are not enabled in it. */
+  /** Obligations that are pending in a state although their actions are disabled. */
   readonly pending?: (state: AnyState) => ReadonlyArray<Obligation>
   /** The bound that hides some of the behaviours from a state, if there is one. The other behaviours remain valid. */
   readonly hiddenBy?: (state: AnyState) => string | undefined

@@ -30,7 +30,9 @@ export const parts = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
 
 const kinds: ReadonlyMap<string, unknown> = new Map(Object.entries(SchemaAST))
 
-/** Nodes that are ours, with all their parts. Schemas share nodes, and a record has one Schema for all its keys. */
+/**
+ * Caches the subtrees known to come from our copy. Schemas share nodes, and a record has one Schema for all its keys.
+ */
 const ours = new WeakSet<SchemaAST.AST>()
 
 // `Schema.isSchema` is true of every copy; only classes tell them apart. Another version may have other tags.

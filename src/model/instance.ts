@@ -31,7 +31,7 @@ export interface Standing {
  */
 export type Instances = (instance: object) => Standing
 
-/** One declaration of a class: takes off its layer, and puts it on again. */
+/** The codec of one declared class: `take` encodes an instance one level deep, and `put` decodes it. */
 interface Declared {
   readonly name: string
   readonly take: (instance: object) => Result.Result<unknown, string>
@@ -40,7 +40,7 @@ interface Declared {
 
 const EXACT = { onExcessProperty: "error" } as const
 
-/** The layer of a declaration, or nothing where it has no codec: the schema of what it stands for, and the way there. */
+/** The link from a declaration to its plain Schema, or undefined if it has no codec. */
 const linkOf = ({ annotations, typeParameters }: SchemaAST.Declaration): SchemaAST.Link | undefined => {
   const codec: unknown = annotations?.["toCodecJson"] ?? annotations?.["toCodec"]
   if (typeof codec !== "function") return undefined
@@ -54,7 +54,7 @@ const nameOf = ({ annotations }: SchemaAST.Declaration): string => {
   return representation?.id ?? String(annotations?.["identifier"] ?? annotations?.["expected"] ?? "")
 }
 
-/** The schema that takes off the layer of a declaration: by its codec, else by what it is decoded from; or nothing. */
+/** The Schema that encodes a declaration one level deep: through its codec link, or else its own encoding, if any. */
 const layerOf = (ast: SchemaAST.Declaration, link: SchemaAST.Link | undefined): Schema.Codec<object> | undefined =>
   link !== undefined
     ? Schema.make(new SchemaAST.Declaration(ast.typeParameters, ast.run, ast.annotations, ast.checks, [link]))
@@ -81,11 +81,11 @@ export const makingOf = (ast: SchemaAST.Declaration): Making | undefined => {
   return { from: SchemaAST.toEncoded(link.to), make: Schema.decodeUnknownResult(layer, EXACT) }
 }
 
-/** Calls a codec; one that waits for something, say, throws. */
+/** Calls a codec and catches its exceptions. An asynchronous codec, for example, throws. */
 const attempt = (take: () => unknown): Result.Result<unknown, string> =>
   Result.try({ try: take, catch: (cause) => cause instanceof Error ? cause.message : String(cause) })
 
-/** The declarations that have a codec, those within what others stand for too, each once and in the order of the schema. */
+/** The distinct declarations that have a codec, in Schema order, including those nested in encoded forms. */
 const declarationsOf = (schema: Schema.Top): ReadonlyArray<Declared> => {
   const seen = new Set<SchemaAST.AST>()
   const found: Array<Declared> = []
@@ -109,13 +109,13 @@ const declarationsOf = (schema: Schema.Top): ReadonlyArray<Declared> => {
   return found
 }
 
-/** What is only needed where there are instances. */
+/** Computes a value lazily, so that models without class instances do not pay for it. */
 const once = <A>(make: () => A): () => A => {
   let made: { readonly it: A } | undefined
   return () => (made ??= { it: make() }).it
 }
 
-/** Effect's own data types, known wherever they are. */
+/** Effect's data types, which are recognised without a Schema. */
 const ofEffect = once(() =>
   [
     Schema.Option(Schema.Unknown),
@@ -145,7 +145,9 @@ const ofClass = (constructor: unknown): ReadonlyArray<Declared> => {
   return declared
 }
 
-/** The order of these says nothing. */
+/**
+ * Represents a `HashMap` or `HashSet` as a `Map` or `Set`, so that its iteration order does not affect the encoding.
+ */
 const unordered = (instance: object, plain: unknown): unknown =>
   HashMap.isHashMap(instance)
     ? new Map(plain as ReadonlyArray<readonly [unknown, unknown]>)
@@ -155,7 +157,7 @@ const unordered = (instance: object, plain: unknown): unknown =>
 
 const labelOf = (value: unknown): unknown => Redacted.isRedacted(value) ? value.label : undefined
 
-/** What an instance is called in messages. */
+/** Describes an instance for error messages. */
 const named = (instance: object): string => {
   const { name } = (instance.constructor ?? {}) as { readonly name?: string }
   const tag = "_tag" in instance ? String(instance._tag) : ""
@@ -164,13 +166,13 @@ const named = (instance: object): string => {
 
 type Properties = { readonly [key: PropertyKey]: unknown }
 
-/** The keys of an object's own properties. Where an error was made is no part of it. */
+/** The keys of an object's own properties, except an error's stack trace. */
 const keysOf = (value: object): ReadonlyArray<PropertyKey> =>
   Reflect.ownKeys(value).filter((key) => !(key === "stack" && value instanceof Error))
 
 /**
- * Whether two values have the same properties of their own, or are equal by what their class says. `Equal.equals` is not asked:
- * it remembers what it has said of objects, which their owner may change.
+ * Deep equality by own properties, or by the class's `Equal` method. It avoids `Equal.equals`, which caches its results
+ * although the user may mutate the objects.
  */
 const isSame = (one: unknown, other: unknown): boolean => {
   if (one === other || Object.is(one, other)) return true
@@ -181,12 +183,14 @@ const isSame = (one: unknown, other: unknown): boolean => {
     keys.every((key) => Object.hasOwn(other, key) && isSame((one as Properties)[key], (other as Properties)[key]))
 }
 
-/** Whether an instance is all that its copy is. A label is no part of what `Redacted` values are compared by. */
+/**
+ * Whether a round trip preserved an instance. Labels are compared separately, since `Redacted` equality ignores them.
+ */
 const isWhole = (instance: object, copy: object): boolean =>
   Object.getPrototypeOf(instance) === Object.getPrototypeOf(copy) && labelOf(instance) === labelOf(copy) &&
   isSame(instance, copy)
 
-/** Makes an instance of what it stands for. */
+/** Rebuilds an instance from its plain data. */
 const revive = ({ put }: Declared) => (plain: unknown): object =>
   put(plain instanceof Map || plain instanceof Set ? [...plain] : plain)
 
@@ -227,7 +231,7 @@ export const instancesOf = (schema?: Schema.Top): Instances => {
   }
 }
 
-/** What those instances stand for that are part of a state. */
+/** The plain data of the instances that occur in states. */
 const standing = new WeakMap<object, unknown>()
 
 /** Records the plain data of an instance in a state, for callers that have the value but not its Schema. */

@@ -45,7 +45,7 @@ type Several<A> = Iterable<A> & { readonly [index: number]: A }
 /** The names of all parameters of the actions `A`. */
 type ParameterNames<A> = { [name in keyof A]: A[name] extends Action<any, infer P> ? keyof P & string : never }[keyof A]
 
-/** What may stand in a sequence. */
+/** An element of a sequence. */
 type InSequence<V, R> = (Exact<V, R> & Update<V>) | Sequence<V>
 
 /**
@@ -348,7 +348,7 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
 
 type Run = (state: AnyState, args: any) => any
 
-/** Per form of a property: the functions that it has. */
+/** The functions that each form of property must have. */
 const FUNCTIONS: { readonly [about in Property["about"]]: ReadonlyArray<string> } = {
   states: ["holds"],
   steps: ["holds"],
@@ -358,7 +358,7 @@ const FUNCTIONS: { readonly [about in Property["about"]]: ReadonlyArray<string> 
   graph: ["follow"],
 }
 
-/** Whether something is a property, which anybody may write down as an object. */
+/** Tests for a property structurally, since users may write one as an object literal. */
 const isProperty = (given: unknown): boolean => {
   const parts: { readonly [part: string]: unknown } = Object(given)
   return Object.hasOwn(FUNCTIONS, String(parts["about"])) &&
@@ -378,7 +378,7 @@ const parameterised = <F>(first: DependentParameters | F, second: F | undefined)
 
 const isIterable = <A>(value: unknown): value is Iterable<A> => Symbol.iterator in Object(value)
 
-/** What the compiler would say, for those who have none. */
+/** Repeats the compiler's checks at run time, for untyped callers. */
 const validate = (name: string, actions: Actions<any>, properties: Properties): void => {
   for (const [of, given] of Object.entries({ actions, properties })) {
     if (isRecord(given)) continue
@@ -572,10 +572,10 @@ export const variant = <V extends Variables>(
     change(language),
     ["actions", "properties", "initial", "constraint", "assumption", "fairness"],
   )
-  // Whoever has changed the actions of a model has made another one.
+  // `withProperties` rebuilds the original actions, so it must not be used if they have been replaced.
   const isAsMade = model.withProperties?.(model.properties).actions === model.actions
   const base: Model<V> = isAsMade ? model.withProperties?.(properties) ?? model : model
-  // What went wrong goes wrong still: as any other action, it would be a way out of a deadlock.
+  // The replacement of a fault stays a fault; as an ordinary action it would hide deadlocks.
   const replaced = Object.entries(actions ?? {}).map(([of, action]) => {
     const how = base.actions[of]?.fault
     return [of, how === undefined ? action : { fault: how, ...action }] as const

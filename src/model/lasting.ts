@@ -5,7 +5,7 @@
  * @module
  */
 
-/** Who extends this gives private fields to whatever object its constructor is given. */
+/** A constructor that returns its argument, so a subclass adds its private fields to an existing object. */
 const Given = function(value: object) {
   return value
 } as unknown as new(value: object) => object

@@ -29,7 +29,7 @@ class Cell {
     this.leaf = leaf
   }
 
-  /** Its value; of a list, an array; of a set or a bag, a view. */
+  /** Its value: an array for a list, and a view for a set or a bag. */
   get value(): unknown {
     if (this.#readIn === this.#source.loads) return this.#value
     let value: unknown = this.#source.state
@@ -40,7 +40,7 @@ class Cell {
     return this.#value
   }
 
-  /** The same, but of a set or a bag an array of its members. */
+  /** Like `value`, but an array of the members for a set or a bag. */
   get content(): unknown {
     const { value } = this
     return isCollection(value) ? this.#members ??= [...value] : value
@@ -63,7 +63,7 @@ export class Source {
   }
 }
 
-/** A number was sought that nobody has. */
+/** Signals a lookup of a number that has no preimage under the renumbering. */
 class Nobody extends Error {}
 
 const found = <A>(look: () => A, none: A): A => {
@@ -107,7 +107,7 @@ export class Lens {
     }
   }
 
-  /** An update, or the arguments of a function. */
+  /** Renumbers an update, or the arguments of a function. */
   value(value: unknown): unknown {
     return renumbered(value, this.to, this.#root)
   }
@@ -163,7 +163,7 @@ export class Lens {
     const { scope } = cell.leaf
     const set = () => cell.value as FiniteSet<unknown>
     const members = () => cell.content as ReadonlyArray<unknown>
-    // Members are sorted by their encoding, which is another one now.
+    // Members are sorted by their encoding, which renumbering changes.
     const all = (of: ReadonlyArray<unknown>) =>
       of.map(imageOf)
         .toSorted((one, other) =>

@@ -204,7 +204,10 @@ export interface LivenessLanguage<V extends Variables> {
   readonly leadsToAlways: Triggered<V>
 }
 
-/** Those who come and go cannot be followed for ever: what is claimed of them would have to be asked of states in which they are not. */
+/**
+ * Rejects `each` parameters: set membership changes, so the property would be evaluated in states that lack its
+ * argument.
+ */
 const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void => {
   const name = Object.keys(parameters).find((name) => isEach(parameters[name]))
   if (name === undefined) return
@@ -214,7 +217,7 @@ const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void =
   })
 }
 
-/** Makes a property of this kind from what a constructor was given. */
+/** Builds a liveness property from the arguments of its constructor. */
 const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
   const wanted = kind === "leadsTo" || kind === "leadsToAlways" ? 2 : 1
   const predicates = given.flatMap((part) => typeof part === "function" ? [part as Holds] : [])

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The names that begin with the same two letters; where there are none, with the same letter. */
+/** The names with the same first two letters or, failing that, the same first letter. */
 type Near<Names, k> = k extends `${infer A}${infer B}${string}`
   ? [Extract<Names, `${A}${B}${string}`>] extends [never] ? Extract<Names, `${A}${string}`>
   : Extract<Names, `${A}${B}${string}`>

@@ -12,20 +12,20 @@ import { NumberLists, type NumberStore } from "./number-lists.ts"
 import { hasOnlyEnumerableStrings } from "./plain.ts"
 import { isView } from "./view.ts"
 
-/** What is kept of a name besides its key, in bytes. */
+/** The bytes per ID, excluding its key. */
 const NAME = 20
 
 let all = 0
 
 /** Assigns IDs to values, starting at 1. */
 export class Names {
-  /** By this, the names that are noted on values are known as its own. */
+  /** Identifies this interner, so that it recognises its own IDs among those cached on values. */
   readonly #number = ++all
   readonly #memory: NumberStore
   readonly #primitives = new Map<unknown, number>()
   readonly #encodings = new Map<string, number>()
   #names = 0
-  /** The names of arrays and records, by their parts: see {@link Names.#partsOf}. */
+  /** The IDs of arrays and records, by their parts: see `#partsOf`. */
   readonly #lists: NumberLists
 
   constructor(memory: NumberStore) {
@@ -43,7 +43,7 @@ export class Names {
     try {
       return this.#name(value, encode)
     } catch (cause) {
-      // What is wrong is said of the whole value.
+      // Encode the whole value, so that the error describes it rather than one part.
       encode(value)
       throw cause
     }
@@ -51,7 +51,7 @@ export class Names {
 
   #name(value: unknown, encode: (value: unknown) => string): number {
     if (typeof value !== "object" || value === null) {
-      // This refuses what is no data.
+      // `encode` throws for functions and symbols.
       return this.#primitives.get(value) ?? (encode(value), this.#add(this.#primitives, value, 0))
     }
     const known = nameOf(value, this.#number)
@@ -70,8 +70,8 @@ export class Names {
   }
 
   /**
-   * What an array or a record is made of: its length and the names of its elements, or −1 and, by the name of the key, those of all keys
-   * and of what they lead to. Nothing for what is neither, or has more to it.
+   * The hash-consing key of a value. For an array: its length, then the IDs of its elements. For a record: −1, then
+   * pairs of key ID and value ID, sorted by key ID. Undefined for other objects, and for those with extra properties.
    */
   #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
     // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.

@@ -5,13 +5,15 @@
  */
 import leven from "leven"
 
-/** So many are given at most. */
+/** The maximum number of suggestions. */
 const MOST = 5
 
-/** How far a name is from another, or from the last part of it: `paxos` from `consensus/single-decree-paxos`. */
+/**
+ * The edit distance to another name or to its last path segment, as from `paxos` to `consensus/single-decree-paxos`.
+ */
 const distance = (name: string, other: string): number => {
   const last = other.slice(other.lastIndexOf("/") + 1)
-  // What contains the name is nearer than what merely has as many letters.
+  // Rank a substring match above a name that merely has a similar length.
   return Math.min(leven(name, other), leven(name, last)) - (other.includes(name) ? name.length : 0)
 }
 

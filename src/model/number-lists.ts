@@ -38,7 +38,7 @@ export class NumberLists {
 
   /** The ID of the list of the first `length` items. A new list gets the ID `next`. */
   number(items: ReadonlyArray<number>, length: number, next: number): number {
-    // What may find no room comes before anything is changed.
+    // Allocation may fail, so it precedes any mutation.
     if (2 * this.#count > this.#tags.length) this.#grow()
     const tags = this.#tags
     const mask = tags.length - 1

@@ -53,11 +53,11 @@ const FAR = 1_000_000
 
 /** How one trial changes the numbers of each kind. */
 interface Trial {
-  /** What is added to all numbers of which the difference matters, in multiples. */
+  /** The offset added to `difference` counters, in units of `multiplesOf`. */
   readonly shift: number
   /** A strictly increasing function on the positive numbers, which never lowers one. */
   readonly stretch: (number: number) => number
-  /** The bits that are flipped in a number of which nothing matters. In a representative, all of these are 0. */
+  /** The bits to flip in a `nothing` counter, which is always 0 in a representative. */
   readonly mask: (place: number) => number
 }
 
@@ -86,8 +86,8 @@ const unstretched = (stretch: Trial["stretch"], number: number): number | undefi
 }
 
 /**
- * The renumbering of a trial. Each owner takes the trials in another order, so that each is far ahead of all others once,
- * and a function that compares the numbers of two owners is noticed.
+ * The renumbering of a trial. Each owner takes the trials in a different order, so that each is far ahead of all others
+ * once, and a function that compares the numbers of two owners is noticed.
  */
 const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumbering => {
   const { mask } = TRIALS[trial] as Trial
@@ -95,7 +95,7 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumb
   const rounds = Math.floor(owners / TRIALS.length)
   const byOwner = Array.from({ length: 1 + owners }, (_, owner) => {
     const { shift, stretch } = TRIALS[(trial + owner) % TRIALS.length] as Trial
-    // Owners with the same turn are set apart, in either order.
+    // Owners that share a trial get different offsets, ascending in even trials and descending in odd ones.
     const round = Math.floor(owner / TRIALS.length)
     const apart = 7 * (trial % 2 === 0 ? round : rounds - round)
     return { shift: (shift + apart) * multiplesOf, stretch: (number: number) => stretch(number) + apart }
@@ -118,7 +118,7 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumb
 }
 
 /**
- * What an action returned, as plain data: functions of a variable's value are applied.
+ * Converts an action's result to plain data, by applying its updater functions.
  *
  * @param path - leads from the state to the part that `update` is for. It is read only if a function needs it.
  */
@@ -147,7 +147,7 @@ const settled = (update: unknown, s: unknown, path: Array<string> = []): unknown
   return copy ?? update
 }
 
-/** Numbers with the places that they have among others and among each other: up to 0, they stay what they are. */
+/** Maps each distinct positive number to its 1-based rank. Other numbers are not renumbered. */
 const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
   new Map(
     [...new Set(numbers)].filter((number) => number > 0).toSorted((one, other) => one - other)
@@ -171,7 +171,7 @@ const validateOwners = ({ variables }: Model<any>, numbers: Numbers, per: Counte
   if (unknown !== undefined || counters.length === 0) {
     throw refuse(`per of the view needs ${unknown ?? "a counter"} to be listed under order or difference`)
   }
-  // An update may have the number without that variable, or the reverse.
+  // An update could write the number without the variable that names its owner, or vice versa.
   const split = leavesOf(variables, new Scope(numbers)).find(({ scope }) =>
     fields.includes(scope.path.at(-1) as string)
   )
@@ -202,7 +202,7 @@ const validateOwners = ({ variables }: Model<any>, numbers: Numbers, per: Counte
  * @param numbers - the abstraction for each counter. Names match variables and fields at any depth.
  * @throws {@link InvalidDefinition}
  *
- * @example A livelock: two bidders outbid each other forever.
+ * @example A livelock: two bidders top each other's bids forever.
  * ```ts
  * import { check, fair, names, record, variables, view } from "touchstone"
  * import { Effect, Schema } from "effect"
@@ -280,7 +280,7 @@ export const underView = (model: Model<any>): Viewed => {
   const sources = [new Source(leaves), new Source(leaves)] as const
 
   const textOf = (update: unknown): string => encode(inElementOrder(update, variables))
-  /** Per owner: the numbers of which the order matters, in some parts of a state or an update. */
+  /** Collects the `order` counters in parts of a state or an update, by owner. */
   const ordered = (parts: ReadonlyArray<readonly [unknown, Scope]>): ReadonlyMap<number, ReadonlySet<number>> => {
     const all = new Map<number, Set<number>>()
     for (const [part, scope] of parts) {
@@ -291,7 +291,7 @@ export const underView = (model: Model<any>): Viewed => {
     }
     return all
   }
-  /** What matters of an update under a lens: of a new number, between which others it is. */
+  /** Encodes an update up to the view: a new `order` number is identified by its position among those of the state. */
   const essence = (update: unknown, { to }: Lens): string => {
     const inState = ordered(
       (numbers.order === undefined ? [] : sources[0].cells)
@@ -311,7 +311,7 @@ export const underView = (model: Model<any>): Viewed => {
       root,
     ))
   }
-  /** Whether a settled result and the result under a lens are equivalent. */
+  /** Whether a resolved result and the result under a lens are equivalent. */
   const isSame = (given: unknown, again: unknown, lens: Lens): boolean => {
     if (typeof given !== "object" || typeof again !== "object") return (given ?? false) === (again ?? false)
     const found = settled(again, lens.state(sources[0]))
@@ -319,7 +319,7 @@ export const underView = (model: Model<any>): Viewed => {
     const expected = lens.value(given)
     return textOf(expected) === textOf(found) || essence(expected, lens) === essence(found, lens)
   }
-  /** A function that must come to the same with other numbers. It is given so many states before its arguments. */
+  /** Wraps a function so that each call is tested for equivariance. Its first `states` arguments are states. */
   const checked = <F extends (...given: ReadonlyArray<any>) => unknown>(run: F, states = 1): F =>
     Object.assign((...given: ReadonlyArray<any>) => {
       const answer = run(...given)

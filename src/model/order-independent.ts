@@ -18,7 +18,7 @@ export const orderIndependent = (model: Model<any>): Model<any> => ({
   orderIndependent: new Set(partsOf(model)),
 })
 
-/** Whether that was declared of all its parts. A model that is derived with other functions is audited again. */
+/** Whether the declaration covers all of a model's functions. A model derived with other functions is audited again. */
 export const isOrderIndependent = (model: Model<any>): boolean => {
   const declared = model.orderIndependent
   return declared !== undefined && partsOf(model).every((part) => declared.has(part))

@@ -10,16 +10,16 @@ import type { Objection } from "./objection.ts"
 import { isPlain } from "./plain.ts"
 import { show } from "./show.ts"
 
-/** The strings that a field may be; nothing if it may be any. */
+/** The possible string values of a field; undefined if any string is possible. */
 type Strings = ReadonlyArray<string> | undefined
 
-/** The fields of some elements. */
+/** The fields of one element type. */
 type Shape = ReadonlyMap<string, Strings>
 
-/** No more suspended schemas are unfolded within one another: there may be no end to them. */
+/** The maximum nesting of suspended Schemas, which may be recursive. */
 const UNFOLDED = 8
 
-/** What has neither fields nor strings. */
+/** The kinds of Schema that have neither fields nor string values. */
 const OTHERS: ReadonlySet<SchemaAST.AST["_tag"]> = new Set([
   "Arrays",
   "BigInt",
@@ -33,10 +33,10 @@ const OTHERS: ReadonlySet<SchemaAST.AST["_tag"]> = new Set([
   "Void",
 ])
 
-/** Whether a value is plain data with names, and so is a pattern that is compared field by field. */
+/** Whether a value is a plain object, which as a pattern is matched field by field. */
 const isNamed = (value: unknown): value is { readonly [field: string]: unknown } => isRecord(value) && isPlain(value)
 
-/** What is found in each part, together; nothing if it is not known of one. */
+/** Concatenates the lists; undefined if any of them is unknown. */
 const union = <A>(parts: ReadonlyArray<ReadonlyArray<A> | undefined>): ReadonlyArray<A> | undefined =>
   parts.every((part) => part !== undefined) ? parts.flat() : undefined
 
@@ -49,7 +49,7 @@ const stringsOf = (ast: SchemaAST.AST): Strings =>
     ? []
     : undefined
 
-/** The shapes of what a Schema describes; nothing if some of it may have any fields. */
+/** The shapes of a Schema's values; undefined if some may have arbitrary fields. */
 const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | undefined => {
   switch (ast._tag) {
     case "Objects":
@@ -69,7 +69,7 @@ const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | unde
   }
 }
 
-/** The shape of an element that is listed; none if it has no fields, and nothing if it is an instance of a class. */
+/** The shape of a listed element: empty if it has no fields, and undefined for a class instance. */
 const shapeOf = (element: unknown): ReadonlyArray<Shape> | undefined =>
   typeof element !== "object" || element === null || Array.isArray(element)
     ? []
@@ -79,7 +79,7 @@ const shapeOf = (element: unknown): ReadonlyArray<Shape> | undefined =>
 
 const listed = (names: ReadonlyArray<string>): string => [...new Set(names)].join(", ")
 
-/** What is wrong with a pattern, where these are all shapes of elements. */
+/** An error message if a pattern matches none of the shapes. */
 const objection = (
   shapes: ReadonlyArray<Shape>,
   { _tag, ...others }: { readonly [field: string]: unknown },

@@ -18,7 +18,7 @@
 import type { AnyState, DependentParameters } from "./action.ts"
 
 /**
- * What the checker searches for: a case in which the predicate is false (`counterexample`) or true (`example`).
+ * The target of the search: a case in which the predicate is false (`counterexample`) or true (`example`).
  *
  * @category Properties
  */
@@ -149,13 +149,13 @@ export interface Follower {
  *
  * @example Checks that the light can be switched on again from every state.
  * ```ts
- * import { type Follower, type GraphProperty, variables } from "touchstone"
+ * import { type GraphObserver, type GraphProperty, variables } from "touchstone"
  * import { check } from "touchstone"
  * import { Effect } from "effect"
  *
  * const { action, model } = variables({ light: ["on", "off", "broken"] })
  *
- * const canShine = (): Follower => {
+ * const canShine = (): GraphObserver => {
  *   const shining = new Set<number>()
  *   const into = new Map<number, Array<number>>()
  *   let found = 0
@@ -200,7 +200,7 @@ export interface GraphProperty {
   readonly kind: string
   readonly about: "graph"
   readonly sought: "counterexample"
-  /** State predicates whose values are passed to {@link Follower.state}. */
+  /** State predicates whose values are passed to {@link GraphObserver.state}. */
   readonly labels: ReadonlyArray<(state: AnyState) => boolean>
   /** Creates the observer for one search. */
   readonly follow: () => Follower
@@ -234,7 +234,7 @@ export const PREMISE: unique symbol = Symbol.for("touchstone/premise")
  */
 export const implies = <F extends (...asked: any) => boolean>(left: NoInfer<F>, right: NoInfer<F>): F => {
   const holds = (...asked: ReadonlyArray<unknown>): boolean => {
-    // What is no boolean is given as it is, for whoever asks refuses it.
+    // Pass a non-boolean premise through, so that the caller reports it.
     const premise: unknown = left(...asked)
     return premise === false || (premise === true ? right(...asked) : premise as boolean)
   }

@@ -2,8 +2,8 @@
  * A fast sufficient test that a value satisfies a Schema, without excess properties.
  *
  * Every new value of a variable is validated, and it usually shares most of its parts with older values. The test walks
- * structs, records, arrays and unions without building a result, and marks each immutable part that passes, so a part is
- * examined once. Any other kind of Schema is left to Effect, and so is the last word on a value that does not pass.
+ * structs, records, arrays and unions without building a result, and marks each immutable part that passes, so a part
+ * is examined once. Any other kind of Schema is left to Effect, which also decides every value that fails this test.
  *
  * @module
  */
@@ -14,12 +14,12 @@ import { hasOnlyEnumerableStrings, isPlain } from "./plain.ts"
 /** True only if the value is valid. False means that the value is invalid, or that the test cannot tell. */
 export type QuickCheck = (value: unknown) => boolean
 
-/** The number of valid primitives that are remembered per Schema with checks. */
+/** The maximum number of valid primitives cached per Schema with checks. */
 const MOST_REMEMBERED = 4_096
 
 const never: QuickCheck = () => false
 
-/** Asks Effect, once per primitive or immutable value. */
+/** Falls back to Effect's decoder, and caches successes for primitives and immutable values. */
 const decoded = (ast: SchemaAST.AST): QuickCheck => {
   const decode = Schema.decodeUnknownResult(Schema.make<Schema.Codec<unknown>>(ast), { onExcessProperty: "error" })
   const valid = new Set<unknown>()
@@ -27,14 +27,14 @@ const decoded = (ast: SchemaAST.AST): QuickCheck => {
     try {
       return Result.isSuccess(decode(value))
     } catch {
-      // A user's check may throw on a value of another member of a union, which Effect would not have shown it.
+      // A user's check may throw on a value of another union member, which Effect would never pass to it.
       return false
     }
   }
   const checkObject = remembered(check)
   return (value) => {
     if (typeof value === "object" && value !== null) return checkObject(value)
-    // A set takes -0 for 0, and a check need not.
+    // A `Set` treats -0 as 0, but a check may distinguish them.
     if (Object.is(value, -0)) return check(value)
     if (valid.has(value)) return true
     const isValid = check(value)
@@ -108,7 +108,7 @@ const unionCheck = (ast: SchemaAST.Union): QuickCheck => {
   }
 }
 
-/** Whether a node is no more than its structure. */
+/** Whether a node has neither checks nor an encoding. */
 const isBare = (ast: SchemaAST.AST): boolean =>
   ast.checks === undefined && ast.encoding === undefined &&
   (!("encodingChecks" in ast) || ast.encodingChecks === undefined)
@@ -142,7 +142,7 @@ const compiled = (ast: SchemaAST.AST): QuickCheck => {
   }
 }
 
-/** Schemas share nodes, such as that of a log entry, and so do their tests and the marks that these leave. */
+/** One test per AST node, so Schemas that share a node (such as a log entry) also share its cached results. */
 const checks = new WeakMap<SchemaAST.AST, QuickCheck>()
 
 const checkOf = (ast: SchemaAST.AST): QuickCheck => {

@@ -23,7 +23,7 @@ export interface Leaf {
 
 type Fields = { readonly [name: string]: unknown }
 
-/** The fields that a record or a struct has, of a variable of any kind. */
+/** The properties of record and struct domains, for inspecting a variable of unknown kind. */
 interface Composite {
   readonly kind?: unknown
   readonly keys: ReadonlyArray<string | number>

@@ -8,7 +8,7 @@ import type { DidYouMean, Missing } from "./missing-name.ts"
 import type { Sequence } from "./sequence.ts"
 import type { BagOf, FiniteSet, ListOf, RecordOf, SetOf, SetUpdate, StructOf, Update, Value } from "./variable.ts"
 
-/** The key of `V` that is written `k` in an update: a number may be written as a string, a computed key is any. */
+/** The keys of `V` that the key `k` of an update denotes. A numeric key may be a string; a computed key denotes all. */
 type KeyWritten<V, k> = string extends k ? keyof V
   : number extends k ? keyof V
   : { readonly [name in keyof V]: k extends name | `${name & (string | number)}` ? name : never }[keyof V]
@@ -43,8 +43,8 @@ export type Exact<V, R> =
   }
 
 /**
- * What is expected of `R` for a `D`. Of a value, or of an object with its keys, the compiler says in a line what is wrong. Of what a set
- * gains or loses, and behind a computed key, it would say it in many, so it gets a sentence.
+ * The expected type of the update `R` for the domain `D`. The compiler's own error is one line for plain values and
+ * literal keys. For set updates and computed keys it is long, so the type becomes a one-line message instead.
  */
 type Told<D, R, k> = [R] extends [ExactOf<D, R>] ? ExactOf<D, R>
   : [R] extends [(...args: any) => unknown] ? ExactOf<D, R>
@@ -54,20 +54,20 @@ type Told<D, R, k> = [R] extends [ExactOf<D, R>] ? ExactOf<D, R>
 
 type Or<Expected, Sentence> = [Exclude<Sentence, Vague>] extends [never] ? Expected : Sentence
 
-/** A sentence that says where something is wrong, and not what. */
+/** The fallback message, which gives the path of an error but not its cause. */
 type Vague = `${string} cannot be this`
 
-/** The elements that a change of a set, or a whole list, mentions. */
+/** The element type of a set update or a list. */
 type Mentioned<R> = R extends Iterable<infer A> ? A
   : R extends { readonly [change in "add" | "remove"]?: ReadonlyArray<infer A> } ? A
   : R
 
-/** What is wrong with a word or a number, where an `A` is expected. */
+/** The error message for a literal that is not an `A`. */
 type WrongLiteral<A, R, Path extends string> = R extends A ? never
   : R extends string | number | boolean ? `${Path} cannot be ${R}${DidYouMean<A, R>}`
   : never
 
-/** What is wrong with `R`, where an `A` is expected. */
+/** The error message for an `R` that is not an `A`. */
 type WrongValue<A, R, Path extends string> = R extends A ? never
   : R extends string | number | boolean ? WrongLiteral<A, R, Path>
   : R extends ReadonlyArray<infer Item> ?
@@ -79,19 +79,22 @@ type WrongValue<A, R, Path extends string> = R extends A ? never
   : A extends object ? WrongFields<A, R, Path>[keyof R] | Lacking<A, R, Path>
   : never
 
-/** What `R` lacks of an `A`: what has another name in it is not lacking. */
+/**
+ * Error messages for the required fields that `R` lacks. Suppressed if it has an unknown field, which is probably a
+ * typo.
+ */
 type Lacking<A, R, Path extends string> = [Exclude<keyof R, keyof A>] extends [never] ? {
     readonly [k in keyof A]-?: k extends keyof R ? never : {} extends Pick<A, k> ? never : `${Path} lacks ${k & string}`
   }[keyof A]
   : never
 
-/** What is wrong with each field of `R`, where an `A` is expected. */
+/** The error message for each field of `R` that does not match `A`. */
 type WrongFields<A, R, Path extends string> = {
   readonly [k in keyof R]: k extends keyof A ? WrongLiteral<A[k], R[k], `${Path}.${k & string}`>
     : Missing<keyof A, k, unknown>
 }
 
-/** The sentence, if there is one. */
+/** The specific message, or else the fallback. */
 type OrElse<Path extends string, Sentence> = [Sentence] extends [never] ? `${Path} cannot be this` : Sentence
 
 type WrongIn<D, R, Path extends string> = D extends RecordOf<infer K, infer E>
@@ -100,20 +103,20 @@ type WrongIn<D, R, Path extends string> = D extends RecordOf<infer K, infer E>
   : D extends SetOf<infer A> | BagOf<infer A> | ListOf<infer A> ? WrongValue<A, Mentioned<R>, Path>
   : WrongValue<Value<D>, R, Path>
 
-/** The path to a key. Of one that is computed nobody knows which it is. */
+/** Appends a key to a path. A computed key is unknown, so it is omitted. */
 type Below<Path extends string, k extends string | number> = string extends k ? Path
   : number extends k ? Path
   : Path extends "" ? `${k}`
   : `${Path}.${k}`
 
-/** What is wrong with an update, in a sentence for each key. */
+/** The error message for each invalid key of an update. */
 type Wrong<V, R, Path extends string = ""> = {
   readonly [k in keyof R & (string | number)]: [KeyWritten<V, k>] extends [never] ? Missing<keyof V, k, unknown>
     : R[k] extends ExactOf<V[KeyWritten<V, k>], R[k]> ? never
     : OrElse<Below<Path, k>, WrongIn<V[KeyWritten<V, k>], R[k], Below<Path, k>>>
 }
 
-/** What a function of the state may return that is no update: nothing, if the action is not enabled, or several. */
+/** The results of an action other than a single update: a sequence, or `false` or `undefined` if it is disabled. */
 type Other<V> = Sequence<V> | false | undefined
 
 /**
@@ -137,5 +140,5 @@ export type Returned<V, R> = [Exclude<R, Other<V>>] extends [Exact<V, Exclude<R,
     R extends Other<V> ? R : R extends Exact<V, R> ? R : OrElse<"it", Wrong<V, R>[keyof R & (string | number)]>
   >
 
-/** Whether a type is no union. */
+/** Whether a type is not a union. */
 type IsOne<R, All = R> = R extends unknown ? [All] extends [R] ? true : false : never

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { refuseForeign } from "./foreign-schema.ts"
 
-/** Under this key a list of samples has the Schema for which they stand. */
+/** The key under which an array of samples stores the Schema that they represent. */
 const DOMAIN = Symbol("the domain of the samples")
 
 /**

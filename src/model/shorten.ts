@@ -27,7 +27,7 @@ export function* trialsOf<A>(
         isShorter = true
       }
     }
-    // With less left, what could not be left out before may be now.
+    // A removal may make other items removable, so repeat at size 1 until nothing changes.
     if (size > 1) size = Math.ceil(size / 2)
     else if (!isShorter) size = 0
   }

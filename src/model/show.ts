@@ -6,7 +6,7 @@
 import { Formatter } from "effect"
 import { isView } from "./view.ts"
 
-/** What is longer than this is cut: a message is for reading. */
+/** Longer text is truncated, to keep messages readable. */
 const LONG = 2_000
 
 /** Formats any value on one line. It never throws, even for a Proxy or a deeply nested value. */

@@ -18,7 +18,7 @@ import type { BagOf, ListOf, SetOf, Variable, Variables } from "./variable.ts"
 /** A domain with more values than this is not enumerated: its values are interned as they appear. */
 const ENUMERATED = 1_024
 
-/** So many values are listed in an error. */
+/** The maximum number of values listed in an error message. */
 const FEW = 12
 
 /** A part of the state that is read and written as a whole. */
@@ -47,7 +47,7 @@ export interface Slot {
   readonly original?: readonly [slot: string, field: string]
 }
 
-/** The values of a domain, in words. */
+/** Describes the values of a domain for an error message. */
 const list = (values: ReadonlyArray<unknown>): string =>
   values.length === 0
     ? "it has no values"
@@ -67,7 +67,7 @@ const exactly = (of: ReadonlyArray<unknown>, objection: Objection = () => undefi
     contains: (value) => members.has(encode(value)),
     expected: (value) => {
       const said = of.length <= FEW ? undefined : objection(value)
-      // It says more than the list where it leads to a part of the value.
+      // Prefer the Schema's message if it has the path to the invalid part.
       return said?.includes(" at [") === true ? said : list(of)
     },
     instances: knownInstances,
@@ -75,7 +75,7 @@ const exactly = (of: ReadonlyArray<unknown>, objection: Objection = () => undefi
   }
 }
 
-/** The values of a list, each once. */
+/** The distinct values of an array. An encoding error names the variable. */
 const listed = (of: ReadonlyArray<unknown>, variable: string): ReadonlyArray<unknown> => {
   try {
     return enumerate(of, variable)
@@ -90,7 +90,8 @@ const described = (schema: Schema.Schema<unknown>): Domain => {
   const objection = objectionOf(schema)
   const known = values(schema)
   const instances = { instances: instancesOf(schema), revival: revivalOf(schema) }
-  // A Schema may take more than `values` lists (`Struct({})` and `Void` take anything), but a field has room for those only.
+  // A Schema may accept more than `values` lists (`Struct({})` and `Void` accept anything), but the bit field can hold
+  // only the listed values.
   if (Result.isSuccess(known)) return { ...exactly(known.success, objection), ...instances }
   const contains = (value: unknown) => objection(value) === undefined
   return {
@@ -101,7 +102,7 @@ const described = (schema: Schema.Schema<unknown>): Domain => {
   }
 }
 
-/** What is known of Schemas: a record has one for all its keys, and to make thousands of instances takes its time. */
+/** Caches domains by Schema: all keys of a record share one, and constructing thousands of instances is slow. */
 const domains = new WeakMap<Schema.Schema<unknown>, Domain>()
 
 const domain = (of: Schema.Schema<unknown> | ReadonlyArray<unknown>, variable: string): Domain => {
@@ -112,7 +113,7 @@ const domain = (of: Schema.Schema<unknown> | ReadonlyArray<unknown>, variable: s
   return known
 }
 
-/** What may be at a place of a list: nothing, or an item. */
+/** The domain of one index of a list: `[]` or `[item]`. */
 const placed = (item: Domain): Domain => ({
   values: item.values && [[], ...item.values.map((value) => [value])],
   contains: (held) => Array.isArray(held) && held.every(item.contains),
@@ -121,7 +122,7 @@ const placed = (item: Domain): Domain => ({
   revival: item.revival,
 })
 
-/** The slots of a list: of its length, and of each place. */
+/** The slots of a list: one for its length, and one per index. */
 const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: string): ReadonlyArray<Slot> => {
   if (!Array.isArray(items)) {
     if (!Schema.isSchema(items)) {

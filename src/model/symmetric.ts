@@ -9,7 +9,7 @@ import { InvalidDefinition } from "./errors.ts"
 import { show } from "./show.ts"
 import type { Variable, Variables } from "./variable.ts"
 
-/** The lists that were declared. */
+/** The arrays that `symmetric` has returned. */
 const declared = new WeakSet<object>()
 
 /**
@@ -82,7 +82,7 @@ export const symmetricIn = (
     for (const part of [elements, items, keys, of]) if (part !== undefined) look(part)
     if (isRecord(fields)) { for (const field of Object.values(fields)) look(field as Variable) }
   }
-  // Who has given none is told so when the model is compiled.
+  // Missing variables are reported later, when the model is compiled.
   Object.values(variables ?? {}).forEach(look)
   for (const some of parameters) Object.values(some).forEach(look)
   return [...found]

@@ -25,7 +25,7 @@ export interface TraceStep<S = PlainState> {
   readonly parameters: { readonly [name: string]: unknown }
   /** The state reached. */
   readonly state: S
-  /** The values of the expressions that were requested for display, by name. Absent if there are none. */
+  /** The values of the expressions that were requested for display, by name. Absent if none were requested. */
   readonly shown?: { readonly [name: string]: unknown }
 }
 

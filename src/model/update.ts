@@ -21,7 +21,7 @@ export type Update = {
   readonly [FAULT]?: true
 }
 
-/** The variables of a system that are sets or bags: of these an update says what is added and what is removed. */
+/** The set and bag variables of a system, whose updates are additions and removals. */
 const MEMBERS: ReadonlySet<string> = new Set(["network", "timers", "replies", "broken", "unforced", "yet to arrive"])
 
 type Change = { readonly add?: ReadonlyArray<unknown>; readonly remove?: ReadonlyArray<unknown> }
@@ -31,7 +31,7 @@ const both = (one: Change, other: Change): Change => ({
   remove: [...one.remove ?? [], ...other.remove ?? []],
 })
 
-/** Whether a set has what is put into it already, and nothing of what is only taken out. */
+/** Whether a change leaves a set as it is. */
 const isKept = (members: FiniteSet<unknown>, { add = [], remove = [] }: Change): boolean =>
   add.every((element) => members.has(element)) &&
   remove.every((element) => !members.has(element) || add.some((added) => encode(added) === encode(element)))

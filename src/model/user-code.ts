@@ -6,17 +6,20 @@
 import { Cause } from "effect"
 import { isModelError } from "./errors.ts"
 
-/** One frame of a stack: ` at f (file:///a/b.ts:1:2)`, or without a function. A loader may have put a query behind the path. */
+/**
+ * Matches a stack frame such as ` at f (file:///a/b.ts:1:2)`. The function is optional, and a loader may append a
+ * query.
+ */
 const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/
 
 const pathOf = (location: string): string =>
   location.startsWith("file://") ? decodeURIComponent(new URL(location).pathname) : location
 
-/** A bundler that makes one script of everything knows no such place: then nothing is in these folders. */
+/** A single-script bundle has no `import.meta.url`; then no path matches the folders below. */
 const here = import.meta.url ?? "bundled:///"
 const folder = (path: string): string => pathOf(new URL(path, here).href)
 
-/** The folders of the languages and of the engine, be they sources or compiled. Protocols and suites are models like any other. */
+/** The folders of the languages and the engine, as sources or compiled. Protocols and suites count as user code. */
 const languages = ["./", "../history/", "../system/"].map(folder)
 const [engine, suites] = [folder("../../model-check/"), folder("../../model-check/suites/")]
 
@@ -27,7 +30,7 @@ const isOurs = (path: string): boolean =>
 export const firstThrown = (thrown: unknown): unknown =>
   thrown instanceof Error && Cause.isCause(thrown.cause) ? firstThrown(Cause.squash(thrown.cause)) : thrown
 
-/** The places on the stack of what was thrown that belong to no package, the innermost first. */
+/** The stack frames of an exception that are outside `node_modules`, innermost first. */
 const places = function*(thrown: unknown): Generator<{ readonly path: string; readonly place: string }> {
   const cause = firstThrown(thrown)
   if (!(cause instanceof Error) || typeof cause.stack !== "string") return

@@ -62,7 +62,7 @@ export interface BagOf<A> {
   readonly elements: Schema.Schema<A> | ReadonlyArray<A>
 }
 
-/** No list has more places than this, each of which is a small variable. */
+/** The limit on a list's capacity, since each index is a separate slot. */
 const MOST_ITEMS = 65_536
 
 /**
@@ -92,7 +92,7 @@ export type Variable =
   | BagOf<any>
   | ListOf<any>
 
-/** A value of a domain that is written as a whole: one of a list, or what a Schema describes. */
+/** The value type of an atomic domain: an array of values, or a Schema. */
 type Single<D> = D extends ReadonlyArray<infer A> ? A
   : D extends { readonly Type: infer T } ? T
   : never
@@ -275,7 +275,9 @@ export type UpdateOf<D> = D extends RecordOf<infer K, infer E>
  */
 export type Update<V> = { readonly [name in keyof V as Own<name>]?: UpdateOf<V[name]> } & {}
 
-/** A name that an object has only where it was given: to TypeScript, `{}` has a `valueOf`. Of the others, {@link Exact} knows. */
+/**
+ * Excludes the keys of `Object.prototype`, since TypeScript sees a `valueOf` even in `{}`. {@link Exact} checks those.
+ */
 type Own<name> = Exclude<name, keyof typeof Object.prototype>
 
 /**

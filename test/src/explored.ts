@@ -1,5 +1,5 @@
 /**
- * What the checker finds in a small system, for tests that know it by hand.
+ * Explores small systems, for tests whose expected states and steps are known.
  *
  * @module
  */
@@ -15,19 +15,19 @@ export const distinct = (model: Model<any>): number => {
   return search.report().distinct
 }
 
-/** What a model's states look like, each by a text, without repetition and sorted. */
+/** The distinct projections of a model's reachable states, as sorted strings. */
 export const seen = (model: Model<any>, look: (state: any) => unknown): ReadonlyArray<string> => {
   const { states } = explore(model, 10_000)
   return [...new Set(states.map((state) => String(look(state))))].toSorted()
 }
 
-/** All steps of a model that can be taken, as text, without repetition and sorted. */
+/** The distinct steps that a model can take, as sorted strings. */
 export const steps = (model: Model<any>): ReadonlyArray<string> => {
   const { edges } = explore(model, 10_000)
   return [...new Set(edges.map(({ action, parameters }) => showAction(action, parameters)))].toSorted()
 }
 
-/** The names of the actions that are enabled in the states that a predicate is true of. */
+/** The names of the actions that are enabled in some state that satisfies the predicate. */
 export const enabledWhere = (model: Model<any>, holds: (state: any) => boolean): ReadonlyArray<string> => {
   const { edges, states } = explore(model, 10_000)
   return [...new Set(edges.filter(({ from }) => holds(states[from])).map(({ action }) => action))].toSorted()

@@ -1,6 +1,6 @@
 /**
- * A system driven by hand, as a user's own program would: a table of states and the messages on their way. The test decides what happens next,
- * and asks what it has cost.
+ * Runs a system step by step, as a user's program would, with a table of states and a list of in-flight messages. The
+ * test chooses each event, and can then inspect the costs.
  *
  * @module
  */
@@ -8,16 +8,16 @@ import { type Envelope, type Fields, type Processes, react, recovered } from "..
 import { hasChanged } from "../../src/runtime/real-step.ts"
 import { type AnyProcess, type Command, type Event } from "../../src/system/process.ts"
 
-/** What a process has done that costs something. */
+/** The message and logging costs of one process. */
 interface Costs {
   readonly sent: number
-  /** How often it has written to its log. */
+  /** The number of log records written. */
   readonly records: number
-  /** How often it has waited until that was on the disk. */
+  /** The number of forced (fsynced) log writes. */
   readonly forced: number
 }
 
-/** How many messages, and how many forced writes, came one after the other before something. */
+/** The message delays and forced writes on the critical path to an event. */
 interface Delays {
   readonly rounds: number
   readonly forced: number
@@ -26,23 +26,26 @@ interface Delays {
 const FREE: Costs = { sent: 0, records: 0, forced: 0 }
 const AT_ONCE: Delays = { rounds: 0, forced: 0 }
 
-/** A run of a system, nothing of which happens by itself. */
+/** A run of a system in which the test triggers every event. */
 export class HandDriven {
   readonly states = new Map<string, any>()
   readonly replies: Array<{ readonly from: string; readonly value: unknown }> = []
   /** Timers that are set, as `owner: timer`. */
   readonly timers = new Set<string>()
-  /** After how many ticks each timer fires, as it was set last. */
+  /** The duration in ticks with which each timer was last set. */
   readonly after = new Map<string, number>()
   inTransit: Array<Envelope> = []
-  /** What came before the last reply, and how many writes all processes together had forced by the first one. */
+  /**
+   * The critical path to the last reply. `untilReply` is for the first reply, and counts the forced writes of all
+   * processes.
+   */
   beforeReply: Delays = AT_ONCE
   untilReply: Delays | undefined
-  /** How many messages, one after the other, it took at most. */
+  /** The length of the longest causal chain of messages. */
   rounds = 0
   readonly #processes: ReadonlyMap<string, AnyProcess>
   readonly #costs = new Map<string, Costs>()
-  /** What came before that which each process does next, and before each message was sent. */
+  /** The critical path to each process's next step, and to each message. */
   readonly #before = new Map<string, Delays>()
   readonly #beforeSent = new WeakMap<Envelope, Delays>()
 
@@ -54,32 +57,32 @@ export class HandDriven {
     }
   }
 
-  /** What the processes have replied. */
+  /** The values of all replies. */
   get answers(): ReadonlyArray<unknown> {
     return this.replies.map(({ value }) => value)
   }
 
-  /** How many messages were sent, those that are lost included. */
+  /** The number of messages sent, including lost ones. */
   get sent(): number {
     return this.#sum("sent")
   }
 
-  /** What a process has spent. */
+  /** The costs of a process so far. */
   costs(name: string): Costs {
     return this.#costs.get(name) ?? FREE
   }
 
-  /** How many writes these have forced; all, unless given. */
+  /** The number of forced writes of these processes; of all by default. */
   forced(names: Iterable<string> = this.states.keys()): number {
     return this.#sum("forced", names)
   }
 
-  /** How many writes were forced, one after the other, before what a process does next. */
+  /** The number of forced writes on the critical path to a process's next step. */
   forcedBefore(name: string): number {
     return this.#delays(name).forced
   }
 
-  /** Counts from now on. What is on its way is lost. */
+  /** Resets the costs, and drops all in-flight messages. */
   countAnew(): void {
     this.inTransit = []
     this.rounds = 0
@@ -87,7 +90,7 @@ export class HandDriven {
     this.#before.clear()
   }
 
-  /** Something happens to a process. Whether it does anything about it. */
+  /** Applies an event to a process. Returns whether the process took a step. */
   happens(name: string, event: Event, from = name): boolean {
     const process = this.#processes.get(name) as AnyProcess
     const before = this.states.get(name)
@@ -107,12 +110,12 @@ export class HandDriven {
     return this.happens(name, { _tag: "Input", input: "vote", args: { yes } })
   }
 
-  /** A timer fires, if it is set. Whether its owner does anything about it. */
+  /** Fires a timer, if it is set. Returns whether its process took a step. */
   timeout(name: string, timer: string): boolean {
     return this.timers.delete(`${name}: ${timer}`) && this.happens(name, { _tag: "Timer", timer })
   }
 
-  /** A process loses what is volatile, and its timers. */
+  /** Discards the volatile state and the timers of a process. */
   crash(name: string): void {
     this.states.set(name, recovered(this.#processes.get(name) as AnyProcess, this.states.get(name)))
     for (const timer of this.timers) if (timer.startsWith(`${name}: `)) this.timers.delete(timer)
@@ -122,7 +125,7 @@ export class HandDriven {
     return this.happens(name, { _tag: "Restart" })
   }
 
-  /** All messages on their way arrive, apart from those that are lost. What they lead to is on its way then. */
+  /** Delivers one round: every in-flight message that is not lost. Messages sent in response stay in flight. */
   deliver(isLost: (envelope: Envelope) => boolean = () => false): void {
     for (const envelope of this.inTransit.splice(0)) {
       if (isLost(envelope)) continue
@@ -136,14 +139,17 @@ export class HandDriven {
     }
   }
 
-  /** Delivers until nothing is on its way, or until the condition is met; gives the number of message delays. */
+  /** Delivers until no message is in flight or the condition holds. Returns the number of message delays. */
   settle(isDone: () => boolean = () => false): number {
     let delays = 0
     for (; this.inTransit.length > 0 && !isDone(); delays++) this.deliver()
     return delays
   }
 
-  /** All messages arrive, and all that they lead to, apart from those that are lost: to or from some processes, or as a function says. */
+  /**
+   * Delivers until no message is in flight. Drops those to or from the processes in `lost`, or those that match it as a
+   * predicate.
+   */
   deliverAll(lost: ReadonlyArray<string> | ((envelope: Envelope) => boolean) = []): void {
     const isLost = typeof lost === "function"
       ? lost

@@ -19,7 +19,7 @@ const lease = { duration: 3, renewDeadline: 1, retryPeriod: 1, timeout: 3, judge
 const uncertain = { vote: "yes", decision: "none", decisionRequests: 2 }
 const decided = [{ decision: "committed" }, { decision: "aborted" }, { decisionRequests: 1 }]
 
-/** A process, what makes its tries used up, and what each makes that untrue. */
+/** A process, the state fields in which its retries are exhausted, and changes that each make that false. */
 const cases: { readonly [who: string]: readonly [AnyProcess, object, ReadonlyArray<object>] } = {
   "a participant of two-phase commit": [
     twoPhaseParticipant("c", [], 2),
@@ -69,12 +69,12 @@ const cases: { readonly [who: string]: readonly [AnyProcess, object, ReadonlyArr
   ],
 }
 
-it.each(Object.entries(cases))("%s says when it has used up its tries", (_, [{ exhausted, start }, used, others]) => {
+it.each(Object.entries(cases))("%s reports when its retries are exhausted", (_, [{ exhausted, start }, used, others]) => {
   expect(exhausted?.({ ...start.state, ...used })).toBe(true)
   for (const other of others) expect(exhausted?.({ ...start.state, ...used, ...other })).toBe(false)
 })
 
-it("a server of Multi-Paxos that is never to lead lacks no tries", () => {
+it("a Multi-Paxos server that never leads is not exhausted", () => {
   const { exhausted, start } = multiPaxosServer({ self: "s1", quorums, object: register(0), rounds: 0 })
   expect(exhausted?.(start.state)).toBe(false)
 })

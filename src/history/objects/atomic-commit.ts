@@ -94,7 +94,7 @@ export const atomicCommit = (
           state[same].includes(participant) ? state : { ...state, [same]: [...state[same], participant].toSorted() },
         ]
       }
-      // Of a decision that nobody was told, nothing follows.
+      // A `Decide` without a result constrains nothing.
       if (answer?.result._tag !== "DecideOk") return [state]
       const { committed } = answer.result
       const isAllowed = state.committed === null

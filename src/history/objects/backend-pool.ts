@@ -71,7 +71,7 @@ export const backendPool = (
     operations: BackendPoolOperation.cases,
     results: BackendPoolResult.cases,
     known: healthy,
-    // Who was ever said to be healthy, or not, is known.
+    // `SetHealth` introduces a backend; `Choose` only refers to one.
     named: (operation: BackendPoolOperation, result: BackendPoolResult | undefined) =>
       operation._tag === "SetHealth"
         ? { name: operation.backend, isNew: true }

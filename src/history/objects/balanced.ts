@@ -97,7 +97,7 @@ export interface BalancedState<S> {
   readonly back: ReadonlyArray<string>
 }
 
-/** All selections of some names, first the one with none of them. */
+/** All subsets of the names, starting with the empty one. */
 const selections = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   names.reduce<ReadonlyArray<ReadonlyArray<string>>>(
     (some, name) => some.concat(some.map((names) => [...names, name])),
@@ -147,7 +147,7 @@ export const balanced = <S, C>(
 ): NondeterministicObject<BalancedState<S>, BalancedOperation, BalancedResult> => {
   const backends = Object.entries(weights).map(([name, weight]) => ({ name, weight }))
   type Served = { readonly state: S; readonly backend: string | null }
-  /** All that may come of a request: where a backend has failed, the others may be tried. */
+  /** The possible outcomes of a request, including retries after a failed backend was chosen. */
   const served = (state: S, request: ChoosingRequest, failed: ReadonlyArray<string>): ReadonlyArray<Served> => {
     const chances = request.candidates.some(({ weight }) => weight > 0) ? balancer.chances(state, request) : []
     if (chances.length === 0) return [{ state, backend: null }]
@@ -160,7 +160,7 @@ export const balanced = <S, C>(
       return [{ state: released, backend: null }, ...served(released, { ...request, candidates }, failed)]
     })
   }
-  /** All that may come of a request, whatever the balancer knows of those that have failed. */
+  /** The possible outcomes of a request, for every view that the balancer may have of backend health. */
   const chosen = (state: BalancedState<S>, { key = "" }: typeof BalancedOperation.cases.Choose.Type) => {
     const { back, failed } = state
     const doubtful = [...failed, ...back]

@@ -39,7 +39,7 @@ export const GrowOnlySetResult = Schema.TaggedUnion({
  */
 export type GrowOnlySetResult = typeof GrowOnlySetResult.Type
 
-/** The encodings of some values, in order, each once. */
+/** The sorted, distinct encodings of the values. */
 const encodings = (values: ReadonlyArray<unknown>): ReadonlyArray<string> =>
   [...new Set(values.map((value) => encode(value)))].toSorted()
 

@@ -53,7 +53,7 @@ export const independentObjects = <S, Operation, Result>(
 {
   const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>
     Object.hasOwn(states, object) ? states[object] as S : one.initial
-  /** An object that is as it was at first has no state here, so that a question changes nothing. */
+  /** Adds no entry for an object in its initial state, so that queries leave the combined state unchanged. */
   const withState = (states: ObjectStates<S>, { object }: OnObject<Operation>, state: S): ObjectStates<S> =>
     !Object.hasOwn(states, object) && encode(state) === encode(one.initial) ? states : { ...states, [object]: state }
   const { isQuery, part } = one

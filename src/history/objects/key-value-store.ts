@@ -47,7 +47,7 @@ export const KeyValueResult = Schema.TaggedUnion({
  */
 export type KeyValueResult = typeof KeyValueResult.Type
 
-/** What a value is, once a text is appended. */
+/** Converts a stored value to the string that `Append` extends. */
 const textOf = (value: unknown): string => `${value ?? ""}`
 
 /**

@@ -89,16 +89,17 @@ export interface LeasedState<S> {
 
 const isExtension = (operation: { readonly _tag: string }): operation is LeaseOperation => operation._tag === "Extend"
 
-/** Where the time does not matter. */
+/** The default interval, which does not constrain the time. */
 const EVER: During = { from: -Infinity, until: Infinity }
 
 /**
  * Turns the specification of a lock into that of a lease (a lock with a TTL). Once the lease has run out, the lock of a
  * paused, partitioned or crashed client may go to another; any earlier is a violation.
  *
- * An owner whose lease has expired may get `unlocked: false` from `Unlock`, or may still unlock successfully if nobody
- * else has acquired the lock. Affecting another owner's lock is a violation, as with any lock. `Extend` renews the
- * lease. If a library renews in the background, record those renewals; otherwise a premature takeover goes undetected.
+ * An owner whose lease has expired may get `unlocked: false` from `Unlock`, or may still unlock successfully if no
+ * other client has acquired the lock. Affecting another owner's lock is a violation, as with any lock. `Extend` renews
+ * the lease. If a library renews in the background, record those renewals; otherwise a premature takeover goes
+ * undetected.
  *
  * The history needs real timestamps. Record it with `recorded(leased(…), …)`, or with
  * `new HistoryRecorder({ clock: () => performance.now() })`.
@@ -147,7 +148,7 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     throw new InvalidDefinition({ reason: "this object has several parts; lease each lock separately" })
   }
   const lasts = Math.floor(1_000 * milliseconds)
-  /** What an operation makes of the lock, and whether that begins the lease anew. */
+  /** The lock states that an operation can lead to, each with whether the lease restarts. */
   const changed = (
     lock: S,
     operation: Operation | LeaseOperation,
@@ -170,10 +171,10 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     },
     timed: { ...(unit !== undefined && { unit }) },
     step: (state, operation, answer, { from, until } = EVER) => {
-      /** What comes of it at a time when the lock is so. */
+      /** The successor states if the operation takes effect on `lock` at `time`. */
       const at = (time: number, lock: S): ReadonlyArray<LeasedState<S>> =>
         time > Math.ceil(1_000 * until) ? [] : changed(lock, operation, answer).map(([next, isAnew]) => {
-          // Whether somebody asked in vain, and was told nothing, is all the same.
+          // A pending operation without effect must not advance the clock: it may never have happened.
           if (answer === undefined && next === lock && !isAnew) return state
           const isOwned = owned.by(next) !== null
           return { lock: next, now: time, until: isAnew && isOwned ? time + lasts : isOwned ? state.until : -Infinity }

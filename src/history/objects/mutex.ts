@@ -94,7 +94,7 @@ export const mutex = (
         const isRelease = _tag === "Unlock"
         if (answer === undefined) return { _tag: isRelease ? "Left" : "Asked", owner }
         const { result } = answer
-        // What is no answer to this is never given.
+        // The fast path does not handle a result with the wrong tag.
         if (result?._tag !== `${_tag}Ok`) return undefined
         if (result._tag === "UnlockOk") {
           return { _tag: result.unlocked === undefined ? "Left" : result.unlocked ? "Unlocked" : "NotHeld", owner }

@@ -8,21 +8,21 @@ import { InvalidDefinition } from "../../model/errors.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { withWords, type Words, wordsOf } from "../words.ts"
 
-/** An object of either kind. */
+/** A deterministic or nondeterministic specification. */
 type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
 
-/** What an object is asked. */
+/** The operation type of a specification. */
 type OperationOf<O> = O extends NondeterministicObject<any, infer Operation, any> ? Operation
   : O extends SequentialObject<any, infer Operation, any> ? Operation
   : never
 
-/** What an object answers. */
+/** The result type of a specification. */
 type ResultOf<O> = O extends NondeterministicObject<any, any, infer Result> ? Result
   : O extends SequentialObject<any, any, infer Result> ? Result
   : never
 
 /**
- * The name and state of one of the objects that are {@link usedTogether}; `null` until it is changed.
+ * The name and state of one of the {@link usedTogether}; `null` until it is changed.
  *
  * @category Combining specifications
  */

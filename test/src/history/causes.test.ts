@@ -10,10 +10,10 @@ import { inFull, models, replay } from "../../replay.ts"
 const step = fc.record({
   process: fc.nat(3),
   key: fc.constantFrom("x", "y"),
-  /** It writes, without an answer if this is 0, or reads what was written there so many writes ago. */
+  /** A write (pending if 0), or `undefined` for a read of the value written `age` writes ago. */
   writes: fc.option(fc.nat(3), { nil: undefined }),
   age: fc.nat(3),
-  /** Rarely, the value is one that was written before. */
+  /** Rarely, a write repeats the previous value. */
   isOld: fc.nat(9).map((n) => n === 0),
 })
 
@@ -32,7 +32,7 @@ const threads = fc.array(step, { minLength: 5, maxLength: 12, size: "max" }).map
   return threads
 })
 
-it("writes can reach all replicas if the search finds out how, and the order respects their causes", () => {
+it("agrees with the causal search, and orders every completed operation exactly once", () => {
   let [yes, no, nobody] = [0, 0, 0]
   fc.assert(
     fc.property(threads, (threads) => {
@@ -80,7 +80,7 @@ it.each([
     right: [get("x", "2"), get("y", "1")],
     wrong: [get("x", "2"), get("y", "2")],
   },
-])("$name, in whatever order the processes are looked at", ({ right, threads, wrong }) => {
+])("$name, for every order of the processes", ({ right, threads, wrong }) => {
   const last = threads.length - 1
   for (const [what, more] of [["order", right], ["wrong", wrong]] as const) {
     const whole = threads.with(last, [...threads[last] ?? [], ...more])

@@ -14,12 +14,12 @@ import {
 } from "../../../src/index.ts"
 import { inFull, models, replay } from "../../replay.ts"
 
-/** What a client does next: it invokes an operation, or is answered. */
+/** An invocation or a response. */
 type Event =
   | { readonly client: string; readonly invokes: RegisterOperation }
   | { readonly client: string; readonly result: unknown }
 
-/** An operation as an interval: when it was invoked, and when it was answered, if ever. */
+/** An operation with its invocation time and its response time (`Infinity` while pending). */
 interface Interval {
   readonly client: string
   readonly operation: RegisterOperation
@@ -35,7 +35,7 @@ const operation = fc.oneof(
   fc.constant<RegisterOperation>({ _tag: "Read" }),
   value.map((value): RegisterOperation => ({ _tag: "Write", value })),
 )
-/** Answers are of the kind that was asked for, where anything was asked. */
+/** Random events. Each response has the tag that matches the client's pending operation, if any. */
 const events = fc.array(
   fc.record({ client, isAnswer: fc.boolean(), operation, value }),
   { maxLength: 10 },
@@ -64,7 +64,7 @@ const historyOf = (events: ReadonlyArray<Event>): History =>
 const intervalsOf = (events: ReadonlyArray<Event>): ReadonlyArray<Interval> => {
   const all: Array<Interval> = []
   events.forEach((event, at) => {
-    // Who invokes another one before the answer has given up the former: only the last one can be answered.
+    // A new invocation abandons the pending one, so only the latest can get a response.
     const last = all.findLast(({ client }) => client === event.client)
     if ("invokes" in event) all.push({ client: event.client, operation: event.invokes, from: at, to: Infinity })
     else if (last?.to === Infinity) Object.assign(last, { to: at, result: event.result })
@@ -80,7 +80,10 @@ const permutations = <A>(items: ReadonlyArray<A>): ReadonlyArray<ReadonlyArray<A
 const subsets = <A>(items: ReadonlyArray<A>): ReadonlyArray<ReadonlyArray<A>> =>
   items.reduce<ReadonlyArray<ReadonlyArray<A>>>((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]])
 
-/** Whether some order of all answered and of some pending operations, in which none comes too early, gives the answers. */
+/**
+ * Brute force: whether an order of all completed and some pending operations respects `mustPrecede` and explains the
+ * results.
+ */
 const isExplained = (intervals: ReadonlyArray<Interval>, mustPrecede: (one: Interval, other: Interval) => boolean) => {
   const { apply, initial } = register(0)
   const answered = intervals.filter(({ to }) => to < Infinity)
@@ -98,8 +101,8 @@ const isExplained = (intervals: ReadonlyArray<Interval>, mustPrecede: (one: Inte
 
 const few = events.filter((events) => intervalsOf(events).length <= 6)
 
-describe("the search for a witness agrees with trying all orders", () => {
-  it("that keep real time: linearizability", () => {
+describe("the witness search", () => {
+  it("agrees with brute force on linearizability", () => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(few, (events) => {
@@ -113,7 +116,7 @@ describe("the search for a witness agrees with trying all orders", () => {
     expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
-  it("that keep the order of each client: sequential consistency", () => {
+  it("agrees with brute force on sequential consistency", () => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(few, (events) => {
@@ -130,7 +133,7 @@ describe("the search for a witness agrees with trying all orders", () => {
     expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
-  it("and what is linearizable is sequentially consistent, where nobody gives up", () => {
+  it("finds every linearizable history without abandoned operations sequentially consistent", () => {
     fc.assert(
       fc.property(events, (events) => {
         const history = historyOf(events)
@@ -147,7 +150,7 @@ describe("a history", () => {
   const write = { _tag: "Write", value: 1 } as const
   const read = { _tag: "Read" } as const
 
-  it("keeps no times: only what came before what", () => {
+  it("stores only the precedence of operations, not their times", () => {
     const one = invoked(invoked(emptyHistory, c1, write), c2, read)
     const other = invoked(invoked(emptyHistory, c2, read), c1, write)
     expect(encode(one)).toBe(encode(other))
@@ -157,7 +160,7 @@ describe("a history", () => {
     expect(later[c2]?.pending?.after).toEqual({ c1: 1 })
   })
 
-  it("is not changed by an answer that nobody waits for", () => {
+  it("ignores a response without a pending operation", () => {
     const history = invoked(emptyHistory, c1, write)
     expect(returned(history, c2, { _tag: "WriteOk" })).toBe(history)
     const answered = returned(history, c1, { _tag: "WriteOk" })
@@ -171,7 +174,7 @@ describe("a history", () => {
     expect(isSequentiallyConsistent(register(0), given)).toBe(false)
   })
 
-  it("lets an abandoned operation take effect after its own client's later ones only where real time counts", () => {
+  it("lets an abandoned operation follow its client's later ones under linearizability only", () => {
     const given = invoked(invoked(emptyHistory, c1, write), c1, { _tag: "Write", value: 2 })
     const late = returned(invoked(returned(given, c1, { _tag: "WriteOk" }), c1, read), c1, { _tag: "ReadOk", value: 1 })
     expect(isLinearizable(register(0), late)).toBe(true)
@@ -179,7 +182,7 @@ describe("a history", () => {
   })
 })
 
-it("each instance of an object with parts has a state of its own", () => {
+it("each partition of an object has its own state", () => {
   const proposed = returned(
     invoked(emptyHistory, "c1", { _tag: "Propose", instance: "i", value: 1 }),
     "c1",

@@ -6,13 +6,13 @@ import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { models, replay } from "../../replay.ts"
 
-/** What an owner asks for, mostly in turn, with the time between and the time that each takes. */
+/** One operation of an owner, with the pause before it and its duration. Acquires and releases mostly alternate. */
 const asked = fc.record({
   what: fc.constantFrom("Lock", "Lock", "TryLock"),
   isOther: fc.nat(15).map((chance) => chance === 0),
   isRefused: fc.nat(15).map((chance) => chance === 0),
   isAnswered: fc.nat(15).map((chance) => chance > 0),
-  /** Whether it is not said whether he had the lock. */
+  /** Whether the result of an unlock omits `unlocked`. */
   isQuiet: fc.boolean(),
   pause: fc.nat(8),
   lasts: fc.nat(4),
@@ -38,7 +38,7 @@ const entries = fc.array(fc.array(asked, { maxLength: 4 }), { maxLength: 3 }).ma
   })
 )
 
-it("a lock's history is put in order if the search finds an order, and what is wrong is so by itself", () => {
+it("the lock fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
   let [yes, no] = [0, 0]
   const isRight = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(mutex()), entries)
@@ -58,7 +58,7 @@ it("a lock's history is put in order if the search finds an order, and what is w
         return !isLinearizable && !isRight(known.map((entry) => [entry]))
       }
       yes++
-      // In this order each takes no time at all.
+      // The order must respect real time, and be a valid sequential history.
       const inOrder = found.order.map((index) => entries[index] as Entry)
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)

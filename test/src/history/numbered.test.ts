@@ -4,7 +4,7 @@ import { Numbered } from "../../../src/history/numbered.ts"
 import { encode } from "../../../src/index.ts"
 import { models, replay } from "../../replay.ts"
 
-/** The same value with the fields of each record the other way round. */
+/** The same value with the field order of each record reversed. */
 const reversed = (value: unknown): unknown =>
   Array.isArray(value)
     ? value.map(reversed)
@@ -25,7 +25,7 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 }))
 
-it("values have the same number exactly if they are equal, whatever the order of their fields", () => {
+it("values get the same ID if and only if they are equal, regardless of field order", () => {
   fc.assert(
     fc.property(fc.array(value, { minLength: 2, maxLength: 30 }), (values) => {
       const numbered = new Numbered()
@@ -41,7 +41,7 @@ it("values have the same number exactly if they are equal, whatever the order of
   )
 })
 
-it("what contains itself has none, and is refused as everywhere", () => {
+it("rejects a circular value, and remains usable", () => {
   const endless: Array<unknown> = []
   endless.push(endless)
   const numbered = new Numbered()

@@ -8,11 +8,11 @@ import { models, replay } from "../../replay.ts"
 
 const when = fc.record({ invoked: fc.nat(20), lasts: fc.nat(8) })
 const entries = fc.record({
-  /** When each value is put in, and whether that was answered. */
+  /** The interval of each enqueue, and whether it completed. */
   puts: fc.array(fc.record({ when, isAnswered: fc.nat(5).map((chance) => chance > 0) }), { maxLength: 5 }),
-  /** Whether the last one puts in what the first one does. */
+  /** Whether the last enqueue repeats the first value. */
   isTwice: fc.nat(5).map((chance) => chance === 0),
-  /** Which value is taken out, if somebody does. */
+  /** The values that are dequeued. */
   taken: fc.shuffledSubarray([0, 1, 2, 3, 4]),
   takes: fc.array(when, { minLength: 5, maxLength: 5 }),
   empty: fc.array(when, { maxLength: 2 }),
@@ -37,7 +37,7 @@ const entries = fc.record({
       )
     ),
     ...taken.filter((value) => value < puts.length).map((value, index) => {
-      // Most are taken out about when they were put in, so that many histories are right.
+      // Most values are dequeued soon after their enqueue, so that many histories are linearizable.
       const { invoked = 0, lasts = 0 } = takes[index] ?? {}
       const since = index % 2 === 0 ? (puts[value]?.when.invoked as number) + (invoked >> 2) : invoked
       return entry({ _tag: "Dequeue" }, { invoked: since, lasts }, { _tag: "DequeueOk", value })
@@ -47,7 +47,7 @@ const entries = fc.record({
   ]
 })
 
-it("a queue's history is put in order if the search finds an order, and what is wrong is so by itself", () => {
+it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
   let [yes, no] = [0, 0]
   const isRight = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(queue()), entries)
@@ -68,7 +68,7 @@ it("a queue's history is put in order if the search finds an order, and what is 
         return !isLinearizable && !isRight(known.map((entry) => [entry]))
       }
       yes++
-      // In this order each takes no time at all.
+      // The order must respect real time, and be a valid sequential history.
       const inOrder = found.order.map((index) => entries[index] as Entry)
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)

@@ -23,7 +23,7 @@ const written = [1, 2].map((value): Recorded => ({ operation: { _tag: "Write", v
 const reads = [0, 1, 2].map((value): Recorded => ({ operation: { _tag: "Read" }, result: { _tag: "ReadOk", value } }))
 const compared = [[0, 1, true], [1, 2, true], [2, 1, true], [1, 0, false]] as const
 
-/** A bag from which something is taken, and nobody is told what. */
+/** A bag whose `Take` removes any element without returning it. */
 const bag: NondeterministicObject<ReadonlyArray<number>, any, any> = {
   initial: [],
   isQuery: ({ _tag }) => _tag === "Read",
@@ -37,7 +37,7 @@ const bag: NondeterministicObject<ReadonlyArray<number>, any, any> = {
       : [],
 }
 
-/** What may be recorded of each object: of few operations, so that many are equal. */
+/** The operations and results to generate for each object. They are few, so that many entries are equal. */
 const objects: ReadonlyArray<{
   readonly name: string
   readonly object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
@@ -114,13 +114,13 @@ const objects: ReadonlyArray<{
   },
 ]
 
-/** Threads in which one operation is over before the next one, or, if times say nothing, all are at the same time. */
+/** Random threads of sequential operations. Unless `isTimed`, all times are equal. */
 const threadsOf = (recorded: ReadonlyArray<Recorded>, isTimed: boolean): fc.Arbitrary<Threads> =>
   fc.array(
     fc.array(
       fc.record({
         pause: fc.nat(3),
-        // Some are over long after others that began later.
+        // Some operations return long after others that were invoked later.
         lasts: fc.constantFrom(0, 1, 2, 4, 12),
         recorded: fc.constantFrom(...recorded),
         isAnswered: fc.nat(3).map((chance) => chance > 0),
@@ -139,7 +139,7 @@ const threadsOf = (recorded: ReadonlyArray<Recorded>, isTimed: boolean): fc.Arbi
     })
   )
 
-/** What an object has answered three processes, which may have been told something else once. */
+/** A linearizable history of three processes, in which at most one result is then corrupted. */
 const longHistory = (
   object: SequentialObject<any, any, any>,
   recorded: ReadonlyArray<Recorded>,
@@ -172,7 +172,7 @@ const longHistory = (
     return threads
   })
 
-/** By the definition: tries whatever may come next, all orders of it. */
+/** The reference implementation: tries every permitted order. */
 const hasWitness = (object: typeof objects[number]["object"], threads: Threads): boolean => {
   const after = (state: unknown, { answer, operation }: Entry): ReadonlyArray<unknown> => {
     if ("step" in object) return object.step(state, operation, answer)
@@ -198,7 +198,7 @@ const hasWitness = (object: typeof objects[number]["object"], threads: Threads):
 }
 
 it.each(objects.slice(0, 3))(
-  "a long history of $name has a witness, unless an answer is wrong",
+  "agrees with brute force on long histories of $name",
   ({ object, recorded }) => {
     if ("step" in object) throw new Error("this one answers as it likes")
     const seen = { found: 0, none: 0, memory: 0 }
@@ -217,7 +217,7 @@ it.each(objects.slice(0, 3))(
 
 describe.each(objects)("a witness of $name", ({ object, recorded }) => {
   it.each([["and the times of", true], ["of", false]])(
-    "is found if the threads %s operations have one",
+    "is found if and only if the program order %s the operations can be satisfied",
     (_, isTimed) => {
       let [yes, no] = [0, 0]
       fc.assert(
@@ -228,7 +228,7 @@ describe.each(objects)("a witness of $name", ({ object, recorded }) => {
           const search = new WitnessSearch(new Transitions(object), threads)
           search.run()
           expect(search.ending).toBe(expected ? "found" : "none")
-          // What it has found is one: in this order, with nothing left out, and no time between.
+          // The order must be a valid sequential history, and a witness must include every completed operation.
           const order = search.order.map((entry) => search.entries[entry] as Entry)
           expect(hasWitness(object, [order])).toBe(true)
           const left = search.entries.filter((entry) => !order.includes(entry))

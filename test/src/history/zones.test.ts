@@ -8,9 +8,9 @@ import { inFull, models, replay } from "../../replay.ts"
 
 const when = fc.record({ invoked: fc.nat(24), lasts: fc.nat(6) })
 const entries = fc.record({
-  /** When each value is written, and whether that was answered. */
+  /** The interval of each write, and whether it completed. */
   writes: fc.array(fc.record({ when, isAnswered: fc.boolean() }), { maxLength: 4 }),
-  /** The number of a write, or more for what was there at first. */
+  /** `seen` is the index of a write; an index out of range means the initial value. */
   reads: fc.array(fc.record({ when, seen: fc.nat(4) }), { maxLength: 6 }),
 }).map(({ reads, writes }): ReadonlyArray<Entry> => [
   ...writes.map(({ isAnswered, when: { invoked, lasts } }, index) => ({
@@ -27,7 +27,7 @@ const entries = fc.record({
   })),
 ])
 
-it("blocks can be put in order if the search finds an order, and that is one", () => {
+it("the zone check agrees with the search, and returns a valid linearization", () => {
   let [yes, no] = [0, 0]
   fc.assert(
     fc.property(entries, (entries) => {
@@ -40,7 +40,7 @@ it("blocks can be put in order if the search finds an order, and that is one", (
         return search.ending === "none"
       }
       yes++
-      // In this order each takes no time at all.
+      // The order must respect real time, and be a valid sequential history.
       const inOrder = found.order.map((index) => entries[index] as Entry)
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)

@@ -5,7 +5,7 @@ import { range } from "../../../src/index.ts"
 import { Children } from "../../../src/model/children.ts"
 import { replay } from "../../replay.ts"
 
-it("are found like the entries of a Map, however many there are, until their nodes are dropped", () => {
+it("behaves like a Map while it grows and nodes are dropped", () => {
   const node = fc.integer({ min: 1, max: 60 })
   const entry = fc.record({ node, value: fc.nat(100), child: fc.integer({ min: -50, max: 50 }).filter((n) => n !== 0) })
   const step = fc.oneof({ arbitrary: entry, weight: 200 }, { arbitrary: fc.record({ kept: fc.nat(60) }), weight: 1 })

@@ -51,7 +51,7 @@ class Money {
     this.cents = cents
   }
 }
-/** What only this Schema knows to be made of one cent, or of two. */
+/** A Schema for `Money`, a class that cannot be encoded without it. */
 const money = (decode: SchemaGetter.Getter<Money, 1 | 2>) =>
   Schema.instanceOf(Money, {
     expected: "Money",
@@ -66,12 +66,12 @@ interface Tree {
   readonly left: Tree | null
 }
 const Tree = Schema.Struct({ left: Schema.NullOr(Schema.suspend((): Schema.Codec<Tree> => Tree)) })
-/** A new schema whenever it is unfolded. */
+/** A recursive Schema that creates a new node each time it is unfolded. */
 const endless = (): Schema.Codec<unknown> => Schema.Option(Schema.suspend(endless))
 
 const Side = { Left: 0, Right: "right" } as const
 
-/** Finite schemas, each with a function that says whether a value belongs to it. */
+/** Random finite Schemas. */
 const { schema } = fc.letrec<{ schema: Schema.Schema<unknown> }>((tie) => ({
   schema: fc.oneof(
     { maxDepth: 2, depthSize: "small" },
@@ -197,7 +197,7 @@ describe("the values of a finite Schema", () => {
     expect(listed(Point).map(({ double }) => double)).toEqual([2, 2, 4, 4])
   })
 
-  it("are all in it, and each once", () => {
+  it("satisfy the Schema, and are distinct", () => {
     fc.assert(fc.property(schema, (schema) => {
       const found = listed(schema)
       expect(found.every(Schema.is(schema))).toBe(true)
@@ -273,7 +273,7 @@ describe("the values of a finite Schema", () => {
     expect(refused(schema)).toMatch(reason)
   })
 
-  long("may be more where somebody asks for it", () => {
+  long("may exceed the default size limit if `most` raises it", () => {
     expect(range(1, 70_000, { most: 70_000 })).toHaveLength(70_000)
     expect(() => range(1, 70_001, { most: 70_000 })).toThrow(
       "it has 70001 values, more than the limit of 70000; raise the limit with",
@@ -293,7 +293,7 @@ describe("the values of a finite Schema", () => {
     }
   })
 
-  slow("are tried for all arguments of an action where there are more", () => {
+  slow("are all tried as arguments under a raised size limit", () => {
     const { action, always, model } = variables({ n: Schema.Int })
     const picking = model({
       name: "picking",
@@ -308,7 +308,7 @@ describe("the values of a finite Schema", () => {
     expect(report.properties[0]?.trace?.steps.at(-1)).toMatchObject({ parameters: { n: 70_000 } })
   })
 
-  it("are asked for by name", () => {
+  it("are deduplicated by enumerate, whose errors name the domain's owner", () => {
     expect(() => enumerate(Schema.String, "parameter who of action greet")).toThrow(DomainNotEnumerable)
     expect(() => enumerate(Schema.String, "parameter who of action greet")).toThrow(
       "the domain of parameter who of action greet cannot be enumerated: it is String, which is infinite; use a finite",
@@ -334,7 +334,7 @@ describe("parameters and variables over finite Schemas", () => {
       one: schema,
       of: record(["p", "q"], schema),
       seen: set(schema),
-      // The same as a list.
+      // The same domain, given as an array.
       last: all,
     })
     const moves = model({
@@ -357,7 +357,7 @@ describe("parameters and variables over finite Schemas", () => {
     }
   })
 
-  it("take no other value", () => {
+  it("reject values outside the domain", () => {
     const { action, model } = variables({ of: Schema.Option(Schema.Literals([1, 2])), to: Point })
     const strays = (update: object) =>
       model({
@@ -372,7 +372,7 @@ describe("parameters and variables over finite Schemas", () => {
 })
 
 describe("small domains", () => {
-  it("are ranges, names and majorities", () => {
+  it("are built by range, names and majorities", () => {
     expect(range(2, 1)).toEqual([])
     expect(range(-1, 1)).toEqual([-1, 0, 1])
     expect(names("rm", 0)).toEqual([])
@@ -381,7 +381,7 @@ describe("small domains", () => {
     expect(majorities(["a", "b"])).toEqual([["a", "b"]])
   })
 
-  it("are refused when they are too large", () => {
+  it("are rejected if they exceed the size limit", () => {
     expect(() => range(1, 1e9)).toThrow(
       "the domain of range(1, 1000000000) cannot be enumerated: it has 1000000000 values",
     )
@@ -392,7 +392,7 @@ describe("small domains", () => {
     expect(majorities(names("a", 17))).toHaveLength(24_310)
   })
 
-  it("has majorities that all intersect, and none to spare", () => {
+  it("of majorities are minimal, distinct and pairwise intersecting", () => {
     fc.assert(fc.property(fc.integer({ min: 1, max: 7 }), (count) => {
       const quorums = majorities(range(1, count))
       expect(quorums.every((one) => quorums.every((other) => one.some((member) => other.includes(member))))).toBe(true)

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { encode, UnencodableValue } from "../../../src/index.ts"
 
-/** Plain data with all that the encoding knows. */
+/** Random values of every kind that the encoding supports. */
 const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3, depthSize: "small" },
@@ -25,7 +25,7 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 }))
 
-/** Structural equality, written down independently: the same kind and equal parts, without regard to order in sets. */
+/** An independent implementation of structural equality, which ignores the order in sets. */
 const equal = (one: unknown, other: unknown): boolean => {
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {
     return Object.is(one, other) || (one === 0 && other === 0)
@@ -49,7 +49,7 @@ const sameItems = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): 
   return rest.length === 0
 }
 
-/** The same value built anew, with the keys of objects and the members of sets in another order. */
+/** A deep copy with object keys, set members and map entries in reverse order. */
 const shuffled = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(shuffled)
   if (value instanceof Set) return new Set([...value].toReversed().map(shuffled))
@@ -61,7 +61,7 @@ const shuffled = (value: unknown): unknown => {
 }
 
 describe("the encoding", () => {
-  it("is canonical: values that are equal, and only those, encode alike", () => {
+  it("is canonical: two values have the same encoding if and only if they are equal", () => {
     fc.assert(
       fc.property(value, value, (one, other) => {
         expect(encode(one) === encode(other)).toBe(equal(one, other))
@@ -83,7 +83,7 @@ describe("the encoding", () => {
     )
   })
 
-  it("keeps boundaries, where other checkers have lost them: ({1}, {}) is not ({}, {1})", () => {
+  it("preserves boundaries: ({1}, {}) differs from ({}, {1})", () => {
     const apart: ReadonlyArray<readonly [unknown, unknown]> = [
       [[new Set([1]), new Set()], [new Set(), new Set([1])]],
       [[[1], []], [[], [1]]],
@@ -103,12 +103,12 @@ describe("the encoding", () => {
     for (const [one, other] of apart) expect(encode(one)).not.toBe(encode(other))
   })
 
-  it("takes 0 and -0 for one value, and NaN for itself", () => {
+  it("treats -0 as 0, and NaN as equal to itself", () => {
     expect(encode(-0)).toBe(encode(0))
     expect(encode([Number.NaN])).toBe(encode([Number.NaN]))
   })
 
-  it("knows the instances of a class by their fields and their tag", () => {
+  it("identifies class instances by their class and fields", () => {
     class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
     class Idle extends Schema.TaggedClass<Idle>()("Idle", {}) {}
     expect(encode(new Point({ x: 1 }))).toBe(encode(new Point({ x: 1 })))
@@ -117,7 +117,7 @@ describe("the encoding", () => {
     expect(encode(new Idle())).toBe(encode(new Idle()))
   })
 
-  it("refuses what it cannot tell apart", () => {
+  it("rejects opaque values", () => {
     class Secret {
       readonly #value: number
       constructor(value: number) {

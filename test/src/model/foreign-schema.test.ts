@@ -4,12 +4,12 @@ import { describe, expect, it } from "vitest"
 import { bag, enumerate, InvalidDefinition, machine, record, set, struct, values } from "../../../src/index.ts"
 import { slots } from "../../../src/model/slot.ts"
 
-// The compiler tells the versions apart; who has two copies of one version gets no such help.
+// The compiler distinguishes these two versions, but would not distinguish two copies of one version.
 const Other = OtherSchema as unknown as typeof Schema
 const Few = Other.Int.check(Other.isBetween({ minimum: 1, maximum: 3 }))
 const Ping = Schema.TaggedStruct("Ping", {})
 
-describe("a Schema of another copy of effect is refused by name", () => {
+describe("a Schema from another copy of effect", () => {
   it.each<readonly [string, () => unknown]>([
     ["the variable n", () => slots({ n: Few })],
     ["the variable n.a", () => slots({ n: record(["a"], Few) })],
@@ -21,14 +21,14 @@ describe("a Schema of another copy of effect is refused by name", () => {
     ["the field v of a process", () => machine({ volatile: { v: Few }, messages: Ping })],
     ["the Schema of a process's messages", () => machine({ messages: Other.TaggedStruct("Ping", {}) })],
     ["the Schema of a process's replies", () => machine({ messages: Ping, replies: Few })],
-  ])("%s", (of, define) => {
+  ])("is rejected as %s", (of, define) => {
     expect(define).toThrow(InvalidDefinition)
     expect(define).toThrow(
       `${of} cannot be used: its Schema comes from a different copy of effect than Touchstone's; install a single copy`,
     )
   })
 
-  it("of every kind, and as a part of our own", () => {
+  it("is rejected whatever its kind, also when nested in one of ours", () => {
     const kinds = (S: typeof Schema): ReadonlyArray<Schema.Top> => [
       ...[S.String, S.Number, S.Boolean, S.BigInt, S.Symbol, S.Null, S.Undefined, S.Void, S.Never, S.Unknown, S.Any],
       ...[
@@ -59,7 +59,7 @@ describe("a Schema of another copy of effect is refused by name", () => {
     }
   })
 
-  it("and has no list of values", () => {
+  it("cannot be enumerated", () => {
     expect(Result.isFailure(values(Few))).toBe(true)
   })
 })

@@ -17,13 +17,13 @@ const Processes = names("p", 2)
 const Vote = Schema.Literals(["yes", "no"])
 
 describe("functions", () => {
-  it("know their keys and their values", () => {
+  it("infer the types of their keys and values", () => {
     expectTypeOf(functions(Processes, Vote)).toEqualTypeOf<
       ReadonlyArray<{ readonly [k in "p1" | "p2"]: "yes" | "no" }>
     >()
   })
 
-  it("are all there are, each once", () => {
+  it("are each enumerated exactly once", () => {
     fc.assert(fc.property(fc.nat(4), fc.nat(4), (keys, count) => {
       const found = functions(names("k", keys), Array.from({ length: count }, (_, index) => index))
       expect(found.length).toBe(count ** keys)
@@ -32,7 +32,7 @@ describe("functions", () => {
     }))
   })
 
-  it("are initial states, parameters and values of variables", () => {
+  it("can be initial states, parameters and values of variables", () => {
     const { action, always, model } = variables({ vote: record(Processes, Vote), seen: functions(Processes, Vote) })
     const made = model({
       name: "votes",
@@ -49,11 +49,11 @@ describe("functions", () => {
     const all = variant(made, "votes", () => ({ properties: {} }))
     const { distinct, generated } = naiveTwin(all)
     expect(Effect.runSync(check(all))).toMatchObject({ verdict: "holds", distinct, generated })
-    // Whoever votes yes as p1 has seen nothing but votes of no from p1, or these: 3 + 3; of the others, 2 + 2.
+    // If p1 votes yes, `seen` is the current votes or one of the two with p1 = no: 3 + 3 states. Otherwise, 2 + 2.
     expect(distinct).toBe(10)
   })
 
-  it("are refused where there are too many, or a key stands twice", () => {
+  it("are rejected if there are too many, or a key is repeated", () => {
     expect(functions(names("k", 16), [0, 1]).length).toBe(65_536)
     expect(() => functions(names("k", 17), [0, 1])).toThrow(DomainNotEnumerable)
     expect(() => functions(names("k", 17), [0, 1])).toThrow(

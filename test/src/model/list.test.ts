@@ -33,7 +33,7 @@ const refused = (update: (s: Desk) => any) => {
   return Effect.runSync(Effect.flip(check(wrong))).reason
 }
 
-/** A desk at which jobs arrive until it is full, and are done in their order. */
+/** A bounded FIFO queue of jobs. */
 const desk = model({
   name: "desk",
   initial: { queue: [], done: 0 },
@@ -48,7 +48,7 @@ const desk = model({
 })
 
 describe("a list", () => {
-  it("is read as an array, and its types are known", () => {
+  it("is read as a typed, read-only array", () => {
     expectTypeOf<Desk["queue"]>().toEqualTypeOf<ReadonlyArray<typeof Job.Type>>()
     expectTypeOf<State<{ readonly line: ReturnType<typeof numbers> }>["line"]>().toEqualTypeOf<ReadonlyArray<1 | 2>>()
     const seen: Array<unknown> = []
@@ -104,15 +104,15 @@ describe("a list", () => {
     ])
   })
 
-  it("has the states that it has as one value", () => {
+  it("gives the same state counts as the naive twin", () => {
     const report = checked(desk)
     const twin = naiveTwin(desk)
     expect(report).toMatchObject({ verdict: "holds", distinct: twin.distinct, generated: twin.generated })
-    // Of 0 to 3 jobs of two kinds there are 15 lists, and as many as have been done so far.
+    // 15 lists of up to 3 jobs of two kinds, times 5 values of `done`.
     expect(report.distinct).toBe(15 * 5)
   })
 
-  it("depends on no more of it than is read", () => {
+  it("makes a function depend only on the parts that it reads", () => {
     const long = variables({ line: list(Schema.Int, 12), on: Schema.Boolean })
     const calls = { append: 0, first: 0, all: 0 }
     const growing = long.model({
@@ -136,15 +136,15 @@ describe("a list", () => {
       },
     })
     const { distinct } = checked(growing)
-    // 511 lists of at most 8 items of two kinds; toggled or not unless the first is not 1.
+    // 511 lists of at most 8 items of two kinds; those that start with 1 occur with both values of `on`.
     expect(distinct).toBeGreaterThan(511)
-    // For each length and argument, and for each first item, and sometimes again to see that the answer is the same.
+    // One call per length and argument, or per first item, plus sampled purity checks.
     expect(calls.append).toBeLessThan(60)
     expect(calls.first).toBeLessThan(30)
     expect(calls.all).toBeGreaterThan(500)
   })
 
-  it("is told by what comes to its end, and leaves its head", () => {
+  it("is printed in traces as the items appended", () => {
     const [, fills] = checked(desk).properties
     const lines = traceLines(desk, fills?.trace ?? { steps: [] })
     expect(lines.slice(0, 5)).toEqual([
@@ -157,7 +157,7 @@ describe("a list", () => {
     expect(fills?.trace?.steps.at(-1)?.state["queue"]).toEqual([two, two, two])
   })
 
-  it("may be in a record, and is changed in a sequence one update after the other", () => {
+  it("can be nested in a record, and updated in order by a sequence", () => {
     const held = variables({ lines: record(["a", "b"], list([0, 1], 2)) })
     const moves = held.model({
       name: "moves",
@@ -200,7 +200,7 @@ describe("a refinement", () => {
     expect(naiveTwin(refining(true)).verdict).toBe("holds")
   })
 
-  it("is none where the list is another", () => {
+  it("is violated if the mapped list changes differently", () => {
     const [found] = checked(refining(false)).properties
     const { steps } = naiveTwin(refining(false)).properties["refines"] ?? {}
     expect(found).toMatchObject({ verdict: "violated" })
@@ -226,13 +226,13 @@ describe("a refinement", () => {
   })
 })
 
-describe("of a list it is an error", () => {
-  it("to be longer than it may be", () => {
+describe("a list rejects", () => {
+  it("more items than its maximum length", () => {
     const full = (update: (s: Desk) => any) => refused((s) => s.queue.length < 4 && update(s))
     for (const update of [() => ({ queue: append(one) }), (s: Desk) => ({ queue: [...s.queue, one] })]) {
       const reason = full(update)
       expect(reason).toBeInstanceOf(ValueOutsideDomain)
-      // The whole of it is shown, however it came to be so long.
+      // The error shows the whole list, whether it was appended to or replaced.
       expect(reason).toMatchObject({ variable: "queue", value: [one, one, one, one] })
       expect(reason.message).toMatch(/^action step sets queue to .*: a list of at most 3 items$/)
     }
@@ -240,7 +240,7 @@ describe("of a list it is an error", () => {
       .toThrow(/a list of at most 3 items/)
   })
 
-  it("to have what is no item, or to be no list", () => {
+  it("invalid items, and values that are not arrays", () => {
     expect(refused(() => ({ queue: [one, { _tag: "Job", n: 3 }] })).message).toMatch(
       "action step sets queue[1] to {\"_tag\":\"Job\",\"n\":3}, which is outside its domain: one of",
     )
@@ -249,7 +249,7 @@ describe("of a list it is an error", () => {
     expect(refused(() => ({ queue: new Set([one]) }))).toBeInstanceOf(ValueOutsideDomain)
   })
 
-  it("to be changed in place, or to lose an update", () => {
+  it("in-place mutation and lost updates", () => {
     const changes: ReadonlyArray<(queue: Array<typeof one>) => unknown> = [
       (queue) => queue.push(one),
       (queue) => queue.pop(),
@@ -266,14 +266,14 @@ describe("of a list it is an error", () => {
     expect(refused(() => sequence({ queue: append(two) }, { queue: [one] }))).toBeInstanceOf(LostUpdate)
   })
 
-  it.each([0, -1, 1.5, Number.NaN, Infinity, 65_537])("to have a greatest length of %s", (most) => {
+  it.each([0, -1, 1.5, Number.NaN, Infinity, 65_537])("a maximum length of %s", (most) => {
     expect(() => list(Job, most)).toThrow(InvalidDefinition)
     expect(() => list(Job, most)).toThrow(
       `the maximum length of a list is ${most}; expected an integer from 1 to 65536`,
     )
   })
 
-  it("to have items that are neither a Schema nor values", () => {
+  it("an item domain that is neither a Schema nor an array", () => {
     const odd = variables({ queue: list("abc" as unknown as ReadonlyArray<string>, 2) })
     const wrong = odd.model({ name: "odd", initial: { queue: [] }, actions: {} })
     expect(() => checked(wrong)).toThrow("the items of the list queue must be a Schema or an array of values")

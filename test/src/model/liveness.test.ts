@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { fair, names, record, set, variables } from "../../../src/index.ts"
 
-/** Lets a test say what the compiler would refuse. */
+/** Bypasses the type checker. */
 const untyped = (value: unknown): any => value
 
 const workers = names("w", 2)
@@ -20,7 +20,7 @@ const checked = (...given: Parameters<typeof working>) => Effect.runSync(check(w
 describe("fairness", () => {
   const bothEnd = { bothEnd: eventually({ w: workers }, (s, { w }) => s.done[w]) }
 
-  it("is promised for each combination of arguments, for some of them, or for the action as a whole", () => {
+  it("applies per combination of arguments, per listed parameter, or to the action as a whole", () => {
     const again = action({ w: workers }, (s, { w }) => ({ done: { [w]: !s.done[w] } }))
     const often = { w2: infinitelyOften((s) => s.done.w2) }
     expect(checked({ finish: fair(again, "weak") }, often).verdict).toBe("holds")
@@ -28,7 +28,7 @@ describe("fairness", () => {
     expect(checked({ finish: fair(again, "weak", []) }, often).verdict).toBe("violated")
   })
 
-  it("is what makes anything happen at all", () => {
+  it("is required for progress", () => {
     expect(checked({ finish: fair(finish, "weak") }, bothEnd).verdict).toBe("holds")
     const [unfair] = checked({ finish }, bothEnd).properties
     expect(unfair).toMatchObject({ verdict: "violated", parameters: { w: "w1" }, trace: { loop: 0 }, fairness: [] })
@@ -38,12 +38,12 @@ describe("fairness", () => {
     [() => fair(finish, untyped("week")), "unknown fairness \"week\"; expected one of: weak, strong"],
     [() => fair(finish, "weak", untyped(["v"])), "unknown parameter \"v\"; expected one of: w"],
     [() => fair(untyped("finish"), "weak"), "is not an action"],
-  ])("%s is refused", (attempt, message) => {
+  ])("rejects %s", (attempt, message) => {
     expect(attempt).toThrow(message)
   })
 })
 
-describe("what must happen in the end", () => {
+describe("a liveness property", () => {
   it("is decided for all arguments, and the report says why a counterexample is fair", () => {
     const { properties } = checked({ finish: fair(finish, "weak") }, {
       stays: eventuallyAlways({ w: workers }, (s, { w }) => s.done[w]),
@@ -60,13 +60,13 @@ describe("what must happen in the end", () => {
     })
   })
 
-  it("is said to be untested where what it comes after never happens", () => {
+  it("is reported as vacuous if its trigger is never true", () => {
     const { vacuous, verdict } = checked({ finish }, { never: leadsTo((s) => s.box.size > 1, () => false) })
     expect(verdict).toBe("holds")
     expect(vacuous).toContainEqual({ kind: "property", name: "never", reason: "its premise was never true" })
   })
 
-  it("is left open where the constraint cuts off behaviours that have not done it", () => {
+  it("is incomplete if the constraint cuts off behaviours before they satisfy it", () => {
     const { action, eventually, model } = variables({ n: Schema.Int })
     const count = (done: number, properties = { done: eventually((s) => s.n === done) }) =>
       Effect.runSync(check(model({
@@ -91,7 +91,7 @@ describe("what must happen in the end", () => {
       () => checked({ finish }, { p: eventually({ w: workers, v: () => each("box") }, () => true) }),
       "a parameter of the property p ranges over the members of a set",
     ],
-  ])("%s is refused", (attempt, message) => {
+  ])("rejects %s", (attempt, message) => {
     expect(attempt).toThrow(message)
   })
 })

@@ -5,7 +5,7 @@ import { snapshot } from "../../../model-check/engine/state/snapshot.ts"
 import { encode, UnencodableValue } from "../../../src/index.ts"
 import { Names } from "../../../src/model/names.ts"
 
-/** Values of which many are equal, and made differently. */
+/** Random values, many of which are equal but constructed differently. */
 const values = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -18,7 +18,7 @@ const values = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value
 
-it("gives two values one name exactly if they have one encoding, whether they are kept or not", () => {
+it("gives two values the same ID if and only if they have the same encoding, snapshots included", () => {
   fc.assert(fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, areKept) => {
     const table = new Names(new Memory())
     const other = new Names(new Memory())
@@ -26,7 +26,7 @@ it("gives two values one name exactly if they have one encoding, whether they ar
     const taken = new Set<number>()
     for (const value of all) {
       const given = areKept.next().value === true ? snapshot([value])[0] : value
-      // Of two who name the same value, neither takes the name of the other for its own.
+      // An interner must ignore the ID that another one has cached on the value.
       if (areKept.next().value === true) other.name(given, encode)
       const encoded = encode(value)
       const name = table.name(given, encode)
@@ -38,7 +38,7 @@ it("gives two values one name exactly if they have one encoding, whether they ar
   }))
 })
 
-it("refuses what has no encoding", () => {
+it("rejects unencodable values", () => {
   const cycle: Array<unknown> = []
   cycle.push([cycle])
   const hidden = Object.defineProperty({ a: 1 }, "b", { value: 1 })

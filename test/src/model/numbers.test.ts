@@ -66,7 +66,7 @@ const counters = (steps: ReadonlyArray<Step>, holds: ReadonlyArray<number>, limi
   })
 }
 
-/** The states that differ, by definition: of the counters, only the difference is kept. */
+/** The reference quotient graph, which identifies a state by its phase and the difference of its counters. */
 const quotient = (
   steps: ReadonlyArray<Step>,
 ): Omit<SmallGraph, "after" | "holds" | "kind"> & { readonly gaps: ReadonlyArray<number> } => {
@@ -96,7 +96,7 @@ const quotient = (
 }
 
 describe("a view", () => {
-  it("lets states count as one that differ in how high their numbers are, and liveness is judged as by definition", () => {
+  it("merges shifted states, and gives the liveness verdicts of the quotient graph", () => {
     const seen = { holds: 0, violated: 0 }
     fc.assert(
       fc.property(
@@ -131,7 +131,7 @@ describe("a view", () => {
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(10)
   })
 
-  it("is refused where an action or a property can tell such states apart", () => {
+  it("is rejected if an action or a property distinguishes equivalent states", () => {
     const step: Step = { phases: [0], gaps: [0], phase: 0, one: "higher", other: "higher", fairness: "weak" }
     const by = { difference: ["one", "other"] }
     expect(errorOf(view(counters([step], [0], 500), by))).toMatch(
@@ -143,7 +143,7 @@ describe("a view", () => {
     expect(errorOf(view(counters([step], [0]), { nothing: ["one", "other"] }))).toContain("distinguishes states")
   })
 
-  it("lets the order alone matter where new numbers are above all others", () => {
+  it("abstracts counters to their order if each new number exceeds all others", () => {
     const clients = names("c", 2)
     const { action, infinitelyOften, model } = variables({ version: Schema.Int, read: record(clients, Schema.Int) })
     const store = (write: "above" | "next") =>
@@ -165,12 +165,12 @@ describe("a view", () => {
         },
       })
     const { distinct, verdict } = Effect.runSync(check(view(store("above"), { order: ["version", "read"] })))
-    // Nobody has read anything; one has, something old or not; both have, each by the order of what they have read.
+    // 1 state with no reads; 4 with one client's read, stale or current; 6 with both, by the order of their versions.
     expect([verdict, distinct]).toEqual(["holds", 1 + 4 + 6])
     expect(errorOf(view(store("next"), { order: ["version", "read"] }))).toContain("action write")
   })
 
-  slow("shows that two proposers of Paxos can outbid each other for ever", () => {
+  slow("finds the duelling-proposers livelock of Paxos", () => {
     const { eventually, model } = singleDecreePaxos({
       proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
       quorums: majority(["a1"]),
@@ -189,14 +189,14 @@ describe("a view", () => {
     expect(assumptions?.map(({ kind }) => kind)).toContain("view")
   })
 
-  it("keeps what is owed of a message whose number becomes another one on its way", () => {
+  it("preserves the fairness obligation of a message that is renumbered in flight", () => {
     const { eventually, model } = singleDecreePaxos({
       proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
       quorums: majority(["a1"]),
       network: unordered(),
     })
     const endless = model({ decides: eventually((s) => s.decided.p1 !== null || s.decided.p2 !== null) })
-    // Only who is outbid begins again: so there is always a message on its way when the lowest ballot is gone.
+    // Only a preempted proposer retries, so a message is always in flight when the lowest ballot disappears.
     const { timeout } = endless.actions
     const outbid = variant(endless, "outbid", ({ action, each }) => ({
       actions: {
@@ -214,7 +214,7 @@ describe("a view", () => {
     expect([distinct, decides?.verdict]).toEqual([65, "violated"])
   })
 
-  it("lets no message lie for ever because others like it arrive, with higher numbers", () => {
+  it("does not starve a message while similar ones with higher numbers are delivered", () => {
     const Message = Schema.TaggedUnion({ Letter: { version: Schema.Int }, Thanks: {} })
     const writing = machine({ volatile: { version: Schema.Int }, messages: Message })
     const write = (version: number) => writing.send("reader", { _tag: "Letter", version })
@@ -243,7 +243,7 @@ describe("a view", () => {
     expect(Effect.runSync(check(view(letters, { order: ["version"] }))).verdict).toBe("holds")
   })
 
-  it("must say something, and of each name once", () => {
+  it("rejects empty, duplicate and invalid options, and refinement properties", () => {
     const model = counters([], [])
     expect(() => view(model, {})).toThrow("names no counters")
     expect(() => view(model, { order: ["one"], nothing: ["one"] })).toThrow("lists one twice")

@@ -19,13 +19,13 @@ const TAKES_VALUE = [
   /^(noSessions|raftObject|nextView|ifDone|semanticLock|rereadValue)$/,
 ]
 
-/** The keys that a function reads from its argument, unless it takes that for an array or a string. */
+/** The keys that a function reads from its argument, except those of arrays and strings. */
 const keysReadBy = (call: (argument: object) => unknown): ReadonlyArray<string> => {
   const keys = new Set<string | symbol>()
   try {
     call(new Proxy({}, { get: (_, key) => void keys.add(key) }))
   } catch {
-    // The values are missing.
+    // The call may throw, since every option is undefined.
   }
   return [...keys].filter((key) => typeof key === "string").filter((key) => !(key in []) && !(key in Object("")))
 }

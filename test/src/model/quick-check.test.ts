@@ -20,7 +20,7 @@ const described = (schema: Schema.Top, values: fc.Arbitrary<unknown>): Described
 })
 const leaf = (schema: Schema.Top, ...values: ReadonlyArray<unknown>) => described(schema, fc.constantFrom(...values))
 
-/** Adds or removes a key now and then. */
+/** Occasionally adds or removes a key. */
 const altered = (values: fc.Arbitrary<object>) =>
   fc.tuple(values, fc.nat(12)).map(([value, how]) =>
     [{ ...value, extra: 1 }, { ...value, [Symbol("extra")]: 1 }, Object.fromEntries(Object.entries(value).slice(1))][
@@ -66,7 +66,7 @@ const { any } = fc.letrec<{ any: Described; compound: Described }>((tie) => ({
   }),
 }))
 
-it("passes only what Effect accepts, also the second time, and nearly all of that", () => {
+it("accepts no invalid value and nearly all valid ones, also from its cache", () => {
   const seen = { passed: 0, missed: 0, invalid: 0 }
   const cases = any.chain(({ schema, values }) => fc.tuple(fc.constant(schema), fc.array(values)))
   fc.assert(

@@ -14,11 +14,11 @@ const shortest = <A>(
   }
 }
 
-it("keeps what is needed, and nothing that can be left out by itself", () => {
+it("shrinks a list to exactly the needed items", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(9)), fc.array(fc.nat(9), { maxLength: 3 }), (list, needs) => {
       const isEnough = (part: ReadonlyArray<number>) => {
-        // In this order, with others between.
+        // Tests whether `needs` is a subsequence.
         let found = 0
         for (const item of part) if (item === needs[found]) found++
         return found === needs.length
@@ -30,7 +30,7 @@ it("keeps what is needed, and nothing that can be left out by itself", () => {
   )
 })
 
-it("keeps no more of a part than was needed", () => {
+it("continues from the part of a candidate that was needed", () => {
   expect(shortest([1, 2, 3, 4, 5], (part) => part.includes(4) ? part.filter((item) => item % 2 === 0) : undefined))
     .toEqual([4])
   expect(shortest([1, 2, 3], () => undefined)).toEqual([1, 2, 3])

@@ -34,7 +34,7 @@ const start = { on: false, sockets: () => false, plugged: [] } as const
 const abstract = lamp.model({ name: "lamp", initial: start, actions: {} })
 `
 
-describe("what is right compiles", () => {
+describe("valid model code compiles", () => {
   const right: ReadonlyArray<readonly [what: string, code: string]> = [
     ["the declarations", ""],
     ["a guard and an effect", `action((s) => s.phase === "begin" && { phase: "end", count: s.count + 1 })`],
@@ -170,7 +170,9 @@ describe("what is right compiles", () => {
   })
 })
 
-/** Behind a guard the compiler looks at no key, so the type of what is expected says in its first line what is wrong. */
+/**
+ * Behind a guard the compiler does not pinpoint a key, so the expected type in the error's first line is the message.
+ */
 const behindGuard = (sentence: string): RegExp =>
   new RegExp(
     `^Type 'false \\| \\{ .* \\}' is not assignable to type '"${RegExp.escape(sentence)}" \\| false'\\.\n.*'\\.$`,
@@ -632,7 +634,7 @@ describe("a typo does not compile", () => {
   )
 })
 
-/** The same of processes and systems. */
+/** The prelude for the cases about processes and systems. */
 const systems = `
 import { Schema } from "effect"
 import { byName, connections, defer, fifo, ghost, type GhostStep, ignore, isQuiet, machine, type MachineState, named, names, system, unordered } from "../src/index.ts"
@@ -677,7 +679,7 @@ const lazy = system({ name: "s", processes: [...processes, named("journal", jour
 const haunted = system({ name: "s", processes, network: unordered(), ghosts: { lastValue } })
 `
 
-describe("what is right in a system compiles", () => {
+describe("valid system code compiles", () => {
   const right: ReadonlyArray<readonly [what: string, code: string]> = [
     ["the declarations", ``],
     [

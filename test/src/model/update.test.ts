@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { merged } from "../../../src/model/update.ts"
 
-describe("updates of a system in one", () => {
-  it("add and remove members where the variable is a set or a bag", () => {
+describe("merged updates", () => {
+  it("combine the additions and removals of a set or a bag", () => {
     expect(merged({ timers: { remove: [1] } }, { timers: { add: [2], remove: [3] } }, { network: { add: [4] } }))
       .toEqual({
         timers: { add: [2], remove: [1, 3] },
@@ -10,7 +10,7 @@ describe("updates of a system in one", () => {
       })
   })
 
-  it("keep the keys of both where it is a record, whatever they are called", () => {
+  it("combine the keys of a record, whatever their names", () => {
     expect(merged({ status: { add: "up" } }, { status: { remove: "down" } })).toEqual({
       status: { add: "up", remove: "down" },
     })
@@ -22,7 +22,7 @@ describe("updates of a system in one", () => {
       ])
   })
 
-  it("take the later of two values of one key, and nothing of the earlier", () => {
+  it("replace the earlier value of a key entirely with the later one", () => {
     expect(merged({ state: { p: { add: [1], old: 1 } } }, { state: { p: { add: [2] } } })).toEqual({
       state: { p: { add: [2] } },
     })
