@@ -10,7 +10,7 @@ import { ChildProcessSpawner } from "effect/process"
 
 /** The services that a command requires. Calling one of them fails. */
 export const cliServices = Layer.mergeAll(
-  // Its wizard asks questions, and nothing is logged here.
+  // Omit the built-in wizard and log-level flags: this command neither prompts nor logs.
   Layer.succeed(CliConfig.CliConfig, { builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
   FileSystem.layerNoop({}),
   Path.layer,

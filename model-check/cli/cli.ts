@@ -22,7 +22,10 @@ import { proveCommand } from "./prove/prove.ts"
 import { Refused } from "./refusal.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
 
-/** Fails where an argument looks like several flags of one letter, of which `-h` and `-v` must not be taken out: there are only these two. */
+/**
+ * Rejects an argument that looks like combined short flags, so that the parser does not extract `-h` or `-v` from it.
+ * These are the only short flags.
+ */
 const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused> => {
   const flags = args.includes("--") ? args.slice(0, args.indexOf("--")) : args
   const argument = flags.find((arg) => /^-[^-\d]./.test(arg))
@@ -31,7 +34,7 @@ const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused>
     : new Refused(`unknown flag ${argument}; for a file of that name, write ./${argument}`)
 }
 
-/** Node itself looks whether standard output takes colours, at NO_COLOR and at FORCE_COLOR. */
+/** `styleText` checks whether standard output supports colours, and respects NO_COLOR and FORCE_COLOR. */
 const paint: Paint = (style, text) => styleText(style, text)
 
 const initCommand = Command.make(
@@ -116,7 +119,7 @@ const listCommand = (name: Argument.Argument<string>) =>
       Command.withDescription("Lists suites with their configurations, constants and expected verdicts"),
     )
 
-/** Shells complete what is typed: there the names of the suites are all that there is. */
+/** The target argument for shell completion, which offers only suite names. */
 const suiteName = Effect.map(
   allSuites,
   (suites) => Argument.Literals("suite", acceptedNames(suites)),
@@ -126,7 +129,7 @@ const suiteName = Effect.map(
 export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   const completed = args.some((arg) => arg.startsWith("--completions")) ? yield* suiteName : undefined
   const target = completed ?? Argument.String("suite | suite/configuration | file | folder")
-  // The flags of `judge` name all objects, and bring them along: a check need not wait for that.
+  // The flags of `judge` import every object type, which would slow the start of `check`.
   const judge = args[0] === "check" && completed === undefined
     ? []
     : [(yield* Effect.promise(() => import("./judge/judge.ts"))).judgeCommand]
@@ -145,7 +148,7 @@ export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<str
   )
 })
 
-/** What is wrong with a command line, in one line. */
+/** Formats a usage error on one line. */
 const wordsOf = (error: CliError.CliError): string => {
   if (error._tag !== "UnrecognizedOption" && error._tag !== "UnknownSubcommand") return error.message
   const [kind, name] = error._tag === "UnrecognizedOption" ? ["flag", error.option] : ["command", error.subcommand]

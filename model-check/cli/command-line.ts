@@ -8,7 +8,7 @@ import { ExitStatus } from "../report/exit-status.ts"
 import { legible } from "../report/string.ts"
 import { plainCheck } from "./check/plain-check.ts"
 
-/** To load the parser takes a tenth of the time of a small check. So one that has no flag does without. */
+/** A check without flags skips the argument parser, whose loading takes a tenth of the time of a small check. */
 const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   const [command, ...words] = args
   if (command !== "check" || words.some((word) => word.startsWith("-"))) {

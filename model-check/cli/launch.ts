@@ -8,7 +8,7 @@ import { endWhenOutputCloses } from "./closed-output.ts"
 
 endWhenOutputCloses()
 
-/** Nothing of a user's runs where it is shown what there is, or how it is asked for. */
+/** Only `check`, `resume` and `cluster` need a supervisor, and not for help, version or completions. */
 const isAboutUs = (words: ReadonlyArray<string>): boolean =>
   !words.some((word) => ["check", "resume", "cluster"].includes(word)) ||
   words.some((word) => ["--help", "-h", "--version", "--completions"].includes(word))

@@ -4,7 +4,7 @@
  * @module
  */
 import { Cause, Console, Effect, Exit } from "effect"
-// It makes schemas faster.
+// Speeds up schemas.
 import "effect/schema/SchemaJITCompiler/enable"
 import { isMainThread } from "node:worker_threads"
 import { ExitStatus } from "../report/exit-status.ts"
@@ -14,7 +14,7 @@ import { run } from "./command-line.ts"
 import { reasonOf } from "./load/model-file.ts"
 import { loadedFiles } from "./load/module-loader.ts"
 
-// What a user's file has begun (a timer, a promise) may fail while the check goes on: that is reported, and nothing is lost.
+// A timer or promise started by user code may fail during a check. Report it without aborting the check.
 const failures = new Set<string>()
 const report = (thrown: unknown): void => {
   const text = `touchstone: uncaught error outside the check: ${legible(reasonOf(thrown))}`
@@ -27,21 +27,22 @@ process.on("uncaughtException", report).on("unhandledRejection", report)
 forwardOutput()
 
 const main = async (): Promise<void> => {
-  // Not NodeRuntime.runMain: it would interrupt the program at the first signal, before what was found is published.
+  // Not NodeRuntime.runMain: it would interrupt the program at the first signal, before the partial results are
+  // published.
   const exit = await Effect.runPromiseExit(
     run(process.argv.slice(2)).pipe(Effect.provideService(Console.Console, console)),
   )
-  // What is due by now (a promise that is rejected, a timer without delay) is still heard.
+  // Wait one tick, so that pending rejections and errors from zero-delay timers are reported.
   await new Promise((resolve) => setTimeout(resolve))
   if (Exit.isFailure(exit)) {
     process.stderr.write(`touchstone: this is a bug in Touchstone, please report it:\n${Cause.pretty(exit.cause)}\n`)
   }
   const status = Exit.isSuccess(exit) && failures.size === 0 ? exit.value : ExitStatus.notCarriedOut
   process.exitCode = Math.max(status, Number(process.exitCode ?? status))
-  // What the model wrote itself is on its way.
+  // Flush the model's own output.
   for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write("", resolve))
   publish({ _tag: "Ended", status: process.exitCode, files: [...loadedFiles] })
 }
 
-// Not awaited: a file of models that never finishes loading is no warning of Node's.
+// Not awaited: Node would warn of an unsettled top-level await if a model file never finished loading.
 void main()

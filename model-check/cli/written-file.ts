@@ -17,7 +17,7 @@ export const write = (path: string, text: string): Effect.Effect<void, Refused> 
       const unwritable = (reason: string) => new Refused(`${path} cannot be written: ${reason}`)
       const { code, errno, message } = error as NodeJS.ErrnoException
       if (code === "ENOENT") return unwritable(`its folder ${dirname(path)} does not exist`)
-      // In the words of the operating system: permission denied, no space left on device.
+      // Use the operating system's message, such as "permission denied".
       return unwritable(errno === undefined ? message : getSystemErrorMessage(errno))
     },
   })

@@ -11,13 +11,13 @@ import type { Neighbourhood } from "./neighbourhood.ts"
 import type { Ask } from "./question.ts"
 import type { Cell, Field, StateTable } from "./state-tables.ts"
 
-/** What the types of this project do not know: they are those of Node. */
+/** DOM globals are untyped here, since the project uses only Node's types. */
 const { addEventListener, document, history, location } = globalThis as any
 type Element = any
 
 type Way = ReadonlyArray<string>
 
-/** Gives an element its attributes and listeners, and what is in it. */
+/** Sets the attributes, listeners and children of an element. */
 const filled = (made: Element, attributes: object, inside: ReadonlyArray<Element | string>): Element => {
   for (const [name, value] of Object.entries(attributes)) {
     if (typeof value === "function") made.addEventListener(name, value)
@@ -30,13 +30,13 @@ const filled = (made: Element, attributes: object, inside: ReadonlyArray<Element
 const element = (tag: string, attributes: object = {}, ...inside: ReadonlyArray<Element | string>): Element =>
   filled(document.createElement(tag), attributes, inside)
 
-/** An element of a drawing. */
+/** Creates an SVG element. */
 const drawn = (tag: string, attributes: object = {}, ...inside: ReadonlyArray<Element | string>): Element =>
   filled(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, inside)
 
 const wayInAddress = (): Way => location.hash.slice(1).split("/").filter((name: string) => name !== "")
 
-/** The digits choose steps, and each fault has a letter: the first of its name that is free. */
+/** Assigns keyboard shortcuts: a digit to each step, and to each fault the first unused letter of its name. */
 const keysOf = (next: ReadonlyArray<StepInWords>): ReadonlyArray<string> => {
   const free = new Set("abcdefghijklmnopqrstuvwxyz")
   let digit = 0
@@ -50,7 +50,7 @@ const keysOf = (next: ReadonlyArray<StepInWords>): ReadonlyArray<string> => {
 
 const lines = (texts: ReadonlyArray<string>): ReadonlyArray<Element> => texts.map((text) => element("div", {}, text))
 
-/** Milliseconds after which somebody wants to know why nothing happens. */
+/** Milliseconds without a response before a notice is shown. */
 const PATIENCE = 5_000
 
 /** The details of a step: its event or its changes, and the properties that it would newly violate. */
@@ -102,10 +102,10 @@ const fieldRows = ({ items, name, text, ...cell }: Field): ReadonlyArray<Element
 const stateTable = ({ fields, title }: StateTable): Element =>
   element("table", {}, element("caption", {}, title), ...fields.flatMap(fieldRows))
 
-/** A line of the state that compares well: a variable, or a process with the first field of its local state. */
+/** Matches a state line with a simple value: a variable, or the first field of a process's local state. */
 const SIMPLE = /^(?:state\.(?=\w+ = ))?([\w.]+) = (?:\{(\w+): )?(\w+)(?:$|[,}])/
 
-/** An expression that is true now, for who does not know how they are written. */
+/** An example expression that is true in the current state, to demonstrate the syntax. */
 const example = (state: ReadonlyArray<string>): string => {
   for (const line of state) {
     const [, variable, field, value] = SIMPLE.exec(line) ?? []
@@ -115,10 +115,12 @@ const example = (state: ReadonlyArray<string>): string => {
   return ""
 }
 
-/** The picture of a neighbourhood: the height of a state, the width, where its columns are, and how much room there is for words. */
+/**
+ * The layout of the neighbourhood graph: row height, width, column positions, and label size in pixels and characters.
+ */
 const [HEIGHT, WIDTH, COLUMNS, WORDS, LETTERS] = [22, 460, [14, 90, 446], 225, 38] as const
 
-/** The states around the one that is shown: each is a step further to the right. */
+/** Draws the neighbourhood of the current state, with one column per step of distance. */
 const picture = (
   { links, more, states }: Neighbourhood,
   says: (name: string) => string,
@@ -136,7 +138,7 @@ const picture = (
   const place = (state: number): readonly [x: number, y: number] => at.get(state) ?? [0, 0]
   const line = ({ from, isFault, to }: Neighbourhood["links"][number]): Element => {
     const [[x, y], [toX, toY]] = [place(from), place(to)]
-    // The words of a step stand between its state and the next ones.
+    // Leave room for the step's label between its state and the successors.
     const start = x === COLUMNS[1] && toX > x ? x + WORDS : x
     const middle = x === toX ? x - 40 : (start + toX) / 2
     return drawn("path", {
@@ -174,15 +176,15 @@ const picture = (
 }
 
 /**
- * Shows the explorer in the page, and goes where the address says, or else where it is to begin.
+ * Renders the explorer at the path in the URL, or else at the starting point.
  *
- * @param ask - answers questions about the model.
- * @param begins - where an address without a way leads.
- * @returns what asks again, for when the model has changed.
+ * @param ask - sends a request to the model's host.
+ * @param begins - the starting point if the URL has no path.
+ * @returns a function that refreshes the page after the model has changed.
  */
 export const explore = (ask: Ask, begins: Beginning): () => void => {
   const part = (name: string): Element => document.getElementById(name)
-  /** The way, and behind it the steps that were taken back: they can be taken again. */
+  /** The current path, and the undone steps that can be redone. */
   let [way, undone]: [Way, Way] = [[], []]
   let asked = 0
   /** The properties that are violated in the current state. */
@@ -206,7 +208,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
       ),
     )
 
-  /** Asks, unless somebody has asked for something else meanwhile. */
+  /** Handles a response, unless a newer request has superseded it. */
   const answered = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
     const number = ++asked
     try {
@@ -277,7 +279,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
 
   const showWay = ({ steps, trace }: Scene): void => {
     part("way").innerHTML = trace
-    // Where the way begins in another initial state than the first, that has a name too.
+    // A path has an extra leading entry if it does not start in the first initial state.
     const first = way.length - steps
     const items = [...part("way").querySelectorAll("li")]
     for (const [at, item] of items.entries()) {
@@ -336,14 +338,14 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
       ...(near.more === 0 ? [] : [element("p", { class: "quiet" }, `and ${near.more} more states`)]),
     )
     part("test").textContent = test
-    // Not the address: that of a local server has a secret, with which one can run code. Step names contain no `'`.
+    // Do not share the URL: a local server's contains a secret that allows running code. Step names contain no `'`.
     part("share").textContent = `--way '#/${way.join("/")}'`
     part("back").disabled = way.length === 0
     part("forward").disabled = undone.length === 0
     if (hadFocus) document.querySelector(".choice")?.focus({ preventScroll: true })
   }
 
-  /** Moves the focus to the choice before or behind the one that has it. */
+  /** Moves the focus to the previous or next choice. */
   const move = (by: number): void => {
     const choices = [...document.querySelectorAll(".choice")]
     const at = choices.indexOf(document.activeElement)
@@ -373,7 +375,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     const expression = part("wanted").value || part("wanted").placeholder
     if (expression !== "") find({ expression })
   })
-  // The address has the path from the start, so that reloading keeps it.
+  // Put the starting path in the URL, so that it survives a reload.
   const isBeginning = location.hash === ""
   if (isBeginning) history.replaceState(null, "", `#/${begins.way.join("/")}`)
   const again = (): void => void look(wayInAddress())

@@ -11,7 +11,10 @@ import type { Asked, Chosen, Told, WantedModel } from "./worker.ts"
 
 const { Blob, document, location, URL, Worker } = globalThis as any
 
-/** What asks the worker, whose text is in the page: so it starts from disk too. */
+/**
+ * Starts the worker and returns a function that sends it requests. Its source is embedded, so the page also works from
+ * disk.
+ */
 const asking = (text: string) => {
   const worker = new Worker(URL.createObjectURL(new Blob([text], { type: "text/javascript" })))
   const waiting = new Map<number, (told: Told) => void>()
@@ -30,7 +33,7 @@ const asking = (text: string) => {
     })
 }
 
-/** What the address says: `?commit/two-phase-commit/blocked-2&participants=3`. */
+/** Parses the URL's query, such as `?commit/two-phase-commit/blocked-2&participants=3`. */
 const chosenInAddress = (): WantedModel => {
   const [name = "", ...set] = location.search.slice(1).split("&").map((part: string) => decodeURIComponent(part)) as [
     string,
@@ -40,10 +43,10 @@ const chosenInAddress = (): WantedModel => {
 }
 
 /**
- * Starts the worker, and shows what the address says.
+ * Starts the worker, and shows the configuration in the URL.
  *
- * @param explore - that of `browser.ts`.
- * @param first - what is shown where the address says nothing.
+ * @param explore - the `explore` function of `browser.ts`.
+ * @param first - the default configuration.
  */
 export const chooseAndExplore = async (
   explore: (ask: Ask, begins: Beginning) => () => void,
@@ -58,11 +61,11 @@ export const chooseAndExplore = async (
     made.selected = name === chosen
     return made
   }
-  /** Another model begins where it begins; with other constants, the way is kept as far as there still is one. */
+  /** Navigates to a configuration. If only constants change, the path is passed on and replayed as far as possible. */
   const go = (name: string, set: ReadonlyArray<string> = [], way = ""): void => {
     location.href = `${location.pathname}?${[name, ...set.map(encodeURIComponent)].join("&")}${way}`
   }
-  /** What comes nearest to what the address says, and can be had. */
+  /** Returns the first candidate that loads, and shows the error if the preferred one fails. */
   const choose = async ([wanted, ...others]: ReadonlyArray<WantedModel>): Promise<Chosen> => {
     try {
       return await ask({ choice: wanted })

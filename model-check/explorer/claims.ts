@@ -13,12 +13,12 @@ import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/
 import { seenThrough } from "../engine/step/evaluator.ts"
 import { kindOf } from "../engine/step/step-kind.ts"
 
-/** A state, and what surrounds it. */
+/** A state with its predecessor and enabled steps. */
 export interface Moment {
   readonly state: CompiledState
-  /** The state before it; an initial state has none. */
+  /** The previous state; absent for an initial state. */
   readonly before?: CompiledState | undefined
-  /** The steps that can be taken from there. */
+  /** The enabled steps. */
   readonly next: ReadonlyArray<CompiledStep>
 }
 
@@ -28,7 +28,7 @@ export interface Decided {
   readonly parameters: { readonly [name: string]: unknown }
 }
 
-/** Whether the more abstract model of a refinement can go along. */
+/** Whether the abstract model of a refinement allows this initial state or step. */
 type Follows = (compiled: CompiledModel, moment: Moment) => boolean
 
 const following = (model: CompiledModel["model"], refines: Refines): Follows => {
@@ -45,7 +45,7 @@ const following = (model: CompiledModel["model"], refines: Refines): Follows => 
   }
 }
 
-/** The claims of one model. */
+/** Evaluates the properties of one model. */
 export class Claims {
   readonly #compiled: CompiledModel
   readonly #predicates: Predicates
@@ -61,20 +61,20 @@ export class Claims {
     )
   }
 
-  /** Whether the search goes on from a state. */
+  /** Whether a state satisfies the model's constraint. */
   isWithin(state: CompiledState): boolean {
     return this.#predicates.isWithin(this.#compiled.pack(state), 0)
   }
 
   /**
-   * The properties that this state decides, or the step that led to it, each once.
+   * The properties decided by this state or by the step that led to it, without duplicates.
    *
    * @throws a ModelError.
    */
   decided(moment: Moment): ReadonlyArray<Decided> {
     const { before, next, state } = moment
     const { transitions: { questions } } = this.#compiled
-    // Behind the first one nothing is new, so no vector moves.
+    // Packing a new value may change the layout. Pack `state` first, so that both vectors below share one layout.
     this.#compiled.pack(state)
     const was = before && this.#compiled.pack(before).slice()
     const is = this.#compiled.pack(state).slice()
@@ -84,7 +84,7 @@ export class Claims {
       0,
     )
     const isDecided = ({ decisive, question }: Predicate): boolean => questions.answer(question, is, 0) === decisive
-    // Of a step that changes nothing, nothing is claimed.
+    // Step properties do not apply to stuttering steps.
     const isStep = before !== undefined && this.#compiled.fingerprint(before) !== here
     const predicates = [
       ...this.#predicates.states.filter(isDecided),

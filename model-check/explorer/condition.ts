@@ -14,10 +14,10 @@ import { showValue } from "../report/value.ts"
 /** The text is not a valid condition. The message is shown to the user. */
 export class NoCondition extends Error {}
 
-/** Names as they stand in a text, those behind a dot too: what is read in vain is only slower. */
+/** Matches identifiers, including property names. A false match only costs an unnecessary read. */
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
-/** What a text may use: what the suite shows, variables, and the local states of processes. */
+/** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
 const known = (model: Model<any>, show: Expressions): Expressions => ({
   ...Object.fromEntries((model.processes ?? []).map((name) => [name, (s: AnyState) => s["state"][name]])),
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
@@ -26,7 +26,7 @@ const known = (model: Model<any>, show: Expressions): Expressions => ({
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
-/** Whether JavaScript takes a name for one of a parameter: `new` is none. */
+/** Whether a name is a valid JavaScript parameter name, unlike `new`, for example. */
 const isFree = (name: string): boolean => {
   try {
     return typeof new Function(name, "\"use strict\"") === "function"
@@ -36,10 +36,10 @@ const isFree = (name: string): boolean => {
 }
 
 /**
- * The function of the state that a text means: `lease === "nobody" && working.w1`. The state as a whole is `s`.
+ * Compiles an expression such as `lease === "nobody" && working.w1` to a state predicate. `s` is the whole state.
  *
- * @param here - a state in which it is tried.
- * @throws {@link NoCondition} where the text is no expression, or is neither true nor false in that state.
+ * @param here - a state on which to test the expression.
+ * @throws {@link InvalidCondition} if the text is not an expression, or does not evaluate to a boolean in that state.
  */
 export const condition = (
   model: Model<any>,

@@ -32,27 +32,27 @@ import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
 import { type StateTable, stateTables } from "./state-tables.ts"
 import { toldInRounds } from "./story-order.ts"
 
-/** A step in words. */
+/** The description of a step. */
 export interface StepInWords {
-  /** Its name in a way. */
+  /** The step's name in a path. */
   readonly name: string
   /** The step in generic terms: its action, message or timer. */
   readonly says: string
   /** The specification page's sentence for it, if there is one. */
   readonly sentence?: string
-  /** What it changes, a line for each variable; empty where it changes nothing. */
+  /** One line per changed variable. */
   readonly changes: ReadonlyArray<string>
-  /** Whether something goes wrong in it. */
+  /** Whether the step is a fault. */
   readonly isFault: boolean
   /** The properties that it violates, or that are false in the state to which it leads. */
   readonly violates: ReadonlyArray<string>
 }
 
-/** What a property says at the end of a way. */
+/** The status of a property at the end of a path. */
 export interface ClaimInWords {
   readonly name: string
   readonly kind: Property["kind"]
-  /** `open`: it is about what happens in the end, or about other states, and this one does not decide it. */
+  /** `open` if this state does not decide the property, as for liveness or a goal that is not reached here. */
   readonly verdict: "true" | "false" | "open"
   /** The property in the words of the specification page. */
   readonly meaning?: string
@@ -60,15 +60,15 @@ export interface ClaimInWords {
   readonly reason?: string
 }
 
-/** What there is to see at the end of a way. */
+/** Everything that the explorer shows at the end of a path. */
 export interface Scene {
   readonly model: string
-  /** The way to here, as far as it could be gone. */
+  /** The prefix of the path that could be replayed. */
   readonly reached: Way
-  /** How many steps it has, and how they went: markup, in which all texts are texts. */
+  /** The number of steps, and the trace as escaped HTML. */
   readonly steps: number
   readonly trace: string
-  /** Why the rest of the way could not be gone. */
+  /** The reason why the rest of the path could not be replayed. */
   readonly lost?: Gone["lost"]
   /** The state, a line for each variable. */
   readonly state: ReadonlyArray<string>
@@ -76,44 +76,44 @@ export interface Scene {
   readonly tables: ReadonlyArray<StateTable>
   /** The headline and the cause of the configuration's failure scenario on its specification page. */
   readonly story?: { readonly title: string; readonly why: string }
-  /** The step after which the state was the same, the initial state being 0. */
+  /** The earlier step that reached the same state, if any; 0 is the initial state. */
   readonly again?: number
-  /** Whether it is outside of the constraint of the model: a check goes no further. */
+  /** Whether the state is outside the model's constraint, so that a check would not expand it. */
   readonly isOutside: boolean
   readonly claims: ReadonlyArray<ClaimInWords>
-  /** The steps that can be taken: those by which something goes wrong come last. */
+  /** The enabled steps, with faults last. */
   readonly next: ReadonlyArray<StepInWords>
   /** The states around this one. */
   readonly near: Neighbourhood
-  /** The other initial states, where there are several and no step is taken yet. */
+  /** The other initial states; empty once a step has been taken. */
   readonly beginnings: ReadonlyArray<StepInWords>
-  /** What is wrong with the model: what may happen next is then not known. */
+  /** The model error that prevented computing the enabled steps, if any. */
   readonly error?: string
-  /** The way as a test. */
+  /** The source of a test that replays the path. */
   readonly test: string
 }
 
-/** What somebody wants to see: a state of which an expression is true, or how a property is decided. */
+/** A search goal: a state that satisfies an expression, or a property's counterexample or witness. */
 export type Wanted = { readonly expression: string } | { readonly property: string }
 
-/** Where somebody begins: the end of a way. Where a counterexample goes on for ever, it is said how. */
+/** The path at which exploration starts. For a lasso, `forever` describes the cycle. */
 export interface Beginning {
   readonly way: Way
   readonly forever?: string
 }
 
-/** The shortest way to what was wanted; or why there is none, in a sentence. */
+/** The shortest path to the goal, or a sentence that explains why none was found. */
 export type Found = Beginning | { readonly none: string }
 
-/** How a test comes by the model. */
+/** The code with which a generated test obtains the model. */
 export interface Source {
   /** Its imports and definitions, a line each. */
   readonly lines: ReadonlyArray<string>
-  /** The expression that is the model. */
+  /** An expression that evaluates to the model. */
   readonly model: string
 }
 
-/** How a test comes by a configuration of the suites that come with the package. */
+/** The code with which a generated test obtains a built-in configuration. */
 export const sourceOf = (
   { configuration, constants, suite }: {
     readonly suite: string
@@ -130,17 +130,17 @@ export const sourceOf = (
   model: `model(${JSON.stringify(constants)})`,
 })
 
-/** So many processes have a lane each, whatever happens. */
+/** Up to this number of processes, each gets a lane even if it takes no step. */
 const MOST_LANES = 8
-/** So many other initial states are shown. */
+/** The maximum number of other initial states shown. */
 const MOST_BEGINNINGS = 20
-/** The steps out of so many states are remembered. */
+/** The maximum number of states whose enabled steps are cached. */
 const MOST_REMEMBERED = 10_000
 
-/** Seconds for which somebody waits. */
+/** The time limit of a search. */
 const PATIENCE = 20
 
-/** A claim whose counterexample is a state of which something is true: so the search ends with the first one. */
+/** The invariant that negates a predicate, so that the search stops at the first matching state. */
 const never = (
   holds: (state: AnyState, parameters: { readonly [name: string]: unknown }) => boolean,
   parameters: StateProperty["parameters"] = {},
@@ -152,17 +152,17 @@ const never = (
   holds: (state, parameters) => !holds(state, parameters),
 })
 
-/** Steps through one model. What is learned of it makes later answers faster, and changes none. */
+/** Steps through one model. Its caches affect only speed, never results. */
 export class Explorer {
   readonly #model: Model<any>
   readonly #show: Expressions
   readonly #source: Source
   readonly #compiled: CompiledModel
   readonly #claims: Claims
-  /** It fixes the lanes, so that they keep their places from step to step, unless there are too many to show all. */
+  /** Fixes the lanes, so that they keep their places from step to step, unless there are too many to show all. */
   readonly #telling: Telling
   readonly #narrated: Narrated | undefined
-  /** By the fingerprints of states. */
+  /** The cached enabled steps, by state fingerprint. */
   readonly #steps = new Map<string, ReadonlyMap<string, CompiledStep>>()
 
   /**
@@ -189,7 +189,7 @@ export class Explorer {
     this.#claims = new Claims(this.#compiled)
   }
 
-  /** What there is to see at the end of a way. What is wrong with the model is part of the answer. */
+  /** Describes the state at the end of a path. A model error is returned in the scene's `error`. */
   look(given: Way): Scene {
     const way = asWritten(given)
     const { initial, lost, state, taken } = this.#follow(way)
@@ -238,10 +238,10 @@ export class Explorer {
   }
 
   /**
-   * Looks for the shortest way to what somebody wants to see, on from the end of a way; for what decides a property of all behaviours, from the
-   * initial states. Of those that are as short, it is one in which the least goes wrong.
+   * Searches for the shortest path to a goal, breaking ties by the fewest faults. It starts at the end of the given
+   * path, or at the initial states for liveness and refinement.
    *
-   * @param signal - ends the search when nobody waits any more.
+   * @param signal - cancels the search.
    */
   find(way: Way, wanted: Wanted, signal?: AbortSignal): Effect.Effect<Found> {
     return Effect.try({
@@ -273,7 +273,9 @@ export class Explorer {
     )
   }
 
-  /** The model in which something wanted is looked for, and the way that leads to its beginning, if that is not where all begins. */
+  /**
+   * The model to search for a goal, and the path to its initial state (`undefined` for the original initial states).
+   */
   #searched(way: Way, wanted: Wanted): { readonly model: Model<any>; readonly from: Way | undefined } {
     const { state } = this.#follow(way)
     const here = this.#compiled.plain(state)
@@ -286,7 +288,7 @@ export class Explorer {
       ? never(claimed.holds, claimed.parameters)
       : claimed
     const properties = { [name]: property }
-    // What must happen in the end, or is a behaviour of another model, is judged from the beginning.
+    // Liveness and refinement are checked from the initial states.
     if (property.about === "behaviours" || !isDecidedByWalks(property)) {
       return { model: { ...this.#model, properties }, from: undefined }
     }
@@ -296,10 +298,10 @@ export class Explorer {
   }
 
   /**
-   * The way that a trace goes.
+   * Converts a trace to a path.
    *
-   * @param from - the way to where it begins, unless that is an initial state.
-   * @throws InvalidDefinition where the trace is none of this model.
+   * @param from - the path to the trace's first state, unless that is an initial state.
+   * @throws InvalidDefinition if the trace does not belong to this model.
    */
   wayOf({ steps: [first, ...steps] }: Trace, from?: Way): Way {
     const initial = this.#initialOf(first?.state ?? {})
@@ -315,7 +317,7 @@ export class Explorer {
     return [...start, ...names]
   }
 
-  /** Which initial state a state is. */
+  /** The index of an initial state. */
   #initialOf(state: PlainState): number {
     const wanted = this.#compiled.fingerprint(this.#compiled.state(state))
     const isIt = (index: number) => this.#compiled.fingerprint(this.#compiled.initial(index)) === wanted
@@ -348,7 +350,9 @@ export class Explorer {
     }
   }
 
-  /** What the model says of a state to which nobody has gone yet; nothing where it is at fault, which is told to who goes there. */
+  /**
+   * Evaluates a look-ahead, returning `undefined` on a model error. The error is shown if the user enters that state.
+   */
   #known<A>(ask: () => A): A | undefined {
     try {
       return ask()
@@ -358,14 +362,14 @@ export class Explorer {
     }
   }
 
-  /** The properties that a step violates, or the state to which it leads. */
+  /** The properties violated by a step or by its target state. */
   #violatedBy(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<string> {
     const decided = this.#known(() => this.#claims.decided({ before, state, next: [...this.#stepsOf(state).values()] }))
     return (decided ?? []).map(({ property }) => property)
       .filter((name) => this.#model.properties[name]?.sought === "counterexample")
   }
 
-  /** What each property says in a state. */
+  /** The status of each property in a state. */
   #claimsAt(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<ClaimInWords> {
     const decided = new Map(
       this.#claims.decided({ before, state, next: [...this.#stepsOf(state).values()] }).map((
@@ -387,7 +391,7 @@ export class Explorer {
     })
   }
 
-  /** The initial states beside the one in which a way begins. */
+  /** The initial states other than the path's own. */
   #beginnings(initial: number, state: CompiledState): ReadonlyArray<StepInWords> {
     const here = this.#compiled.plain(state)
     const others = [...this.#model.initial.keys()].filter((index) => index !== initial)
@@ -400,7 +404,7 @@ export class Explorer {
     }))
   }
 
-  /** A test that goes a way, and expects what is true of it now: the first violation, or none. */
+  /** Generates a test that replays a path and expects its first violation, or none. */
   #test(way: Way, taken: Gone["taken"], state: CompiledState): string {
     const states = [...taken.map(({ before }) => before), state]
     const [violated] = states.flatMap((state, index) => this.#violatedBy(state, states[index - 1]))

@@ -8,38 +8,38 @@ import type { Way } from "../report/way.ts"
 
 /** A state near another one. */
 export interface Neighbour {
-  /** The steps that lead there, from the state in the middle. */
+  /** The path from the central state. */
   readonly way: Way
   /** Whether a property is false there, or was violated by the step that led there. */
   readonly isWrong: boolean
-  /** Whether nothing can change any more. */
+  /** Whether the state is terminal: no step changes it. */
   readonly isEnd: boolean
 }
 
-/** A step between two of the states, by their places. */
+/** A step between two states, identified by their indices. */
 export interface Link {
   readonly from: number
   readonly to: number
   readonly isFault: boolean
 }
 
-/** The states around one, which is the first; each further one is as near as the one before, or further away. */
+/** The states around a central state, in breadth-first order starting with that state. */
 export interface Neighbourhood {
   readonly states: ReadonlyArray<Neighbour>
   readonly links: ReadonlyArray<Link>
-  /** How many more there are that are left out. */
+  /** The number of omitted states. */
   readonly more: number
 }
 
-/** What is asked of the model. */
+/** The model operations needed to compute a neighbourhood. */
 export interface Surroundings {
-  /** The steps out of a state; nothing where that is not known. */
+  /** The enabled steps of a state, or `undefined` if they cannot be computed. */
   readonly steps: (state: CompiledState) => ReadonlyMap<string, CompiledStep> | undefined
   readonly fingerprint: (state: CompiledState) => string
   readonly isWrong: (state: CompiledState, before: CompiledState) => boolean
 }
 
-/** How far it reaches, in steps, and how many states can be told apart in a picture. */
+/** The radius in steps, and the maximum number of states that can be drawn legibly. */
 const [FAR, MOST] = [2, 80]
 
 /** @throws a ModelError. */
@@ -50,7 +50,7 @@ export const neighbourhood = (middle: CompiledState, { fingerprint, isWrong, ste
   ]
   const links = new Map<string, Link>()
   const leftOut = new Set<string>()
-  // What is found meanwhile is looked at too.
+  // Breadth-first search: the iterator also visits entries appended during the loop.
   for (const [from, { state, way }] of found.entries()) {
     if (way.length === FAR) break
     for (const [name, step] of steps(state) ?? []) {

@@ -41,18 +41,21 @@ small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: a
 pre { user-select: all; margin: .5rem 0; padding: .75rem; background: var(--stone); font-size: .85rem; white-space: pre-wrap; overflow-wrap: anywhere } summary { cursor: pointer }
 footer { margin-top: 1.5rem; color: var(--quiet); font-size: .9rem } footer kbd { float: none; margin: 0 .15rem 0 0; padding: 0 .3rem }`
 
-/** A text within a script, which ends with what looks like its end; such a thing can only stand in a string. */
+/**
+ * Escapes `</script` and `<!--` for an inline script. They can occur only in string literals, where `\x3c` is
+ * equivalent.
+ */
 const inScript = (text: string): string => text.replaceAll(/<(?=\/script|!--)/gi, "\\x3c")
 
-/** What the page is made of. */
+/** The parts of the page. */
 export interface PageParts {
   /** Shown until the model has answered. */
   readonly title: string
   /** A module that calls `explore` of `browser.ts`. */
   readonly script: string
-  /** What tells the page's own script and style from others, where a server says so. */
+  /** The Content Security Policy nonce for the page's script and style, if the server sets one. */
   readonly nonce?: string
-  /** Markup above all else, and its style. */
+  /** Markup to place above the explorer, and its style. */
   readonly setup?: string
   readonly style?: string
   /** The site's header, above the page's own content. */

@@ -6,7 +6,7 @@
 import { Effect, Schema } from "effect"
 import type { Explorer, Found, Scene } from "./explorer.ts"
 
-/** What there is to see at the end of a way; or with `wanted`, the shortest way to a state of which that is true. */
+/** A request for the scene at the end of a path or, with `wanted`, for the shortest path to a goal. */
 export const Question = Schema.Struct({
   way: Schema.Array(Schema.String),
   wanted: Schema.optionalKey(
@@ -17,7 +17,7 @@ export const Question = Schema.Struct({
 /** The type of {@link Question}. */
 export type Question = typeof Question.Type
 
-/** What asks: each question has its kind of answer. */
+/** Sends a request. The response type depends on the kind of request. */
 export interface Ask {
   (question: { readonly way: Question["way"] }): Promise<Scene>
   (question: Required<Question>): Promise<Found>
@@ -26,10 +26,10 @@ export interface Ask {
 const decode = Schema.decodeUnknownEffect(Question)
 
 /**
- * Answers a question.
+ * Handles a request.
  *
- * @param signal - aborted when nobody waits for the answer any more.
- * @returns the answer; fails where this is no question.
+ * @param signal - cancels the request.
+ * @returns the response. Fails if the request is malformed.
  */
 export const answer = (
   explorer: Explorer,

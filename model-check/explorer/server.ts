@@ -14,10 +14,10 @@ import { text } from "node:stream/consumers"
 import type { Beginning } from "./explorer.ts"
 import { explorerPage } from "./page.ts"
 
-/** Where the server listens: on this machine, and for nobody outside. */
+/** The server accepts only local connections. */
 const LOOPBACK = "127.0.0.1"
 
-/** How the page asks this server. */
+/** The client script that connects the page to this server. */
 const asking = (begins: Beginning): string => `
 const asked = async (question) => {
   const response = await fetch("ask", { method: "POST", body: JSON.stringify(question) })
@@ -28,13 +28,13 @@ const asked = async (question) => {
 }
 new EventSource("changes").addEventListener("message", explore(asked, ${JSON.stringify(begins)}))`
 
-/** A server that runs. */
+/** A running server. */
 export interface Running {
-  /** What to open in a browser; a way may follow, behind `#`. */
+  /** The URL to open. A path may be appended as its fragment. */
   readonly address: string
-  /** Leads there once. Other people can see with which arguments a program is started, and by then it leads nowhere. */
+  /** A single-use URL that redirects to `address`. It is passed to the browser, whose arguments other users can see. */
   readonly ticket: string
-  /** Lets the pages that are open ask again. */
+  /** Notifies open pages that the model has changed. */
   readonly tellOfChange: () => void
   readonly close: () => void
 }
@@ -42,12 +42,12 @@ export interface Running {
 /**
  * Starts the server.
  *
- * @param title - of the page.
- * @param port - 0 for any that is free.
+ * @param title - the page title.
+ * @param port - 0 for any free port.
  * @param browser - `browser.ts`, as JavaScript.
- * @param begins - where the page begins.
- * @param answer - called with each question that the page asks. What it throws is told there.
- * @returns the server; rejected where the port cannot be used.
+ * @param begins - the page's starting point.
+ * @param answer - handles each request from the page. Its errors are shown on the page.
+ * @returns the server. Rejects if the port cannot be used.
  */
 export const serve = async (
   title: string,

@@ -34,7 +34,7 @@ const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
   return places
 }
 
-/** A step that is still to be told. */
+/** A step that has not been placed in the new order yet. */
 interface Untold {
   readonly step: TraceStep
   readonly text: string

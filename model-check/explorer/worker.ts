@@ -24,7 +24,7 @@ export interface WantedModel {
   readonly hasPath?: boolean
 }
 
-/** What was chosen, and what else there is. */
+/** The selected configuration and the available alternatives. */
 export interface Chosen {
   readonly suites: ReadonlyArray<string>
   readonly suite: string
@@ -34,13 +34,13 @@ export interface Chosen {
   readonly begins: Beginning
 }
 
-/** What the page asks: first for a model, then about it, or that it be checked. */
+/** A request from the page: select a model, query it, or check it. */
 export type Asked =
   | { readonly number: number; readonly choice: WantedModel }
   | { readonly number: number; readonly question: unknown }
   | { readonly number: number; readonly check: true }
 
-/** What the page is told. Several are `progress`, the last one is not. */
+/** A message to the page. Any number of `progress` messages precede the final response. */
 export interface Told {
   readonly number: number
   readonly progress?: string
@@ -57,7 +57,7 @@ interface Selected {
   readonly model: Model<any>
 }
 
-/** @throws an Error that names what does not exist, or what a constant cannot be. */
+/** @throws an Error that names the unknown configuration or invalid constant. */
 const selected = (suites: ReadonlyArray<Suite>, { name, set }: WantedModel): Selected => {
   const suite = suites.find((suite) => name === suite.name || name.startsWith(`${suite.name}/`))
   const wanted = name.slice((suite?.name.length ?? 0) + 1)
@@ -73,7 +73,7 @@ const selected = (suites: ReadonlyArray<Suite>, { name, set }: WantedModel): Sel
   return { suite, configuration, constants, expected, model: configuration.model(constants) }
 }
 
-/** Checks what was chosen, and says in the words of the command line what was found. */
+/** Checks the selected configuration, and formats the result as the command line does. */
 const checked = (
   { configuration: { name }, constants, expected, model, suite }: Selected,
   signal: AbortSignal,
@@ -83,16 +83,16 @@ const checked = (
     .pipe(
       Effect.map((report) => {
         const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
-        // The traces are there to be stepped through.
+        // Omit traces, since the user steps through them in the explorer.
         return renderedText(renderOutcome(outcome, inWords), plain, { untraced: true })
       }),
     )
 }
 
 /**
- * Answers the page to which this worker belongs.
+ * Serves the requests of the page that owns this worker.
  *
- * @param suites - what can be chosen.
+ * @param suites - the suites to offer.
  */
 export const answerPage = (suites: ReadonlyArray<Suite>): void => {
   const scope = globalThis as any

@@ -8,11 +8,11 @@ import type { StateGraph } from "../engine/report.ts"
 import { graphInWords } from "./state-graph.ts"
 import { legible } from "./string.ts"
 
-/** Within quotation marks Graphviz reads `&lt;` as a character, as XML does. */
+/** Escapes a quoted string, including `&`, since Graphviz decodes XML entities in it. */
 const escaped = (text: string): string =>
   legible(text, true).replaceAll("&", "&amp;").replaceAll("\\", "\\\\").replaceAll("\"", "\\\"")
 
-/** Graphviz knows how wide the letters of these fonts are, whatever is installed. */
+/** Graphviz has built-in metrics for these fonts, so the layout does not depend on the installed fonts. */
 const STYLE = [
   "  graph [nodesep=0.2, ranksep=0.4]",
   "  node [shape=box, fontname=Courier, fontsize=12]",
@@ -53,7 +53,7 @@ export const dot = (model: Model<any>, graph: StateGraph): string => {
     `digraph "${escaped(model.name)}" {`,
     ...STYLE,
     ...states.map((lines, index) => {
-      // Behind `\l` a line stands on the left.
+      // `\l` left-aligns the preceding line.
       const label = lines.map((line) => `${escaped(line)}\\l`).join("")
       return `  s${index} [label="${label}"${isInitial.has(index) ? ", peripheries=2" : ""}]`
     }),

@@ -18,7 +18,7 @@ export interface Expressions {
   readonly [name: string]: (state: AnyState) => unknown
 }
 
-/** What was read of a view of the state, as data of its own. */
+/** Copies a value out of a state view into plain data. */
 const detached = (value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value
   if (Array.isArray(value)) return value.map(detached)
@@ -27,7 +27,7 @@ const detached = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, detached(part)]))
 }
 
-/** The value of an expression in a state. One that throws has no value; the rest of the trace is shown all the same. */
+/** The value of an expression in a state, or its error message, so that the rest of the trace can still be shown. */
 const valueIn = (
   evaluate: ReturnType<typeof evaluator>,
   state: PlainState,

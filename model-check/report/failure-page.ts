@@ -5,23 +5,23 @@
  */
 import { legible } from "./string.ts"
 
-/** `an impatient server` as the name of a file. */
+/** Converts a name such as `an impatient server` to a file name. */
 const fileOf = (name: string): string =>
   name.replaceAll(/[^\p{L}\p{N}.]+/gu, "-").replaceAll(/^[-.]+|-+$/g, "").slice(0, 60)
 
-/** Pages are kept for a day: a test that shrinks what fails writes many. */
+/** Pages are deleted after a day, since shrinking a failure writes many. */
 const DAY = 24 * 60 * 60 * 1_000
 
 /**
  * Writes the page of a failure to `node_modules/.cache/touchstone`, or to a new temporary folder if there is no
  * `node_modules`. The same failure always gets the same file name.
  *
- * @param name - the name of what failed.
- * @param said - the failure message, whose hash makes the file name unique.
+ * @param name - the name of the failing model or check.
+ * @param message - the failure message, whose hash makes the file name unique.
  * @returns a line with the path of the page, or no line if there is no file system (in a browser) or the write fails.
  */
 export const drawnIn = (name: string, said: string, page: () => string): ReadonlyArray<string> => {
-  // Not imported: what a test can call can be bundled for a browser too.
+  // No static imports, so that the testing API can be bundled for a browser.
   const { getBuiltinModule } = globalThis.process ?? {}
   if (getBuiltinModule === undefined) return []
   const [
@@ -54,7 +54,7 @@ export const drawnIn = (name: string, said: string, page: () => string): Readonl
     writeFileSync(file, page())
     return [`  diagram: ${legible(packages === undefined ? file : relative(process.cwd(), file), true)}`]
   } catch {
-    // The test has failed for another reason, and that is what is to be told.
+    // A write error must not mask the test's own failure.
     return []
   }
 }

@@ -49,7 +49,7 @@ export const lifeOf = ({ steps }: Trace, process: string, at: number): number =>
     isThere(state, process) && !isThere((steps[index] as Trace["steps"][number]).state, process)
   ).length
 
-/** The messages on their way in a state. */
+/** The messages in flight in a state. */
 const envelopesIn = (
   { channels, network = [] }: PlainState,
   processes: ReadonlyArray<string>,
@@ -61,14 +61,14 @@ const envelopesIn = (
   )
 }
 
-/** A message as it was sent: its age is not what tells it from others. */
+/** An envelope without its age, which is not part of a message's identity. */
 const asSent = ({ from, message, to }: Envelope): Envelope => ({ _tag: "Envelope", from, to, message })
 
-/** For how many ticks a message that was sent in a step has been on its way in another. */
+/** The number of ticks between the step that sent a message and a later step. */
 const ticksBetween = ({ steps }: Trace, sentAt: number, at: number): number =>
   steps.slice(sentAt + 1, at).filter(({ action }) => action === "tick").length
 
-/** What a step does to the message that it is about. */
+/** The fate of a message, by the action that handles it. */
 const ENDS: { readonly [action: string]: End["how"] } = {
   deliver: "arrives",
   redeliver: "duplicated",
@@ -80,7 +80,7 @@ const ENDS: { readonly [action: string]: End["how"] } = {
 export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight> => {
   const { processes = [] } = model
   const all: Array<Flight & { readonly ends: Array<End> }> = []
-  /** Those that are on their way. */
+  /** The messages still in flight. */
   let open: typeof all = []
   trace.steps.forEach((step, at) => {
     const former = trace.steps[at - 1]?.state
@@ -89,7 +89,7 @@ export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight
     const how = ENDS[eventOf(step)]
     if (how !== undefined && envelope?._tag === "Envelope") {
       const equal = open.filter((flight) => encode(flight.envelope) === encode(asSent(envelope)))
-      // Those that have been on their way for longer than they may are as old as they may be.
+      // Prefer a message of exactly this age. There may be none, since ages saturate at their maximum.
       const ofAge = equal.filter(({ sentAt }) =>
         ticksBetween(trace, sentAt, at) === ("age" in envelope ? envelope.age : undefined)
       )

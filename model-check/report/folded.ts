@@ -5,7 +5,7 @@
  */
 import { wrapAnsi } from "fast-wrap-ansi"
 
-/** So much further to the right. */
+/** The hanging indent, in columns. */
 const HANGING = 4
 
 const foldedLine = (line: string, width: number): string => {

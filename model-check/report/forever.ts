@@ -30,10 +30,10 @@ export const foreverWords = ({ fairness, replay, trace }: PropertyResult): strin
     : `${what}: no fair action is enabled there; if another action ${REMEDY}`
 }
 
-/** More fair actions than these that are not enabled at all are counted, not named. */
+/** Above this number, fair actions that are never enabled are counted instead of listed. */
 const MOST_NAMED = 8
 
-/** Why it is fair to an action; its arguments are in words already. */
+/** A fairness witness whose arguments are already formatted. */
 type KeptInWords = Omit<KeptFairness, "parameters"> & { readonly parameters: string }
 
 const whyKept = ({ action, actions, kept, parameters, step, strength }: KeptInWords): string => {
@@ -58,7 +58,7 @@ const whyKept = ({ action, actions, kept, parameters, step, strength }: KeptInWo
 /**
  * Explains why a lasso is fair, one line per fair action.
  *
- * @param most - if more actions than this are never enabled, they are counted instead of listed.
+ * @param maxListed - if more actions than this are never enabled, they are counted instead of listed.
  */
 export const fairnessLines = (fairness: ReadonlyArray<KeptInWords>, most = MOST_NAMED): ReadonlyArray<string> => {
   const others = fairness.filter(({ kept }) => kept !== "never enabled")

@@ -8,10 +8,10 @@ import { isAsExpected } from "./judgement.ts"
 import { complaintOf, type Reported } from "./junit.ts"
 import { nameOf, plain, renderedText } from "./text.ts"
 
-/** GitHub shows so many errors of a step, and leaves out the others in silence. */
+/** The number of errors that GitHub shows per step. It silently drops the rest. */
 const SHOWN = 10
 
-/** Of so many that are not shown the names are told. */
+/** The maximum number of names in the annotation that summarises the rest. */
 const NAMED = 20
 
 /**
@@ -26,8 +26,8 @@ const message = (text: string): string => text.replaceAll("%", "%25").replaceAll
 const property = (text: string): string => message(text).replaceAll(":", "%3A").replaceAll(",", "%2C")
 
 /**
- * Where it is: where something was thrown, or else the file that the model comes from. GitHub looks for a path from the root of the
- * repository, which need not be the folder in which this runs; and it knows whole paths.
+ * The location of an annotation: the throw site, or else the model's file. Paths are absolute, since GitHub resolves
+ * relative ones against the repository root, which may differ from the working directory.
  */
 const placeOf = ({ error, suite }: Reported["outcome"]): { readonly [property: string]: string } => {
   const [, file, line, col] = /^(.+):(\d+):(\d+)$/.exec(error?.at ?? "") ?? []
@@ -40,7 +40,7 @@ const annotation = (properties: { readonly [name: string]: string }, text: strin
     message(text)
   }\n`
 
-/** Errors, of which each place has those that are alike together. */
+/** Groups outcomes that have the same error at the same location. */
 const alike = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArray<Reported>> =>
   Map.groupBy(reported, (one) => {
     const { error } = one.outcome

@@ -14,19 +14,21 @@ import { PartDomain } from "./part-domain.ts"
 import { at, shownSlots } from "./trace.ts"
 import { showValue } from "./value.ts"
 
-/** So many variables are told of, those first that grow most. */
+/** The maximum number of variables reported, fastest-growing first. */
 const MOST = 5
-/** Parts within parts are looked at down to here, and of an array or a map so many: those of longer ones are no fields. */
+/** The maximum nesting depth to inspect, and the largest array or map whose entries are treated as fields. */
 const [DEEPEST, FIELDS] = [6, 8]
 
-/** How large something is: a number, or how much it holds, and of what kinds. */
+/**
+ * The size of a value: a number itself, a string's length, or a collection's element count with a breakdown by kind.
+ */
 interface Size {
   readonly how: "more" | "longer" | "number"
   readonly size: number
   readonly kinds: ReadonlyMap<string, number>
 }
 
-/** What people call an element, whatever else it has in it: messages by who sends what to whom. */
+/** The kind of an element: its tag, and for a message also its sender and receiver. */
 const kindOf = (element: unknown): string => {
   const part = partOf(element)
   if (part?._tag === "Envelope") return `${part.from} → ${part.to}: ${kindOf(part.message)}`
@@ -68,7 +70,7 @@ function* sizesOf(
   for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, domain.of(key), depth + 1)
 }
 
-/** The sizes of all that can be without end in a state. */
+/** The sizes of all potentially unbounded parts of a state. */
 const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): ReadonlyMap<string, Size> =>
   new Map(
     shownSlots(model, state).flatMap(({ kind, name, path, values }) => {
@@ -82,7 +84,7 @@ const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): Read
     }),
   )
 
-/** The size of what is not there yet. */
+/** The size of an absent part. */
 const NOTHING: Size = { how: "more", size: 0, kinds: new Map() }
 
 const average = (numbers: ReadonlyArray<number>): number =>
@@ -90,7 +92,7 @@ const average = (numbers: ReadonlyArray<number>): number =>
 
 const largest = (sizes: ReadonlyArray<Size>): number => Math.max(...sizes.map(({ size }) => size))
 
-/** What most of that is by which something has grown from some states to others. */
+/** The kind of element that accounts for more than half of the growth between two samples, if any. */
 const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string | undefined => {
   const of = (sizes: ReadonlyArray<Size>, kind: string) => average(sizes.map(({ kinds }) => kinds.get(kind) ?? 0))
   const all = average(after.map(({ size }) => size)) - average(before.map(({ size }) => size))
@@ -98,7 +100,7 @@ const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string
     .find((kind) => of(after, kind) - of(before, kind) > all / 2)
 }
 
-/** What the values that a search has discovered say about the parts of a state. They are not a sample, unlike its states. */
+/** Evidence of growth from the values that the search discovered. Unlike the states, these are not sampled. */
 interface Evidence {
   /** Whether the part's variable has had no new value, or element of a set, in the last quarter of the depth. */
   readonly isSaturated: (name: string) => boolean

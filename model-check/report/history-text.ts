@@ -7,7 +7,7 @@ import type { Answered, ClientHistory, Completed, History, Pending } from "../..
 import { showString } from "./string.ts"
 import { showValue } from "./value.ts"
 
-/** {@link ClientHistory}, as far as its fields tell. */
+/** Tests structurally for a {@link ClientHistory}. */
 const isClientHistory = (value: unknown): value is ClientHistory =>
   typeof value === "object" && value !== null && Array.isArray((value as ClientHistory).completed) &&
   Object.keys(value).every((key) => ["completed", "pending", "abandoned"].includes(key)) && "pending" in value
@@ -19,7 +19,7 @@ export const isHistory = (value: unknown): value is History => {
   return clients.length > 0 && clients.every(isClientHistory)
 }
 
-/** What an operation came after: of other clients, so many operations had been answered. */
+/** Formats the real-time precedence of an operation: how many operations each other client had completed before it. */
 const showAfter = (after: Answered, client: string): string => {
   const others = Object.entries(after).filter(([other]) => other !== client)
   return others.length === 0 ? "" : ` (after ${others.map(([other, n]) => `${n} of ${showString(other)}`).join(", ")})`

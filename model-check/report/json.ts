@@ -13,7 +13,7 @@ import { renderedResult } from "./result.ts"
 
 type Values = { readonly [name: string]: unknown }
 
-/** What has no order of its own is in that of its JSON, so that equal values have the same. */
+/** Sorts an unordered collection by JSON text, so that equal values serialise identically. */
 const inOrder = (members: Iterable<unknown>): ReadonlyArray<unknown> =>
   Array.from(members, (member) => {
     const json = toJson(member)
@@ -21,9 +21,8 @@ const inOrder = (members: Iterable<unknown>): ReadonlyArray<unknown> =>
   }).toSorted((one, other) => one.text < other.text ? -1 : one.text > other.text ? 1 : 0).map(({ json }) => json)
 
 /**
- * A value as JSON: sets as arrays, maps as arrays of pairs, bigints and numbers that JSON does not know as strings,
- * `undefined` as null, instances of classes as what they stand for (if they are not secret), and other objects by their own
- * `toJSON`.
+ * Converts a value to JSON: sets to arrays, maps to arrays of pairs, bigints and non-finite numbers to strings,
+ * `undefined` to null, class instances to their plain form (unless redacted), and other objects through their `toJSON`.
  */
 const toJson = (value: unknown): unknown => {
   if (value === undefined) return null

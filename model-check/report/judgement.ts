@@ -130,7 +130,7 @@ const contradictions = (report: Judged, expected: Expected): ReadonlyArray<strin
     ]
   }
   if (expected.verdict === "holds") {
-    // What is expected is the number of all states.
+    // Expected counts are those without symmetry reduction.
     const isWhole = report.symmetric === undefined
     const counts = [
       ["distinct states", report.distinct, isWhole ? expected.distinct : undefined],

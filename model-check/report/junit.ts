@@ -19,8 +19,8 @@ export const complaintOf = ({ error, outcome }: Reported): string =>
     differences(outcome.report, outcome.expected).join("; ")
 
 /**
- * A suite as the name of a class, in which a dot would end a package: what reads it would call `models/lock.ts` the class `ts` of
- * `models/lock`.
+ * Converts a suite name to a JUnit class name. Dots separate packages there, so `models/lock.ts` would otherwise be
+ * read as the class `ts` in `models/lock`.
  */
 const classOf = (suite: string): string =>
   suite.replace(/\.[cm]?[jt]sx?$/, "").replace(/^(?:\.\.?\/)+/, "").replaceAll(".", "_")

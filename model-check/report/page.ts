@@ -40,7 +40,7 @@ details { border-top: 1px solid var(--line); padding: 8px 0 } summary { cursor: 
 pre { font: 13px/1.5 ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace; white-space: pre-wrap; overflow-wrap: anywhere }
 .said { white-space: pre-wrap }`
 
-/** A trace with its heading, and what is said of it. */
+/** Renders a trace with its heading and explanation. */
 const drawnTrace = (heading: string, said: string, diagram: SpaceTime): string =>
   [
     `<h3>${escaped(heading)}</h3>`,
@@ -69,7 +69,7 @@ const coverageOf = ({ report }: OutcomeInWords): string => {
   return rows.length === 0 ? "" : `<h3>coverage</h3><table class="coverage">${rows.join("")}</table>`
 }
 
-/** All that is told in words, but for the traces, which are below. */
+/** The text report without traces, which are drawn below it. */
 const wordsOf = ({ error, outcome }: Reported): string => {
   const told = renderedText(outcome, plain, { untraced: true })
   return `<pre>${escaped(`${told}${error === undefined ? "" : `\n${error}`}`.trim())}</pre>`
@@ -80,7 +80,7 @@ const section = (reported: Reported, isOpen: boolean): string => {
   const { error, report } = outcome
   const isGood = isAsExpected(outcome)
   const led = error?.trace?.diagram
-  // Why it is violated is what people look for.
+  // Violations come first.
   const properties = report.properties.toSorted((one, other) =>
     Number(other.verdict === "violated") - Number(one.verdict === "violated")
   )
@@ -101,7 +101,7 @@ const section = (reported: Reported, isOpen: boolean): string => {
   ].join("\n")
 }
 
-/** What is said of all, and then what is not as expected, and what is. */
+/** The sections of the page: coverage gaps, unexpected outcomes, then expected ones. */
 function* sections(
   reported: ReadonlyArray<Reported>,
   bad: ReadonlyArray<Reported>,
@@ -113,7 +113,7 @@ function* sections(
   }
 }
 
-/** A page that needs nothing else, piece by piece. */
+/** Wraps a body in a self-contained page, in chunks. */
 function* framed(title: string, body: Iterable<string>): Generator<string> {
   yield `<!doctype html>
 <html lang="en">
@@ -145,7 +145,7 @@ export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<
 /**
  * Renders an HTML page with the diagram of one trace and its explanation.
  *
- * @param end - what is wrong in the last state.
+ * @param end - a description of the violation in the last state.
  */
 export const tracePage = (title: string, said: string, diagram: SpaceTime, end: string): string =>
   [

@@ -39,7 +39,7 @@ const partsOfSchema = (ast: SchemaAST.AST, key: string): ReadonlyArray<Declared>
 const partsOf = (declared: Declared, key: string): ReadonlyArray<Declared> => {
   if (SchemaAST.isAST(declared)) return partsOfSchema(declared, key)
   if (Schema.isSchema(declared)) return partsOfSchema(SchemaAST.toType(declared.ast), key)
-  // A record, a struct or a list; of other variables, none of these is known.
+  // Only records, structs and lists have these fields.
   const { fields, items, of } = (declared ?? {}) as {
     readonly fields?: Variables
     readonly items?: Variable

@@ -5,7 +5,7 @@
  */
 import type { FunctionProfile } from "../engine/report.ts"
 
-/** The rows of a profile, and the variables in a row. */
+/** The maximum number of rows in a profile, and of variables in a row. */
 const MOST_FUNCTIONS = 10
 const MOST_VARIABLES = 6
 

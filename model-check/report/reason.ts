@@ -16,7 +16,7 @@ import { showAction, showValue } from "./value.ts"
 
 const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
 
-/** What was read of a variable in a state: `rmState.rm1 = aborted`, `messages has Commit`. */
+/** Formats the reads of one variable: `rmState.rm1 = aborted`, `messages has Commit`. */
 const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
   const { kind, name, path, place } = slot
   if (kind === "value") {
@@ -28,7 +28,7 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read,
     }
     if (place === undefined && fields !== undefined) return fields.lines(name, value).join(", ")
     if (place === "length") return `${name}.length = ${listed(found)}`
-    // At a place of a list there is an item, or nothing.
+    // A list position holds zero or one item.
     return `${name} = ${listed(place === undefined ? found : found.flat())}`
   }
   if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return `${name} is empty`
@@ -91,7 +91,7 @@ const readsWords = (
   ]
 }
 
-/** How the abstract model sees the last step, or the initial state if there is no other. */
+/** The last step under the refinement mapping, or the mapped initial state if the trace has no step. */
 const abstractWords = (
   model: Model<any>,
   refines: Refines,
@@ -126,7 +126,7 @@ export const reasonOf = (model: Model<any>, result: PropertyResult): string | un
       : `${showAction(name, parameters)} is false`
     return `${what}, since ${read.join(", and ")}`
   } catch {
-    // The check itself has reported what is wrong with the model.
+    // The check has already reported the model error.
     return undefined
   }
 }

@@ -58,10 +58,10 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
   }
 }
 
-/** The levels of a result down to the steps of a trace: the result, its properties, one of them, its trace, the steps. */
+/** The nesting depth of trace steps in a result: result, properties, property, trace, steps. */
 const LEVELS = 5
 
-/** JSON as a terminal shows it: what that would obey is written as a code, which is the same to who reads JSON. */
+/** Serialises JSON with terminal control characters escaped, which does not change the parsed value. */
 const textOf = (part: unknown): string => legible(JSON.stringify(part))
 
 /** Serialises a result in chunks, because a long trace can exceed the maximum length of a JavaScript string. */

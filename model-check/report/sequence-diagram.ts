@@ -25,18 +25,21 @@ export class NotASystem extends Data.TaggedError("NotASystem")<{ readonly model:
   }
 }
 
-/** What was replied to the environment in a step. */
+/** The replies sent to the environment in a step. */
 const repliesIn = (before: PlainState, after: PlainState): ReadonlyArray<Reply> =>
   without(after["replies"] as ReadonlyArray<Reply>, before["replies"] as ReadonlyArray<Reply>)
 
-/** A process, or the network: there messages are while other things happen. */
+/** A process, or `null` for the network, which holds the messages in flight. */
 type Participant = string | null
 
 const NETWORK = null
-/** A message arrives, is on its way, or goes nowhere. */
+/** The arrowheads for a message that is delivered, enters the network, or is lost. */
 const HEADS = { arrives: "->>", leaves: "-)", lost: "--x" } as const
 
-/** Whether a message is on its way where a cycle begins, and comes to an end in it: again and again, what is sent in the cycle does. */
+/**
+ * Whether a message is in flight at the start of a cycle and is delivered or lost in it. Later iterations consume the
+ * copy that the cycle sends.
+ */
 const comesAround = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
   sentAt <= loop && ends.some(({ at }) => at > loop)
 
@@ -87,7 +90,7 @@ const comesAround = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
 export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): string => {
   const { processes } = model
   if (processes === undefined) throw new NotASystem({ model: model.name })
-  /** The participants' names may be any text, so Mermaid gets to know them by their position. */
+  /** Participants are identified by index, since their names may be arbitrary text. */
   const line = (of: Participant): string => of === NETWORK ? "network" : `p${processes.indexOf(of)}`
   const over = (of: string, text: string): string => `Note over ${line(of)}: ${sequenceText(text)}`
   const all = [...new Set([processes[0] as string, processes.at(-1) as string])].map(line).join()
@@ -97,14 +100,14 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
 
   const trace = { steps }
   const flights = flightsOf(model, trace)
-  /** Whether a message was sent directly before it came to its only end: then one arrow says it all. */
+  /** Whether a message ends exactly once, in the step after it was sent, so that one arrow suffices. */
   const isDirect = (flight: Flight): boolean => {
     const { ends: [end, ...others], sentAt } = flight
     return end?.at === sentAt + 1 && end.how !== "gone" && others.length === 0 && !comesAround(flight, loop)
   }
   const passing = flights.filter((flight) => !isDirect(flight))
   const numbered = passing.filter(({ ends }) => ends.length > 0)
-  /** In the next round, what is on its way at the end of a cycle is what was on its way at its beginning. */
+  /** Matches a message in flight at the end of a cycle with its counterpart at the start. */
   const nextRound = ({ ends, envelope, sentAt }: Flight): Flight | undefined =>
     ends.length > 0 || sentAt <= (loop ?? Infinity)
       ? undefined
@@ -113,14 +116,14 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     const index = numbered.indexOf(nextRound(flight) ?? flight)
     return index < 0 ? "" : `(${index + 1}) `
   }
-  /** A message leaves its sender, unless it gets somewhere at once. */
+  /** The arrow from a sender into the network. */
   const sent = (flight: Flight): string => {
     const { from, message, to } = flight.envelope
     return arrow(from, "leaves", NETWORK, `${number(flight)}to ${to}: ${showValue(message)}`)
   }
   const endsAt = (at: number) =>
     flights.flatMap((flight) => flight.ends.filter((end) => end.at === at).map((end) => ({ end, flight })))
-  /** A message arrives, or is lost. */
+  /** The arrow for the delivery or loss of a message. */
   const ended = ({ end: { at, how }, flight }: { readonly end: End; readonly flight: Flight }): string => {
     const { from, message, to } = flight.envelope
     const head = ["lost", "never sent", "gone"].includes(how) ? "lost" : "arrives"
@@ -131,7 +134,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
   }
 
   const someoneLeaves = steps.some(({ state }) => processes.some((process) => !isThere(state, process)))
-  /** The bars that begin and end with a step: before it these processes were there, after it those. */
+  /** The activation bars that a step starts and ends, given the live processes before and after it. */
   const bars = (before: ReadonlyArray<string>, after: ReadonlyArray<string>): ReadonlyArray<string> =>
     someoneLeaves
       ? [
@@ -182,7 +185,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
       ...loop === undefined || at < end
         ? []
         : [loop === end ? overAll("stutters forever") : "end"],
-      // A bar is drawn when it ends.
+      // Mermaid draws a bar only once it is deactivated.
       ...at === end ? bars(thoseIn(step.state), []) : [],
     ]
   })

@@ -9,7 +9,7 @@ import { escaped } from "./markup.ts"
 import type { Message, Row, Since, SpaceTime } from "./space-time.ts"
 import { THEME, withColours } from "./theme.ts"
 
-/** A place: how far to the right, in per cent, and how far down, in rows. */
+/** A position: horizontally in per cent, vertically in rows. */
 type Point = readonly [x: number, row: number]
 
 const short = (number: number): string => String(Number(number.toFixed(2)))
@@ -24,7 +24,9 @@ const between = ([x, row]: Point, [toX, toRow]: Point, part: number): Point => [
   row + (toRow - row) * part,
 ]
 
-/** The way of a message. One that does not arrive ends between the lanes; one that a process sends to itself goes around beside its lane. */
+/**
+ * The polyline of a message. An undelivered message ends between lanes, and a self-addressed one bends beside its lane.
+ */
 const wayOf = (diagram: SpaceTime, { endsAt, from, how, sentAt, to }: Message): ReadonlyArray<Point> => {
   const start: Point = [across(diagram, from), middle(sentAt)]
   const end = middle(endsAt ?? Math.min(sentAt + 0.9, diagram.rows.length - 0.55))
@@ -37,7 +39,7 @@ const wayOf = (diagram: SpaceTime, { endsAt, from, how, sentAt, to }: Message): 
   return [start, [start[0] + (across(diagram, to) - start[0]) * part, end]]
 }
 
-/** The part of a line that is in a row. */
+/** Clips a line to a row. */
 const within = (row: number, from: Point, to: Point): readonly [Point, Point] | undefined => {
   const [first, last] = [Math.max(row, from[1]), Math.min(row + 1, to[1])]
   if (first >= last) return undefined
@@ -69,7 +71,7 @@ interface Label {
 /** In pixels: the narrowest rail on which labels are shown, the lowest row, and the width and height of a character. */
 const [LABELLED_RAIL, LOWEST_ROW, LABEL_CHARACTER, LABEL_HEIGHT] = [210, 44, 7, 14]
 
-/** The places along its arrow where a label may stand, the best first. */
+/** The candidate positions of a label along its arrow, best first. */
 const LABEL_PLACES = [0.5, 0.7, 0.3, 0.85, 1]
 
 /**
@@ -108,13 +110,13 @@ const labelsIn = (labels: ReadonlyArray<Label>, row: number): string =>
     `<text class="what" x="${short(x)}%" y="${short((y - row) * 100)}%" dy="-.1em">${escaped(text)}</text>`
   ).join("")
 
-/** A text with so many characters at most. */
+/** Truncates text to a maximum number of characters. */
 const cut = (text: string, most: number): string => {
   const characters = [...text]
   return characters.length <= most ? text : `${characters.slice(0, most - 1).join("")}…`
 }
 
-/** The marks of a row. */
+/** The SVG elements of a row. */
 const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number): string => {
   const { lanes, messages, rows } = diagram
   const { isFault, lanes: concerned, looks } = rows[row] as Row
@@ -139,10 +141,10 @@ const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number):
   ].join("")
 }
 
-/** The width of a character, and of all lanes where there is little room, in the units of the names. */
+/** In em: the width of a character, and of all lanes on a narrow screen. */
 const [CHARACTER, NARROW] = [0.6, 12]
 
-/** The names of the lanes, on as many lines as they need so that none covers another where there is little room. */
+/** The lane names, staggered over enough lines to avoid overlaps on a narrow screen. */
 const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks: string } => {
   const { lanes } = diagram
   const gap = Math.max(2.5, NARROW / Math.max(1, lanes.length))
@@ -157,7 +159,7 @@ const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks:
     height: levels * 1.2 + 0.6,
     marks: lanes.map((name, lane) => {
       const shown = cut(name, most)
-      // The first would begin left of the picture.
+      // Left-align the first name if centring it would overflow the picture.
       const place = lane === 0 && shown.length * CHARACTER > gap
         ? `x="6" class="first"`
         : `x="${short(across(diagram, lane))}%"`
@@ -172,7 +174,7 @@ const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks:
 export const ARROWS =
   `<svg class="arrows" width="0" height="0" aria-hidden="true"><defs><marker id="arrives" viewBox="0 0 8 8" refX="12" refY="4" markerWidth="8" markerHeight="8" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0L8 4L0 8z"/></marker><marker id="lost" viewBox="0 0 10 10" refX="5" refY="5" markerWidth="10" markerHeight="10" markerUnits="userSpaceOnUse"><path d="M1 1L9 9M1 9L9 1"/></marker></defs></svg>`
 
-/** Gold is the step of now; teal is done; red is undone, lost, or a fault. Each has a pattern too. */
+/** Gold is the current step; teal is done; red is undone, lost, or a fault. Each has a pattern too. */
 const MARKS = `
 .trace svg text { fill: var(--ink); font-size: .75rem; font-weight: 600; text-anchor: middle }
 .trace svg .first { text-anchor: start }
@@ -306,7 +308,7 @@ export const traceMarkup = (diagram: SpaceTime): string => {
   ].join("\n")
 }
 
-/** The values of a cell: only that of the last row is shown before somebody steps through. */
+/** The successive values of a cell. Only the last is visible until the user steps through the trace. */
 const cellOf = (values: ReadonlyArray<Since>, last: number): string =>
   `<td>${
     values.map(({ row, value }, index) => {
@@ -343,10 +345,10 @@ export const playerMarkup = (diagram: SpaceTime, end = "", below = ""): string =
   ].join("\n")
 }
 
-/** The height of a row in a picture of its own, the width of a lane, and of a character of its sentences. */
+/** For a standalone SVG: row height, lane width and character width in pixels, and the maximum sentence length. */
 const [ROW, LANE, LETTER, LONGEST] = [44, 120, 7.6, 100]
 
-/** What a picture of its own has besides. */
+/** The additional CSS of a standalone SVG. */
 const ALONE = `
 .says { text-anchor: start; font-size: 15px; font-weight: 400 }
 .paper { fill: var(--stone) } .again { fill: var(--lane) }`

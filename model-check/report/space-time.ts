@@ -84,16 +84,16 @@ export interface Telling {
   readonly state?: { readonly [row: string]: (state: PlainState, process: string) => string }
 }
 
-/** More lanes than these are as long as they are: nobody looks for the best order of them, and those to which nothing happens are left out. */
+/** Above this number of processes, the lane order is not optimised and idle processes are omitted. */
 const MOST = 6
 
-/** All orders of some lanes, the given one first. */
+/** All permutations of the lanes, starting with the given order. */
 const ordersOf = (lanes: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   lanes.length === 0
     ? [[]]
     : lanes.flatMap((first) => ordersOf(lanes.filter((lane) => lane !== first)).map((others) => [first, ...others]))
 
-/** Lanes stand so that messages cross as few of them as possible. */
+/** Orders the lanes by brute force to minimise the total length of arrows. */
 const arranged = (lanes: ReadonlyArray<string>, flights: ReadonlyArray<Flight>): ReadonlyArray<string> => {
   if (lanes.length > MOST) return lanes
   const length = (order: ReadonlyArray<string>): number =>
@@ -122,7 +122,7 @@ export const concerned = (
   const { channel, end, ends = [], envelope = channel, process, timer, write } = aboutMessages(before, step)
   const about = partOf(envelope ?? timer ?? end ?? write)
   const event = eventOf(step)
-  // A message that is lost happens to nobody: the cross stands where it ends.
+  // A loss affects no process; it is drawn as a cross at the end of the arrow.
   if (about?._tag === "Envelope") return event === "lose" || event === "loseUnsent" ? [] : [about.to]
   if (about?._tag === "Timer" || about?._tag === "Unforced") return [about.process]
   if (about?._tag === "Channel") return [about.from]
@@ -134,8 +134,8 @@ export const concerned = (
 }
 
 /**
- * Where numbers that grow begin anew in a step, the messages that are on their way have others from then on, and look like new ones. But nobody
- * sends anything to whom nothing happens.
+ * Rejoins flights that were split by renumbering. When a step renumbers counters, in-flight messages seem to vanish and
+ * be sent again. A process that the step does not affect cannot have sent anything, so these are the same messages.
  */
 const wholeFlights = (
   flights: ReadonlyArray<Flight>,
@@ -171,11 +171,11 @@ const HOW: { readonly [how in End["how"]]: Message["how"] } = {
   gone: "lost",
 }
 
-/** Who has stopped for ever will get no message. */
+/** Whether a process has crashed permanently, and so can receive no message. */
 const isGone = ({ status }: PlainState, process: string): boolean =>
   (status as { readonly [process: string]: unknown } | undefined)?.[process] === "stopped"
 
-/** The values of a cell, one for each row, without those that only repeat the one before. */
+/** Run-length encodes the values of a cell over the rows. */
 const sinceOf = (values: ReadonlyArray<string>): ReadonlyArray<Since> =>
   values.flatMap((value, row) => row > 0 && values[row - 1] === value ? [] : [{ row, value }])
 

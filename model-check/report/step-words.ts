@@ -12,7 +12,7 @@ import { showAction, showValue } from "./value.ts"
 /** A step without the state that it leads to. */
 type Step = Pick<TraceStep, "action" | "parameters">
 
-/** What faults, and their ends, do to a process. */
+/** The phrases for process faults and recoveries. */
 const OF_PROCESSES: { readonly [event: string]: string } = {
   crash: "crashes",
   stop: "crashes permanently",
@@ -23,7 +23,7 @@ const OF_PROCESSES: { readonly [event: string]: string } = {
   resume: "resumes",
 }
 
-/** What happens in a step of a system, or nothing where its name and arguments say it best. */
+/** Describes a step of a system; `undefined` if its action and arguments are the best description. */
 const systemWords = (
   processes: ReadonlyArray<string>,
   before: PlainState,

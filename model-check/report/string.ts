@@ -5,12 +5,11 @@
  */
 
 /**
- * What a terminal obeys instead of showing it: control characters, marks that turn the direction of the text behind them, and halves
- * of characters.
+ * Characters that a terminal does not display literally: control characters, bidirectional marks and lone surrogates.
  */
 const OBEYED = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
 
-/** As JSON writes it. */
+/** The JSON escape sequence of a character. */
 const written = (character: string): string => {
   const json = JSON.stringify(character).slice(1, -1)
   return json === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : json
@@ -33,7 +32,7 @@ export const legibleData = <A>(data: A, isOneLine = true): A => {
       : Array.isArray(value)
       ? value.map((item) => legibleData(item))
       : Object.fromEntries(
-        // What was thrown may have several lines.
+        // An error message may span several lines.
         Object.entries(value).map(([name, item]) => [legible(name, true), legibleData(item, name !== "message")]),
       )
   return made(data) as A

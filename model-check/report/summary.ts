@@ -7,10 +7,10 @@ import type { Report } from "../engine/report.ts"
 import { isAsExpected, type Judged, type Outcome } from "./judgement.ts"
 import { columns, count, shortened, showConstants, verdictWords } from "./text.ts"
 
-/** So many configurations have a line each. Of more, each suite has one. */
+/** Above this number of configurations, the table has one row per suite. */
 const LISTED = 50
 
-/** Characters that constants may take; the report of the configuration shows all of them. */
+/** The maximum width of the constants column. A configuration's own report shows them in full. */
 const CONSTANTS = 40
 
 /**
@@ -28,7 +28,7 @@ type Column = readonly [head: string, ...cells: ReadonlyArray<string>]
 const sum = (outcomes: ReadonlyArray<Summed>, of: (report: Summed["report"]) => number): number =>
   outcomes.reduce((total, { report }) => total + of(report), 0)
 
-/** Columns as lines of at most so many characters: those that do not fit are left out, from the right. */
+/** Formats columns within a width, dropping those that do not fit from the right. */
 const fitted = (given: ReadonlyArray<Column>, width: number): ReadonlyArray<string> => {
   const ends = given.map((_, index) =>
     given.slice(0, index + 1).reduce((end, column) => end + 2 + Math.max(...column.map((cell) => cell.length)), -2)
@@ -38,7 +38,7 @@ const fitted = (given: ReadonlyArray<Column>, width: number): ReadonlyArray<stri
   return columns(head, rows).split("\n")
 }
 
-/** Of each suite its configurations, below its name. */
+/** One row per configuration, grouped under suite names. */
 const configurationLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArray<string> => {
   const cells = (of: (outcome: Summed) => string) => outcomes.map(of)
   const [head = "", ...rows] = fitted([
@@ -59,7 +59,7 @@ const configurationLines = (outcomes: ReadonlyArray<Summed>, width: number): Rea
   ]
 }
 
-/** Of each suite how many configurations it has, and what they come to; and which configuration took longest. */
+/** One row of totals per suite, followed by the slowest configuration. */
 const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArray<string> => {
   const suites = [...Map.groupBy(outcomes, ({ suite }) => suite).entries(), ["total", outcomes] as const]
   const cells = (of: (outcomes: ReadonlyArray<Summed>) => string) => suites.map(([, outcomes]) => of(outcomes))

@@ -54,7 +54,7 @@ export interface ToldProtocol {
   readonly labels?: { readonly [tag: string]: string }
 }
 
-/** What happens, and the name by which it has its sentence. */
+/** The details of a step, and the event name that selects its sentence. */
 const happeningOf = (step: TraceStep, before: PlainState | undefined, processes: ReadonlyArray<string>) => {
   const { action, state: after } = step
   const happening: Happening = {

@@ -57,7 +57,7 @@ const separated = (digits: string): string => digits.replaceAll(/\B(?=(?:\d{3})+
 
 let magnitudes: Intl.NumberFormat | undefined
 
-/** Counts that change ten times a second are read as magnitudes. */
+/** Formats a count compactly (`1.2K`), which is easier to read on a fast-changing progress line. */
 const magnitude = (count: number): string =>
   count >= 1e15
     ? count.toExponential(2)
@@ -73,7 +73,7 @@ export const counted = (number: number, one: string, many = `${one}s`): string =
 
 const steps = (length: number): string => `${length} ${length === 1 ? "step" : "steps"}`
 
-/** What ended an exploration early, in words. */
+/** The phrase for each reason to stop early. */
 const STOPPED: { readonly [why in Stopped]: string } = {
   violation: "a property is violated",
   "max-states": "the state limit was reached",
@@ -116,7 +116,7 @@ const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }:
 export const verdictWords = ({ outside = 0, verdict }: Pick<Report, "outside" | "verdict">): string =>
   verdict === "holds" && outside > 0 ? "holds within the constraint" : verdict
 
-/** What a constraint has left out. */
+/** Reports the states outside the constraint. */
 const outsideLines = ({ outside }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
   if (outside === undefined) return []
   if (outside === 0) return ["  no state is outside the constraint"]
@@ -124,7 +124,7 @@ const outsideLines = ({ outside }: ReportInWords, paint: Paint): ReadonlyArray<s
   return [`  ${paint("yellow", `only within the constraint: ${states} checked but not expanded`)}`]
 }
 
-/** How something is larger the deeper a state lies. */
+/** The phrase for each kind of growth with depth. */
 const GROWS: { readonly [how in Growing["how"]]: string } = {
   more: "gains elements",
   longer: "gets longer",
@@ -141,7 +141,7 @@ const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
   "leadsToAlways",
 ])
 
-/** Why a search may have found no end, and what to do where that leaves open what must happen. */
+/** Lists the variables that may be unbounded, with advice if a view misses them or liveness is undecided. */
 const growingLines = (
   { assumptions, growing = [], properties }: ReportInWords,
   paint: Paint,
@@ -275,7 +275,7 @@ export const progressLine = (name: string, progress: Progress, run?: RunProgress
   }, "")
 }
 
-/** What is amiss in the last state of a counterexample, or that there is no example. */
+/** Explains the last state of a counterexample, or states that no witness exists. */
 const lastWord = (
   { kind, reason, trace, verdict }: PropertyInWords,
   { stuttering }: ReportInWords,
@@ -297,7 +297,7 @@ const lastWord = (
   ]
 }
 
-/** The lines of the trace of a property, where it is shown: of what was to be reached only in detail. */
+/** The trace lines to show for a property. Witness traces appear only in a detailed report. */
 const shownSteps = ({ trace, verdict }: PropertyInWords, { detailed, untraced }: Telling): ReadonlyArray<string> =>
   trace !== undefined && untraced !== true && (verdict !== "holds" || detailed === true) ? trace.steps.flat() : []
 
@@ -342,7 +342,10 @@ export const propertyLines = (
   ]
 }
 
-/** States in which all that is enabled changes nothing: a warning where a property would see them, and counts that as a step. */
+/**
+ * Reports states in which every enabled action stutters; as a warning if a deadlock property counts stuttering as a
+ * step.
+ */
 const stutteringLines = (
   { allowStutters, report: { stuttering } }: OutcomeInWords,
   paint: Paint,
@@ -355,7 +358,7 @@ const stutteringLines = (
   return [`  ${allowing === "" ? said : paint("yellow", `warning: ${said}; ${allowing} allows them`)}`]
 }
 
-/** The process that a milestone of a system is about, and what it should do; of other milestones, as it happens, the first word. */
+/** Splits a milestone into its first word, which for a system is the process, and the rest. */
 const SUBJECT = /^(\S+?)(:?) (.*)$/
 
 /** Merges milestones that differ only in their process: `rm1, rm2 receives Abort`. */
@@ -369,7 +372,7 @@ export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string
   return Array.from(subjects, ([predicate, of]) => `${of.join(", ")}${predicate}`)
 }
 
-/** What was never put to the test: a line per property, one for all actions, and one for all that never happened. */
+/** Vacuity warnings: one line per property, one for actions never enabled, and one for milestones never reached. */
 const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
   const names = (kind: Vacuous["kind"]) => vacuous.flatMap((about) => about.kind === kind ? [about.name] : [])
   const [actions, milestones] = [names("action"), names("milestone")]
@@ -380,11 +383,10 @@ const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyAr
   ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
 }
 
-/** What the model wants to be said. */
 const remarkLines = ({ remarks = [] }: ReportInWords): ReadonlyArray<string> =>
   grouped(remarks).map((remark) => `  ${remark}`)
 
-/** What the verdicts rest on. */
+/** The assumptions on which the verdicts depend. */
 const assumptionLines = ({ assumptions = [] }: ReportInWords): ReadonlyArray<string> =>
   assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
@@ -412,13 +414,13 @@ const profileLines = ({ profile }: ReportInWords): ReadonlyArray<string> => {
   return ["", ...indented([...columns(head, rows).split("\n"), rest], 2)]
 }
 
-/** Which names could be others, if states were counted up to that. */
+/** Lists the names that symmetry reduction permuted, if any. */
 const upToWords = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string => {
   const listed = lists.map((names) => names.length > 5 ? `${names[0]} … ${names.at(-1)}` : names.join(", "))
   return listed.length === 0 ? "" : ` up to permutation of ${listed.join(" and of ")}`
 }
 
-/** How much was explored. */
+/** Formats the state counts and the depth. */
 const exploredWords = (
   { depth, distinct, distinctExact, generated, stopped, symmetric, walks }: ReportInWords,
 ): string =>
@@ -485,8 +487,8 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
 }
 
 /**
- * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if there
- * are none.
+ * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if it has
+ * no warning.
  */
 export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string | undefined => {
   const lines = [
@@ -514,7 +516,7 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
  * @category Reports
  */
 export const showPlace = (place: string): string => {
-  // A browser has none.
+  // A browser has no working directory.
   const folder = globalThis.process?.cwd?.()
   const isBelow = folder !== undefined && place.startsWith(folder) && /[/\\]/.test(place.charAt(folder.length))
   return isBelow ? place.slice(folder.length + 1) : place

@@ -43,10 +43,7 @@ export const without = <A>(
   })
 }
 
-/**
- * Whether two values are one and the same message, of which the second is older by a tick; or timers of one name of one process, of
- * which the second is due at another time.
- */
+/** Whether the second value is the same message one tick older, or the same timer with another deadline. */
 const isLater = (before: unknown, after: unknown): boolean => {
   const [one, other] = [partOf(before), partOf(after)]
   if (one?._tag === "Timer" && other?._tag === "Timer") {
@@ -55,17 +52,17 @@ const isLater = (before: unknown, after: unknown): boolean => {
   return one !== undefined && "age" in one && encode({ ...one, age: one.age + 1 }) === encode(other)
 }
 
-/** A message that has become older, or a timer that is due at another time: as it was, and what is different now. */
+/** Formats a message or timer with the change in its age or deadline. */
 const showLater = (before: unknown, after: unknown): string => {
   const now = after as { readonly age?: number; readonly at?: number }
   return "age" in now ? `${showValue(before).slice(0, -1)} → ${now.age})` : `${showValue(before)} → @${now.at}`
 }
 
 /**
- * What becomes of messages and timers where nothing but time passes: each is still there, or is the same and later. A tick changes
- * them all, and that is best read one by one.
+ * Formats a change that only ages messages and timers. A tick changes them all, which is easier to read per element
+ * than as removals and additions.
  *
- * @returns nothing where something else has happened.
+ * @returns `undefined` if anything else changed.
  */
 const agingOf = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string | undefined => {
   const left = [...after]
@@ -87,7 +84,7 @@ const changesOfMembers = (before: ReadonlyArray<unknown>, after: ReadonlyArray<u
     ...without(before, after).map((element) => `- ${showValue(element)}`),
   ].join(", ")
 
-/** A queue grows at its end and shrinks from its head; from its end too, by what was never sent. */
+/** A queue grows at its tail and shrinks at its head, or at its tail when a crash drops unsent messages. */
 const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string => {
   const begins = (whole: ReadonlyArray<unknown>, part: ReadonlyArray<unknown>) =>
     encode(whole.slice(0, part.length)) === encode(part)
@@ -105,7 +102,7 @@ const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unk
   ].join(", ")
 }
 
-/** Of each client the operations that are new, or have been answered or given up. */
+/** The newly invoked, completed or abandoned operations of each client. */
 const changesOfHistory = (name: string, before: History, after: History): ReadonlyArray<string> =>
   Object.keys(after).flatMap((client) => {
     const changed = without(operationsOf(after, client), operationsOf(before, client))
@@ -125,7 +122,7 @@ const changesOfValue = (name: string, before: unknown, after: unknown): Readonly
     : [`${name}: ${showValue(before)} → ${showValue(after)}`]
 }
 
-/** Every step of a trace needs the slots of its model. */
+/** Cached per model, since every step of a trace needs them. */
 const printedSlots = new WeakMap<Model<any>, ReadonlyArray<Slot>>()
 
 /** The slots of a model, with one for each list: that of its length, which stands for the whole list. */
@@ -154,10 +151,10 @@ export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainStat
   return slotsOf(model).filter((slot) => slot.place !== undefined || !isSystem || !repeats(slot))
 }
 
-/** Where a variable has one value in all states, there is nothing to show. */
+/** A variable with a single possible value is not shown. */
 const varies = ({ kind, values }: Slot): boolean => kind !== "value" || values?.length !== 1
 
-/** Whether a variable of a system holds what is on its way from one process to another, in its order. */
+/** Whether a slot is a FIFO channel of a system. */
 const isQueue = (model: Model<any>, { path }: Slot): boolean =>
   path[0] === "channels" && path.length === 2 && model.processes !== undefined
 

@@ -20,7 +20,7 @@ export type Tested = Pick<Report, "coverage" | "reached" | "vacuous" | "walks"> 
 
 const keyOf = ({ kind, name }: Pick<Vacuous, "kind" | "name">): string => `${kind} ${name}`
 
-/** What a configuration puts to the test. */
+/** The properties, actions and milestones that a configuration exercises. */
 const testedBy = ({ coverage, properties, reached = [], vacuous = [], walks }: Tested): ReadonlyArray<string> => {
   // Fuzzing does not detect vacuous properties, so it is no evidence that one was exercised.
   if (walks !== undefined) return []
@@ -32,12 +32,15 @@ const testedBy = ({ coverage, properties, reached = [], vacuous = [], walks }: T
   ]
 }
 
-/** What a suite says of itself, and the reports of those of its configurations that hold, each explored to its end. */
+/** The combined coverage of a suite's holding configurations, each explored completely. */
 interface Found {
   readonly tested: ReadonlySet<string>
-  /** What none of them puts to the test. */
+  /** The items that no configuration exercises. */
   readonly never: ReadonlyArray<Vacuous>
-  /** What has to be explained of that: where a timer never fires, or a message is never sent, what would follow need not be. */
+  /**
+   * The gaps that still need a reason. This excludes consequences of other gaps, such as the receipt of a message that
+   * is never sent.
+   */
   readonly unexplained: ReadonlyArray<Vacuous>
 }
 

@@ -15,7 +15,7 @@ const tagOf = (value: object): string => "_tag" in value ? String(value._tag) : 
 
 const showAge = (part: object): string => "age" in part ? ` (age ${String(part.age)})` : ""
 
-/** What a system consists of is not shown as the data that it is. */
+/** Formats a system's envelopes, channels, timers, replies and disk writes in their own notation. */
 const showPart = (part: Part): string => {
   switch (part._tag) {
     case "Envelope":
@@ -33,7 +33,7 @@ const showPart = (part: Part): string => {
   }
 }
 
-/** An instance of a class is shown as what it stands for; what it is made of is its own affair. */
+/** Formats a class instance by its logical value, not its internal fields. */
 const showInstance = (value: object): string | undefined => {
   if (Redacted.isRedacted(value)) return String(value)
   if (Option.isOption(value)) {

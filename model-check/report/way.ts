@@ -9,20 +9,22 @@
 import type { CompiledModel, CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
 import { showValue } from "./value.ts"
 
-/** A path, as a list of step names. It starts with a {@link beginning} unless it starts in the first initial state. */
+/**
+ * A path, as a list of step names. It starts with an {@link initialMarker} unless it starts in the first initial state.
+ */
 export type Way = ReadonlyArray<string>
 
-/** What an address shows as it is, though it need not. */
+/** The percent escapes that are undone for readability. */
 const READABLE: ReadonlyArray<readonly [written: RegExp, character: string]> = [
   [/%20/g, "+"],
   [/%2C/g, ","],
   [/%3A/g, ":"],
 ]
 
-/** What separates the steps of a way. No name of a step has it. */
+/** Separates the steps of a path. Step names escape it. */
 const BETWEEN = "/"
 
-/** Characters that many an address may have, and none that ends it where somebody pastes it. */
+/** Escapes text for a URL fragment, including characters that would end the URL when it is pasted. */
 const inAddress = (text: string): string =>
   READABLE.reduce(
     (address, [written, character]) => address.replace(written, character),
@@ -31,7 +33,7 @@ const inAddress = (text: string): string =>
 
 const nameOf = ({ action, parameters }: Pick<CompiledStep, "action" | "parameters">): string => {
   const values = Object.values(parameters).map(showValue)
-  // An arrow would take nine characters of the address.
+  // An escaped arrow would take nine characters of the URL.
   const shown = values.join(",").replaceAll(" → ", "~").replaceAll(/([:,]) /g, "$1")
   return inAddress(values.length === 0 ? action : `${action}(${shown})`)
 }
@@ -48,7 +50,7 @@ export const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "para
   })
 }
 
-/** What no step is called: there `@` is escaped. */
+/** Cannot clash with a step name, in which `@` is escaped. */
 const BEGINNING = /^@(\d+)$/
 
 /** The path element that selects an initial state by index. */

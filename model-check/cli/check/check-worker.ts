@@ -16,13 +16,13 @@ import { callCount, callLog, runningFunction } from "./last-call.ts"
 import type { Listener, PoolWorker } from "./pool.ts"
 import { type Assignment, type Instruction, type Publication, Share } from "./publication.ts"
 
-/** Milliseconds that a worker has to end by itself, once it should. */
+/** Milliseconds that a worker has to stop before it is terminated. */
 const GRACE = 300
 
-/** A check of liveness has this share of the time limit in addition, to look for a lasso among the explored states. */
+/** The extra fraction of the time limit that a liveness check gets to search the explored states for a lasso. */
 const LAST_CYCLE_CHECK = 1 / 10
 
-/** Once the worker should have ended, a call that lasts longer than this, in milliseconds, counts as hanging. */
+/** After the deadline, a call that lasts longer than this many milliseconds counts as hanging. */
 const HANGING = 50
 
 /**
@@ -31,13 +31,13 @@ const HANGING = 50
  */
 const [SUSPENDING, HANGING_WHILE_SUSPENDING] = [600_000, 2_000]
 
-/** Milliseconds that loading what is to be checked may take beyond the time limit. */
+/** Milliseconds by which loading the targets may exceed the time limit. */
 const LOADING = 10_000
 
-/** Milliseconds to wait for a terminated thread. It lives as long as a call that JavaScript cannot break off. */
+/** Milliseconds to wait for a terminated thread, which stays alive during an uninterruptible native call. */
 const EXITING = 5_000
 
-/** Why a worker did not come to its end. */
+/** The reason why a worker did not finish. */
 interface Failure {
   readonly why: Stopped
   readonly said: string
@@ -138,7 +138,7 @@ export class CheckWorker implements PoolWorker {
   /** Ends the worker after the given number of milliseconds. */
   #expire(milliseconds: number, failure: Failure): void {
     clearTimeout(this.#timer)
-    // A timer of more takes them for none.
+    // A longer delay overflows `setTimeout`, which would fire immediately.
     if (milliseconds >= 2 ** 31) return
     const latest = performance.now() + milliseconds + SUSPENDING
     const look = (): void => {
@@ -153,7 +153,7 @@ export class CheckWorker implements PoolWorker {
     this.#timer = setTimeout(look, milliseconds)
   }
 
-  /** Reports what is known of a worker that did not come to its end. */
+  /** Reports the failure of a worker, with its partial result. */
   #fail({ said, why }: Failure, isHanging: boolean): void {
     if (this.#exited !== undefined) return
     const { current } = this
@@ -175,7 +175,7 @@ export const stoppedBy = async (error: unknown): Promise<Failure> => {
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
     return { why: "memory", said: "out of memory before the check started" }
   }
-  // It brings Effect, which takes longer to load than all the rest, and is needed only here.
+  // Imported lazily: it pulls in Effect, which takes longer to load than the rest of the supervisor.
   const { placeOf } = await import("../../../src/model/user-code.ts")
   const place = placeOf(error)
   const thrown = place === undefined ? "" : `\n  thrown in ${showPlace(place)}`

@@ -36,16 +36,16 @@ import { shardOf } from "./shard.ts"
 import { threadsFor, workersFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
 
-/** The module with which other search threads start, and that from which they load what is checked. */
+/** The entry module of search threads, and the module that loads their model. */
 const [THREAD_ENTRY, THREAD_MODEL] = import.meta.url.endsWith(".ts")
   ? [new URL("./thread-entry.ts", import.meta.url), new URL("./thread-model.ts", import.meta.url)]
   : [new URL("./thread-entry.js", import.meta.url), new URL("./thread-model.js", import.meta.url)]
 
-/** The flags that are only for walks, and those that are for none. */
+/** The flags that require `--search walk`, and the flags that it rejects. */
 const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
 const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "exact" } as const
 
-/** Depth-first search promises neither the depth nor, unless it is iterative, shortest counterexamples. */
+/** Depth-first search guarantees neither the depth nor, unless it is iterative, shortest counterexamples. */
 const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected => {
   if (search === "bfs" || search === "symbolic") return expected
   if (expected.verdict === "violated") return search === "dfid" ? expected : withoutCounts(expected)
@@ -54,8 +54,8 @@ const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected
 }
 
 /**
- * Checks a model in the time that there is. A search counts only its own: what is published meanwhile takes some too, and who waits for the
- * command does not wait for that. With checkpoints the search's own count applies, which leaves out loading.
+ * Checks a model under a wall-clock time limit. The search's own limit excludes the time spent publishing progress,
+ * which the user also waits for. With checkpoints the search's own limit applies, since it excludes loading.
  */
 const withinTime = (model: Selected["model"], options: CheckOptions) => {
   if (options.checkpoint !== undefined) return check(model, options)
@@ -77,16 +77,16 @@ const withinTime = (model: Selected["model"], options: CheckOptions) => {
 
 const drawings = Effect.promise(() => import("./drawings.ts"))
 
-/** How outcomes are told. What draws them for a page is loaded only then. */
+/** Selects the renderer of outcomes. The diagram code is loaded only for `--html`. */
 const rendererFor = ({ html, json }: CheckFlags): Effect.Effect<Renderer<unknown, unknown>> =>
   Option.isSome(html)
     ? Effect.promise(async () => (await import("../../report/page.ts")).withDiagrams(inWords))
     : Effect.succeed(json ? asJson : inWords)
 
-/** For who observes the process: each outcome as a value, with its traces, of which what is shown is the text. */
+/** A diagnostics channel that publishes each outcome, with its traces, as a value rather than as text. */
 const outcomes = channel("touchstone:outcome")
 
-/** Checks a configuration, and publishes what is found. A check that fails is an outcome too. */
+/** Checks a configuration and publishes the results. A failed check also yields an outcome. */
 const outcomeOf = Effect.fnUntraced(function*(
   selected: Selected,
   given: CheckOptions,
@@ -124,13 +124,13 @@ const availableThreads = (wanted: number): () => number => {
   }
 }
 
-/** The files of models in the project around the working directory. A checkout of Touchstone is no such project; nor is a folder with too many files. */
+/** The model files under the working directory. Empty in a checkout of Touchstone, or if there are too many files. */
 const ownModels = Effect.try(() => {
   const project = findPackageJSON("./", pathToFileURL(join(process.cwd(), "any")))
   return project === findPackageJSON(import.meta.url) ? [] : filesIn(".", 10_000) ?? []
 }).pipe(Effect.catch(() => Effect.succeed([])))
 
-/** Whoever checks the suites of Touchstone in a project with models may have meant those. */
+/** Prints a hint when the built-in suites are checked in a project that has its own models. */
 const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
   if (file === undefined) return Effect.void
   const more = others.length === 0 ? "" : `, and ${others.length} more`
@@ -139,7 +139,7 @@ const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
   )
 })
 
-/** Joins a cluster. What that needs is loaded only then. */
+/** Joins a cluster, importing the cluster code lazily. */
 const joined = (options: ClusterOptions) =>
   Effect.promise(() => import("../../cluster/join.ts")).pipe(
     Effect.flatMap(({ joinCluster }) =>
@@ -147,7 +147,10 @@ const joined = (options: ClusterOptions) =>
     ),
   )
 
-/** Loads models that other processes will load too, and objects if they depend on a clock or on chance. */
+/**
+ * Loads models that other processes will load too. If loading reads a clock or a random source, it fails for a cluster
+ * and warns for a checkpoint.
+ */
 const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>, by: "runners" | "runs" | undefined) {
   if (by === undefined) return yield* load
   const stopWatching = watchNondeterminism()
@@ -177,7 +180,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (json && Option.isSome(flags.html)) {
     return yield* new Refused("--html and --json cannot be used together; choose one")
   }
-  // Whether it can be written is known now, and not when all is over.
+  // Fail before the checks if the file is not writable.
   if (isFirst && Option.isSome(flags.html)) yield* write(flags.html.value, "")
   publish({
     _tag: "Understood",

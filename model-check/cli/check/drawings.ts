@@ -18,10 +18,10 @@ import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { stopping } from "./publisher.ts"
 
-/** The state graph of a larger model is of no use to anybody. */
+/** The maximum number of states to draw; a larger graph is unreadable. */
 const LARGEST_GRAPH = 2_000
 
-/** Characters of the longest text that Mermaid draws, unless whoever uses it says otherwise (its setting `maxTextSize`). */
+/** Mermaid's default `maxTextSize`, in characters. */
 const LARGEST_MERMAID = 50_000
 
 /** Writes a diagram, unless it is too large to be drawn. */
@@ -51,7 +51,7 @@ export const refuseUndrawable = (
     : Effect.void
 }
 
-/** The supervisor wants this thread to end. */
+/** Completes when the supervisor asks this thread to stop. */
 const stopped = Effect.callback<void>((resume) => {
   if (stopping.aborted) resume(Effect.void)
   else stopping.addEventListener("abort", () => resume(Effect.void), { once: true })
@@ -74,7 +74,7 @@ export const drawGraph = Effect.fnUntraced(
     })
     const { maxSeconds = Infinity } = how
     const [spent] = yield* Effect.timed(Effect.raceAllFirst([
-      // A model at fault has no graph; the check that follows says what is wrong with it, and where.
+      // A faulty model has no graph. The check that follows reports the error and its location.
       Effect.catchTag(draw, "CheckFailed", () => Effect.void),
       stopped,
       Effect.sleep(Duration.seconds(maxSeconds)),

@@ -9,15 +9,15 @@ import type { Variable, Variables } from "../../../src/model/variable.ts"
 import type { Expressions } from "../../report/expression.ts"
 import { type Selected, UnknownName } from "../load/selection.ts"
 
-/** What may be at some place of the state: variables, and what Schemas describe. */
+/** The possible types at a path in the state: variables or Schemas. */
 type Places = ReadonlyArray<Variable | SchemaAST.AST>
 
-/** The parts of what is at a place, by name; nothing where there may be any. */
+/** The fields at a path, by name, or `undefined` if any name is allowed. */
 type Parts = ReadonlyMap<string, Places> | undefined
 
 const NONE: Parts = new Map()
 
-/** The parts of all of several places. */
+/** The union of the fields of several types. */
 const allParts = (places: Places): Parts => {
   const all = new Map<string, Places>()
   for (const place of places) {
@@ -69,7 +69,7 @@ const partsOf = (place: Variable | SchemaAST.AST): Parts => {
   }
 }
 
-/** Where a name leads that has dots between its parts; or at which of them it does not exist, and what there is. */
+/** The path of a dotted name, or else its first unknown segment and the valid alternatives. */
 type Resolved = { readonly path: ReadonlyArray<string> } | Unresolved
 type Unresolved = { readonly within: string; readonly name: string; readonly known: ReadonlyArray<string> }
 
@@ -103,13 +103,13 @@ const pathIn = (model: Model<any>, name: string): Resolved => {
 const at = (path: ReadonlyArray<string>) => (s: object): unknown =>
   path.reduce<unknown>((part, name) => (part as { readonly [name: string]: unknown } | null | undefined)?.[name], s)
 
-/** What a name stands for in a configuration. */
+/** Resolves a name in one configuration. */
 const expressionIn = ({ model, show }: Selected, name: string): Expressions[string] | Unresolved => {
   if (Object.hasOwn(show, name)) return show[name] as Expressions[string]
   const resolved = pathIn(model, name)
   if ("path" in resolved) return at(resolved.path)
   if (resolved.within !== "") return resolved
-  // What a function comes to has no parts that are known.
+  // The result of an expression has no known fields.
   return Object.hasOwn(show, resolved.name)
     ? { within: "", name, known: [resolved.name] }
     : { ...resolved, known: [...Object.keys(show), ...resolved.known] }

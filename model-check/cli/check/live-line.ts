@@ -14,14 +14,14 @@ export class LiveLine {
     this.#terminal = terminal
   }
 
-  /** @param line - it fits into one line of the terminal. */
+  /** @param line - must fit the width of the terminal. */
   show(line: string): void {
     this.clear()
     this.#terminal.write(line)
     this.#isShown = true
   }
 
-  /** Makes room for what is to stay. */
+  /** Erases the line before permanent output is printed. */
   clear(): void {
     if (!this.#isShown) return
     this.#terminal.cursorTo(0)

@@ -2,8 +2,8 @@
  * The worker's side of the shared memory budget.
  *
  * Workers are threads, so the memory limit of the process applies to all of them together. Each allocation may take an
- * equal part of what is left, which keeps concurrent allocations within the limit. A check that runs short says so, and
- * the pool repeats it without neighbours.
+ * equal share of the remaining memory, which keeps concurrent allocations within the limit. A check that runs short
+ * reports it, and the pool reruns it alone.
  *
  * @module
  */

@@ -6,7 +6,7 @@
 import type { RenderedOutcome } from "../../report/rendered.ts"
 import type { Output } from "./publication.ts"
 
-/** The result of one configuration, with the text of `errorText` unless the check was carried out. */
+/** The result of one configuration, with its `errorText` if the check could not be completed. */
 export interface Result {
   readonly outcome: RenderedOutcome<unknown, unknown>
   readonly error: string | undefined
@@ -45,7 +45,7 @@ export class OrderedOutput {
     else this.#printer.print(item)
   }
 
-  /** Drops what is withheld for a position. */
+  /** Drops the buffered output of a position. */
   discard(position: number): void {
     this.#withheld.delete(position)
   }

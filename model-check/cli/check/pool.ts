@@ -3,7 +3,7 @@
  *
  * - Output is reordered by position. A crash ends the run there: earlier checks finish, later ones are dropped.
  * - A check that lacked memory beside other workers is repeated in a new worker, after all others have exited.
- * - Each worker loads the files anew. One that selects other configurations, or fails to load, is not used.
+ * - Each worker loads the files separately. One that selects other configurations, or fails to load, is not used.
  *
  * @module
  */
@@ -27,7 +27,7 @@ export type Listener = (
   },
 ) => void
 
-/** What the pool needs of a worker. */
+/** The pool's interface to a worker. */
 export interface PoolWorker {
   /** The partial outcome of the configuration that it is checking. */
   readonly current: Result["outcome"] | undefined
@@ -100,10 +100,10 @@ export class Pool {
   #loner: Member | undefined
   /** Whether that worker has been given its configuration. Each repetition gets a heap without garbage. */
   #hasRepeated = false
-  /** The number of workers that the pool should have while configurations wait, and the most that it may have. */
+  /** The target number of workers while configurations are waiting, and the maximum. */
   #size = 1
   #most = 1
-  /** The CPU time at which the run started, and that which the first worker took to load. */
+  /** The CPU time at the start of the run, and the CPU time that the first worker took to load. */
   #began = 0
   #loading = 0
   #status = 0
@@ -179,7 +179,7 @@ export class Pool {
   #receive(member: Member, event: Parameters<Listener>[0]): void {
     switch (event._tag) {
       case "Print":
-        // What a file prints while it is loaded, or while a model is built, the first worker has printed.
+        // The first worker has already printed the output from loading files and building models.
         if (member.isFirst || member.state === "checking") this.#print(member, event)
         else if (typeof event.text === "string") member.said = event.text
         break

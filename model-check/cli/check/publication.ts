@@ -36,14 +36,14 @@ export interface Shown {
   readonly watch: boolean
 }
 
-/** What a worker has selected. */
+/** The selection that a worker has loaded. */
 export interface Chosen {
   /** The configurations to check, as `suite/configuration`. */
   readonly names: ReadonlyArray<string>
   /** The configurations that are skipped, since they take long. */
   readonly leftOut: ReadonlyArray<string>
   readonly whole: ReadonlyArray<WholeSuite>
-  /** The user's own files among what was loaded, each with the digest of its contents. */
+  /** The loaded user files, each with the digest of its contents. */
   readonly files: ReadonlyMap<string, string>
 }
 
@@ -74,9 +74,9 @@ export type Publication =
   | { readonly _tag: "Begun"; readonly outcome: RenderedOutcome<unknown, unknown> }
   /** The search is large enough for more threads than its share. */
   | { readonly _tag: "Large" }
-  /** What was found until now. Of a trace that was published before nothing is said. */
+  /** The results so far, without the traces that were already published. */
   | { readonly _tag: "Found"; readonly report: RenderedReport<unknown, unknown> }
-  /** A check is over; the text is that of `errorText`, unless it was carried out. */
+  /** A check has finished. `error` is its `errorText` if it could not be completed. */
   | {
     readonly _tag: "Checked"
     readonly outcome: RenderedOutcome<unknown, unknown>
@@ -84,5 +84,5 @@ export type Publication =
     /** Whether more memory could have changed the outcome. */
     readonly lackedMemory: boolean
   }
-  /** The worker has come to its end, with this exit status. */
+  /** The worker has finished with this exit status. */
   | { readonly _tag: "Ended"; readonly status: number; readonly files: ReadonlyArray<string> }

@@ -33,7 +33,7 @@ export const publish = (publication: Publication): void => parentPort?.postMessa
 /** Aborted when the supervisor wants this thread to end. */
 export const stopping = ((): AbortSignal => {
   const controller = new AbortController()
-  // That somebody may say so is no reason to stay.
+  // The listener must not keep the thread alive.
   parentPort?.on("message", (instruction: Instruction) => {
     if (instruction === "stop") controller.abort()
   }).unref()
@@ -77,7 +77,7 @@ export const forwardOutput = (): void => {
   }
 }
 
-/** What gives a terminal its colours. */
+/** ANSI colour sequences. */
 // oxlint-disable-next-line no-control-regex -- that begins with a control character
 const COLOURS = /(\u001b\[[\d;]*m)/
 
@@ -96,7 +96,7 @@ export const console: Console.Console = Object.assign(Object.create(globalThis.c
   error: print("stderr"),
 })
 
-/** Notes, where the supervisor can see it, which of the model's functions is called: it may never return. */
+/** Records the running model function in shared memory, so that the supervisor can name it if it hangs. */
 const onCall = logging(assignment?.calls ?? callLog())
 
 /** Publishes the progress and outcome of one check. */
@@ -108,7 +108,7 @@ export class Publisher {
   readonly #published = new WeakSet<object>()
   #hasAdvised = false
 
-  /** @param expressions - what is shown along traces. */
+  /** @param expressions - the expressions to show at each step of a trace. */
   constructor(
     about: Omit<Outcome, "report" | "error">,
     renderer: Renderer<unknown, unknown>,
@@ -121,17 +121,17 @@ export class Publisher {
     }
   }
 
-  /** What a check has to call. */
+  /** The callbacks to pass to `check`. */
   get options(): Pick<CheckOptions, "onProgress" | "onCall"> {
     return { onCall, onProgress: (_, report) => this.#found(report) }
   }
 
-  /** The check begins; this is its report if nothing is ever heard of it again. */
+  /** Announces the start of the check, with the report to use if the worker publishes nothing more. */
   begun(report: Report): void {
     publish({ _tag: "Begun", outcome: this.#render({ ...this.#about, report }) })
   }
 
-  /** The check is over. */
+  /** Publishes the final outcome. */
   checked(outcome: Outcome, lackedMemory: boolean): void {
     const error = statusOf(outcome) === ExitStatus.notCarriedOut ? errorText(outcome) : undefined
     publish({ _tag: "Checked", outcome: this.#render(outcome), error, lackedMemory })
@@ -158,7 +158,7 @@ export class Publisher {
     return rendered
   }
 
-  /** What is new of a result. */
+  /** Renders a result, omitting its trace if that was already published. */
   #new(result: PropertyResult): RenderedProperty<unknown, unknown> {
     const { trace, ...rest } = this.#property(result)
     if (result.trace === undefined || this.#published.has(result.trace)) return rest

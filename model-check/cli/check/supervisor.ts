@@ -24,19 +24,19 @@ import { LiveLine } from "./live-line.ts"
 import { Pool } from "./pool.ts"
 import type { Output, Shown } from "./publication.ts"
 
-/** Node itself looks whether standard output takes colours, at NO_COLOR and at FORCE_COLOR. */
+/** `styleText` checks whether standard output supports colours, and respects NO_COLOR and FORCE_COLOR. */
 const paint: Paint = (style, text) => styleText(style, text)
 
-/** Milliseconds from one line of progress to the next: on a terminal it is rewritten, elsewhere all of them stay. */
+/** Milliseconds between progress lines: on a terminal, which overwrites them, and in a log, which keeps them all. */
 const [OFTEN, SELDOM] = [100, 10_000]
 
-/** The columns of a terminal that does not know its size, and of what is none. */
+/** The width assumed for a terminal of unknown size, and for redirected output. */
 const [UNKNOWN, ELSEWHERE] = [80, 100]
 
-/** A line of a trace may take so many lines of the terminal. */
+/** The maximum number of terminal lines that one line of a trace may wrap to. */
 const FOLDED = 3
 
-/** Said where a memory limit was reached that nobody gave. */
+/** The hint printed when the default memory limit is reached. */
 const GUESSED_MEMORY =
   "touchstone: the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G. " +
   "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000\n"
@@ -44,7 +44,7 @@ const GUESSED_MEMORY =
 /** The output options until the command line is parsed. */
 const PLAIN: Shown = { reporter: "text", verbose: false, full: false, watch: false }
 
-/** What is known of one run of the command line. */
+/** Supervises one run of the command and collects its outcomes. */
 class Supervisor {
   readonly #live: LiveLine | undefined
   readonly #fitted: Fitted
@@ -52,13 +52,13 @@ class Supervisor {
     print: (output) => this.#print(output),
     show: (outcome, error) => this.#show(outcome, error),
   })
-  /** What came of the configurations until now. */
+  /** The outcomes so far. */
   readonly outcomes: Array<RenderedOutcome<unknown, unknown>> = []
   #isInterrupted = false
-  /** What was said of checks that were not carried out. */
+  /** The error texts of checks that could not be completed. */
   readonly #errors = new Map<RenderedOutcome<unknown, unknown>, string>()
 
-  /** The files whose changes are waited for, now that the run is over; nothing if none are. */
+  /** The files to watch after the run, if any. */
   get watched(): ReadonlyArray<string> | undefined {
     const { files } = this.#pool
     return this.#shown.watch && !this.#isInterrupted && files.size > 0 ? [...files] : undefined
@@ -68,7 +68,7 @@ class Supervisor {
     return this.#pool.understood ?? PLAIN
   }
 
-  /** How many configurations were chosen, if that is known. */
+  /** The number of selected configurations, once it is known. */
   get #count(): number | undefined {
     return this.#pool.chosen?.names.length
   }
@@ -82,7 +82,7 @@ class Supervisor {
   async run(): Promise<number> {
     const pool = this.#pool
     const interrupt = (): void => {
-      // The second signal ends the process at once.
+      // A second signal exits immediately.
       if (this.#isInterrupted) process.exit(ExitStatus.notCarriedOut)
       this.#isInterrupted = true
       if (pool.understood?.hasCheckpoints === true && pool.current !== undefined) {
@@ -125,7 +125,10 @@ class Supervisor {
     return ExitStatus.notCarriedOut
   }
 
-  /** Suites of which it is known what they leave out: where a configuration does not hold, or was not explored to its end, nobody knows. */
+  /**
+   * The suites whose coverage gaps can be computed, which requires that every configuration expected to hold was fully
+   * explored and held.
+   */
   #wholeSuites() {
     return (this.#pool.chosen?.whole ?? []).flatMap((suite) => {
       const holding = this.outcomes.filter((outcome) =>
@@ -142,7 +145,7 @@ class Supervisor {
     else process[to].write(text)
   }
 
-  /** Says where the run stands. */
+  /** Prints the progress line. */
   #progress(): void {
     const [current, chosen] = [this.#pool.current, this.#count]
     if (current === undefined || chosen === undefined) return
@@ -160,7 +163,10 @@ class Supervisor {
     else this.#live.show(line((process.stderr.columns || UNKNOWN) - 1))
   }
 
-  /** A check is over: what is as expected needs no more than its line of the summary, and what is not stands below that. */
+  /**
+   * Records a finished check. By default, an expected outcome gets only its line in the summary, and an unexpected one
+   * is printed after the summary.
+   */
   #show(outcome: RenderedOutcome<unknown, unknown>, error: string | undefined): void {
     this.#live?.clear()
     this.outcomes.push(outcome)
@@ -170,7 +176,7 @@ class Supervisor {
     if (reporter === "json" || this.#count === 1 || (verbose && isAsExpected(outcome))) this.#tell(outcome)
   }
 
-  /** Tells all that is known of an outcome. */
+  /** Prints the full report of an outcome. */
   #tell(outcome: RenderedOutcome<unknown, unknown>): void {
     const { full, reporter, verbose } = this.#shown
     const telling = { detailed: verbose || this.#count === 1, longest: full ? Infinity : FOLDED * width() }
@@ -183,7 +189,7 @@ class Supervisor {
     if (error !== undefined) this.#write("stderr", `${error}\n`)
   }
 
-  /** Tells what can be told when all is over, in the way that was asked for. */
+  /** Writes the final reports in the requested formats. */
   async #report(untested: ReadonlyArray<string>): Promise<void> {
     const { html, reporter } = this.#shown
     const reported = this.outcomes.map((outcome): Reported => {
@@ -199,15 +205,15 @@ class Supervisor {
     }
   }
 
-  /** Writes what is to be read, and not to be obeyed by who keeps it. */
+  /** Writes text, neutralising workflow commands under the GitHub reporter. */
   #write(to: "stdout" | "stderr", text: string): void {
     process[to].write(this.#shown.reporter === "github" ? inert(text) : text)
   }
 
-  /** A summary, and then whatever somebody has to look at. */
+  /** Prints the summary, followed by warnings and unexpected outcomes. */
   #sumUp(): void {
     const isNew = (outcome: RenderedOutcome<unknown, unknown>) => isAsExpected(outcome) && !this.#shown.verbose
-    // What the configurations of a whole suite leave out is judged for all of them together.
+    // The coverage gaps of a whole suite are computed across its configurations, not for each one.
     const judged = new Set(this.#pool.chosen?.whole.map(({ name }) => name))
     const warnings = this.outcomes.filter((outcome) => isNew(outcome) && !judged.has(outcome.suite))
       .flatMap((outcome) => renderedWarnings(outcome as OutcomeInWords, paint) ?? [])
@@ -219,23 +225,23 @@ class Supervisor {
   }
 }
 
-/** How many characters a line of standard output may have. */
+/** The line width of standard output. */
 const width = (): number => process.stdout.isTTY ? process.stdout.columns || UNKNOWN : ELSEWHERE
 
-/** Makes a text fit where it is shown. */
+/** Fits text to the width of the output. */
 type Fitted = (text: string) => string
 
-/** Long lines are folded for a terminal; what reads them elsewhere wants them as they are, and need not wait for what folds them. */
+/** Wraps long lines on a terminal. Redirected output is unchanged, so the wrapping code is not loaded for it. */
 const fitting = async (): Promise<Fitted> => {
   if (!process.stdout.isTTY) return (text) => text
   const { folded } = await import("../../report/folded.ts")
   return (text) => folded(text, width())
 }
 
-/** Characters that are written at once. */
+/** The number of characters per write. */
 const CHUNK = 2 ** 16
 
-/** Small pieces together, since each write costs. */
+/** Batches small pieces to reduce the number of writes. */
 function* chunks(pieces: Iterable<string>): Generator<string> {
   let chunk = ""
   for (const piece of pieces) {
@@ -254,7 +260,7 @@ export const supervise = async (): Promise<number> => {
   for (let before: Supervisor | undefined;;) {
     const [began, supervisor] = [Date.now(), new Supervisor(live, fitted)]
     const status = await supervisor.run()
-    // Of a file that cannot be loaded nothing is known: what comes next is compared with what was before it.
+    // A run that failed to load has no outcomes, so the next run is compared with the last one that had some.
     const isKnown = supervisor.outcomes.length > 0
     if (before !== undefined && isKnown) {
       const different = becameDifferent(before.outcomes, supervisor.outcomes)

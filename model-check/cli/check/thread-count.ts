@@ -10,13 +10,13 @@ import type { Expected } from "../../suite-definition/expected.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import type { Understood } from "./publication.ts"
 
-/** Each thread learns the model by itself, so more than these seldom pay. */
+/** Each thread builds its own cache of model calls, so more threads seldom help. */
 const MOST = 8
 
-/** The free bytes that there must be for each thread: all of them together take a small part of what states could have. */
+/** The free bytes required per thread, which keeps thread overhead small relative to the memory for states. */
 const ROOM = 2 ** 30
 
-/** A configuration with fewer states is over before others could help. */
+/** A search with fewer states finishes before additional threads could help. */
 const FEW = 2_000_000
 
 const MACHINE = { cores: availableParallelism, memory: availableMemory }
@@ -28,7 +28,8 @@ export const threadsFor = (
   machine = MACHINE,
 ): number => {
   if (Option.isSome(threads)) return threads.value
-  // One thread gets furthest within some memory, and finds the same states each time. A counterexample it would have to find again.
+  // A single thread explores the most states under a memory limit, and is deterministic under a state limit. A parallel
+  // search would have to find its counterexample again on one thread.
   const isAlone = Option.isSome(maxStates) || Option.isSome(memory) || expected.verdict === "violated" ||
     (expected.distinct ?? Infinity) < FEW
   return isAlone ? 1 : Math.max(1, Math.min(MOST, machine.cores(), Math.floor(machine.memory() / ROOM)))

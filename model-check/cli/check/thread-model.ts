@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect } from "effect"
-// It makes schemas faster.
+// Speeds up schemas.
 import "effect/schema/SchemaJITCompiler/enable"
 import type { Model } from "../../../src/model/model.ts"
 import { withoutProperties } from "../../suite-definition/witness.ts"

@@ -48,7 +48,7 @@ export interface Answered {
   readonly error?: string
 }
 
-/** The names that tell configurations apart which one argument means. */
+/** The maximum number of configurations listed for an ambiguous target. */
 const FEW = 8
 
 /** The one configuration that was named. */
@@ -72,7 +72,7 @@ const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
   )
 })
 
-/** How a test comes by what a file exports. */
+/** The import with which a generated test obtains a file's export. */
 const sourceIn = (file: string, name: string): Source => ({
   lines: [`import { ${name} } from ${JSON.stringify(/^[./\\]/.test(file) ? file : `./${file}`)}`],
   model: name,
@@ -107,7 +107,7 @@ else {
   const { begins, explorer, name } = loaded.success
   let waiting = new AbortController()
   parentPort?.on("message", ({ number, question }: Asked) => {
-    // Whoever asks something else does not wait for what he asked before.
+    // A new request cancels the previous one.
     waiting.abort()
     waiting = new AbortController()
     void Effect.runPromise(

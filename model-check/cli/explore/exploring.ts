@@ -18,7 +18,7 @@ import { Refused } from "../refusal.ts"
 import type { ExploreFlags } from "./explore-flags.ts"
 import type { Answered, Asked, Loaded, Wanted } from "./explored-model.ts"
 
-/** Whether this runs from the sources, or as it was compiled. */
+/** Whether this runs from the sources rather than from the build. */
 const isSource = import.meta.url.endsWith(".ts")
 
 /** The script of the page. */
@@ -28,23 +28,23 @@ const browserScript = (): string => {
   return isSource ? compiled(path, text) : text
 }
 
-/** What opens an address in the browser of whoever is there. */
+/** The command that opens a URL in the default browser, by platform. */
 const OPENERS: { readonly [platform: string]: ReadonlyArray<string> } = {
   darwin: ["open"],
   win32: ["rundll32", "url.dll,FileProtocolHandler"],
 }
 
-/** Opens an address in the browser. Where there is none, the address that was printed is left. */
+/** Opens a URL in the browser. Failure is ignored, since the URL is also printed. */
 const openBrowser = (address: string): void => {
   const [command = "", ...before] = OPENERS[process.platform] ?? ["xdg-open"]
   spawn(command, [...before, address], { stdio: "ignore", detached: true }).on("error", () => {}).unref()
 }
 
-/** A thread that has the model. */
+/** A handle to the worker thread that holds the model. */
 class ExploredModel {
   readonly #worker: Worker
   readonly #waiting = new Map<number, (answered: Answered) => void>()
-  /** What it says of itself. */
+  /** The result of loading the model. */
   readonly loaded: Promise<Loaded>
   #asked = 0
 
@@ -60,7 +60,7 @@ class ExploredModel {
     })
   }
 
-  /** Asks the model; rejected with what is to be told on the page. */
+  /** Sends a query to the worker. Rejects with an error to show on the page. */
   async ask(question: unknown): Promise<unknown> {
     const { refused } = await this.loaded
     if (refused !== undefined) throw new Error(refused)
@@ -105,7 +105,7 @@ export const explore = Effect.fnUntraced(function*({ open, port, set, target, wa
   while (yield* Effect.promise(() => changed(watch ? [...files] : [], began))) {
     model.end()
     ;[began, model] = [Date.now(), new ExploredModel({ target, set })]
-    // A file that cannot be loaded imports less than it will: what was watched still is.
+    // A file that fails to load reports only some of its imports, so keep watching the earlier files.
     for (const file of (yield* Effect.promise(() => model.loaded)).files) files.add(file)
     tellOfChange()
   }

@@ -20,7 +20,7 @@ const { devDependencies, engines, peerDependencies, version } = JSON.parse(readF
   readonly devDependencies: { readonly [name: string]: string }
 }
 
-/** What `npm pack` calls this package. */
+/** The file name that `npm pack` gives this package. */
 const TARBALL = `touchstone-${version}.tgz`
 
 const asJson = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
@@ -94,8 +94,8 @@ test("the lease guarantees mutual exclusion", async () => {
 }
 
 /**
- * Puts the package that runs into a folder, so that the project depends on nothing outside of it. In a checkout that runs from its
- * sources, npm builds it first.
+ * Packs the running package into a folder, which makes the project self-contained. In a source checkout, npm builds it
+ * first.
  */
 const packInto = (folder: string): Effect.Effect<void, Refused> =>
   Effect.tryPromise({
@@ -127,10 +127,10 @@ export const beginProject = Effect.fnUntraced(function*(folder: string) {
       `${path} already exists, so nothing was written; choose another folder, for example: touchstone init my-protocol`,
     )
   }
-  // Where there can be no folder no file can be written either, which is said then.
+  // If the folder cannot be created, the first write reports the error.
   yield* Effect.ignore(Effect.try({ try: () => mkdirSync(folder, { recursive: true }), catch: (error) => error }))
   for (const [name, text] of Object.entries(projectFiles)) yield* write(join(folder, name), text)
-  // Whoever repairs what was wrong can begin again.
+  // Remove the files on failure, so that `init` can be retried.
   const clean = Effect.sync(() => {
     for (const name of Object.keys(projectFiles)) rmSync(join(folder, name), { force: true })
   })

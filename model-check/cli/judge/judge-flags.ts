@@ -100,7 +100,7 @@ export const judgeFlags = {
   html: writtenFile("html", "writes the history as an HTML timeline"),
 }
 
-/** What was given on the command line. */
+/** The flags as parsed, before the format is resolved. */
 type Given = Command.Command.Config.Infer<typeof judgeFlags>
 
 /** The parsed flags of `touchstone judge`, with the format resolved. */

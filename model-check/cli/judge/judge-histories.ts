@@ -41,7 +41,7 @@ export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process:
   return `${counted(recorded.length, what)} by ${counted(processes.size, "process", "processes")}`
 }
 
-/** No operation of the history was answered. */
+/** The history has no completed operation. */
 class Unanswered extends Refused {}
 
 /** Rejects a history with no completed operation, which would pass vacuously, unless `--allow-empty` is set. */
@@ -78,7 +78,7 @@ const judgeOne = Effect.fnUntraced(function*(file: string, { asked, judge }: His
   process.exitCode = statuses[judged.verdict]
 })
 
-/** Judges one file after the other. A line says of each what it is, and the last one how many there are of each kind. */
+/** Checks the files sequentially, printing one line per file and then the totals by verdict. */
 const judgeMany = Effect.fnUntraced(function*(
   files: ReadonlyArray<string>,
   { asked, judge }: HistoryJudge,

@@ -26,7 +26,10 @@ import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
 import { judgeResult } from "./judge-result.ts"
 
-/** As JSON, if it is some; as EDN, if it is a keyword, a set or tagged, and the history is in EDN; else it is a text. */
+/**
+ * Parses an option value: as EDN if the history is EDN and the value is a keyword, set or tagged literal, otherwise as
+ * JSON. Falls back to the string itself.
+ */
 const valueOf = (text: string, isEdn: boolean): unknown => {
   try {
     return isEdn && /^[:#]/.test(text) ? parseEdn({ text, line: 1, column: 1 })[0] : JSON.parse(text)
@@ -35,7 +38,7 @@ const valueOf = (text: string, isEdn: boolean): unknown => {
   }
 }
 
-/** What is asked of a history, in words. */
+/** The phrase for each consistency model. */
 const asked: { readonly [consistency in Consistency]: string } = {
   linearizable: "linearizable",
   sequential: "sequentially consistent",

@@ -69,7 +69,10 @@ const JudgeResult = Schema.Struct({
 /** The type of {@link JudgeResult}. */
 export type JudgeResult = typeof JudgeResult.Type
 
-/** What is printed in the end, where several histories are judged; before it there is a {@link JudgeResult} or an {@link UnjudgedResult} of each. */
+/**
+ * The summary printed when several histories are checked, after one {@link JudgeResult} or {@link UnjudgedResult} per
+ * file.
+ */
 const JudgeSummary = Schema.Struct({
   files: Count,
   consistent: Count,
@@ -88,7 +91,7 @@ const JudgeSummary = Schema.Struct({
 /** The type of {@link JudgeSummary}. */
 export type JudgeSummary = typeof JudgeSummary.Type
 
-/** A file that cannot be judged, among several: it is no history, or one without an answer. */
+/** The result for one of several files that is unreadable or has no completed operation. */
 const UnjudgedResult = Schema.Struct({
   file: File,
   unreadable: Schema.optionalKey(Schema.String).annotate({
@@ -118,7 +121,7 @@ export const printed = (result: JudgeResult | UnjudgedResult | JudgeSummary): st
     value instanceof Set || value instanceof Map
       ? [...value]
       : typeof value === "bigint"
-      // The types do not know it yet.
+      // `JSON.rawJSON` is missing from the type declarations.
       ? (JSON as unknown as { readonly rawJSON: (text: string) => unknown }).rawJSON(`${value}`)
       : value)
 

@@ -22,22 +22,22 @@ import { select, UnknownName } from "../load/selection.ts"
 import { Refused } from "../refusal.ts"
 import { readText } from "./recorded-file.ts"
 
-/** How traces are judged. */
+/** The options of trace validation. */
 interface Judging {
   /** The model: `suite/configuration`, or the path of a file that exports one. */
   readonly as: string
   readonly settings: { readonly [name: string]: string }
   readonly format: TraceFormat
-  /** Whether the files are the logs of several machines of one run, and not traces one by one. */
+  /** Whether the files are per-machine logs of one run, rather than separate traces. */
   readonly merge: boolean
   readonly json: boolean
   readonly options: OracleOptions
 }
 
 /**
- * The model by which traces are judged.
+ * Loads the model to validate traces against.
  *
- * @param objects - what `--as` may mean besides, for who has misspelt it.
+ * @param objects - the other valid values of `--as`, for spelling suggestions.
  */
 const modelNamed = Effect.fnUntraced(function*({ as, settings }: Judging, objects: ReadonlyArray<string>) {
   const { selected } = yield* select(yield* suitesFor([as]), [as], settings, true).pipe(
@@ -59,9 +59,9 @@ const unseenText = ({ actions, milestones }: Unseen): ReadonlyArray<string> => [
 ]
 
 /**
- * The verdict of a judge who may find that the logs contradict each other.
+ * Runs a validation, reporting contradictory ordering in the logs as a usage error.
  *
- * @throws Refused, which names the line with which that shows.
+ * @throws UsageError with the line at which the contradiction appears.
  */
 const ordered = (
   files: ReadonlyArray<string>,
@@ -85,7 +85,7 @@ export const judgeTraces = Effect.fnUntraced(
   ) {
     const { as, format, json, merge, options } = how
     const model = yield* modelNamed(how, objects)
-    // States alone do not say which step led to them, nor whether there was one.
+    // ITF records only states, so allow one unlogged step before each.
     const oracle = yield* Effect.try({
       try: () => new Oracle(model, { unlogged: format === "itf" ? 1 : 0, ...options }),
       catch: (error) => error,

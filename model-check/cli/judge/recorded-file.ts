@@ -8,7 +8,7 @@ import { createReadStream } from "node:fs"
 import { stat } from "node:fs/promises"
 import { Refused } from "../refusal.ts"
 
-/** Reads one piece of a text after the other, and knows in the end what it has read. */
+/** An incremental parser: consumes chunks of text, and returns its result from `end`. */
 interface Reader<A> {
   readonly read: (piece: string) => void
   readonly end: () => A
@@ -20,27 +20,29 @@ export const STANDARD_INPUT = "-"
 /** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
 const LARGEST = 2 ** 31
 
-/** The encoding of a text: that which its first bytes name, or in which they are characters of JSON or EDN. */
+/** Detects the encoding from the byte order mark, or from the zero byte of an ASCII character in UTF-16. */
 const encodingOf = ([first, second]: Uint8Array): string => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le"
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? "utf-16be" : "utf-8"
 }
 
-/** In which line of some bytes there is one that is no UTF-8. A character of which only the end is there does not count. */
+/** The number of lines before the first invalid UTF-8 byte in a chunk, ignoring leading continuation bytes. */
 const linesBefore = (bytes: Uint8Array): number => {
   const begin = bytes.findIndex((byte) => (byte & 0xc0) !== 0x80)
   const [before = ""] = new TextDecoder().decode(bytes.subarray(Math.max(0, begin))).split("\uFFFD", 1)
   return before.split("\n").length - 1
 }
 
-/** The text of a file, piece by piece. It is UTF-8, or UTF-16 as some programs on Windows write it. Its lines end with a line feed, whatever they end with. */
+/**
+ * Streams a file as text, normalising line endings to LF. Accepts UTF-8, and UTF-16 as some Windows programs write it.
+ */
 async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> {
   const found = path === STANDARD_INPUT ? undefined : await stat(path)
   const tooLarge = () => new Refused(`${path}: the file is larger than ${LARGEST / 2 ** 30} GiB; check a part of it`)
   if (found?.isFile() === true && found.size > LARGEST) throw tooLarge()
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let [line, read] = [1, 0]
-  /** A carriage return, if one was the last character: a line feed may belong to it. */
+  /** A trailing CR, held back because the next chunk may start with its LF. */
   let last = ""
   const stream = found === undefined ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 18 })
   for await (const bytes of stream as AsyncIterable<Uint8Array>) {

@@ -18,14 +18,14 @@ import { declaredSuite } from "./suite-names.ts"
 export const nothingIn = (place: string): Refused =>
   new Refused(`${place}: found no file that imports Touchstone and exports a model or suite (test files are skipped)`)
 
-/** A folder with more files and folders than this is no project. */
+/** A folder with more entries than this is unlikely to be a project. */
 const MOST = 100_000
 
 const SOURCE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/
 const TEST = /\.(?:test|spec)\.(?:[cm]?[jt]s|[jt]sx)$/
 const NOT_WRITTEN = /^(?:\..+|node_modules|dist|build|out|coverage)$/
 
-/** An import at the beginning of a line: in a comment there is something before it. */
+/** Matches an import of Touchstone. Anchoring it to the start of a line excludes comments. */
 const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']|\brequire\(\s*["']touchstone\b/m
 
 /** Whether a file is a test, by its name. */
@@ -34,7 +34,7 @@ const isTest = (path: string): boolean => TEST.test(path)
 const isOfModels = (path: string): boolean =>
   SOURCE.test(path) && !isTest(path) && IMPORTS.test(readFileSync(path, "utf8"))
 
-/** The files below a folder, by name. Links to folders are not followed: they may lead back. */
+/** The files under a folder, sorted by name. Symbolic links are not followed, since they may form cycles. */
 const filesBelow = (folder: string, most: number): ReadonlyArray<string> => {
   let count = 0
   const below = (folder: string): ReadonlyArray<string> => {
@@ -57,7 +57,7 @@ const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: fal
 /**
  * The model files in a folder or matching a pattern; `undefined` if the argument is neither.
  *
- * @throws if a file cannot be read, or the folder has more than `most` entries.
+ * @throws if a file cannot be read, or the folder has more than `maxEntries` entries.
  */
 export const filesIn = (argument: string, most = MOST): ReadonlyArray<string> | undefined => {
   if (isFolder(argument)) return filesBelow(argument, most).filter(isOfModels)
@@ -69,7 +69,7 @@ export const filesIn = (argument: string, most = MOST): ReadonlyArray<string> | 
 /** The arguments of a command, with files in place of folders and patterns. */
 interface Arguments {
   readonly targets: ReadonlyArray<string>
-  /** Those of them that were found in a folder, and that nobody named. */
+  /** The targets that came from a folder or pattern and were not named explicitly. */
   readonly unnamed: ReadonlySet<string>
 }
 

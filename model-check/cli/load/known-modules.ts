@@ -11,7 +11,7 @@ import type { LoadHookSync, RegisterHooksOptions, ResolveFnOutput, ResolveHookSy
 import { fileURLToPath } from "node:url"
 import { partFor, partOf, whole } from "./partial-index.ts"
 
-/** Where our modules are: compiled ones, or their sources, beside which there are files of others, such as those of the tests. */
+/** The root of our compiled modules or sources. A source checkout also has other files there, such as tests. */
 const ROOT = new URL("../../../", import.meta.url).href
 const OURS = /^(?:src|spec|model-check)\/.*\.[jt]s$/
 const EFFECT = /^.*\/node_modules\/effect\/dist\/(?!.*\/node_modules\/).*\.js$/
@@ -22,7 +22,7 @@ const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(whole(url))
 const formatOf = (url: string): string => whole(url).endsWith(".ts") ? "module-typescript" : "module"
 const textOf = (url: string): string => readFileSync(fileURLToPath(url), "utf8")
 
-/** What our own modules import of others. */
+/** Caches the resolution of the packages that our modules import. */
 const packages = new Map<string, ResolveFnOutput>()
 
 const resolve: ResolveHookSync = (specifier, context, next) => {

@@ -10,7 +10,7 @@ import { isPlace } from "./argument.ts"
 
 const FOLDER = new URL("../../suites/", import.meta.url)
 
-/** A suite is named after its file, `lock/redlock`; it may be asked for by the last part alone. */
+/** Whether a target may refer to a suite file, by its full name (`lock/redlock`) or its last part. */
 const mayMean = (argument: string, file: string): boolean => {
   const name = file.replace(/\.[jt]s$/, "")
   return [name, name.slice(name.indexOf("/") + 1)].some((one) => argument === one || argument.startsWith(`${one}/`))

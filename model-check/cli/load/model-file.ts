@@ -34,7 +34,7 @@ export interface ModelFile {
 export const reasonOf = (error: unknown): string => {
   try {
     if (!(error instanceof Error)) return show(error)
-    // What made an error of something thrown knows where that was.
+    // An error that wraps a thrown value has the original location in `at`.
     const place = "at" in error && typeof error.at === "string" ? error.at : placeOf(error)
     const said = error.message.split("\n").filter((line) => !/^\s+at /.test(line)).slice(0, 6).join("\n").trim()
     return place === undefined || said.includes(place) ? said : `${said}\n  thrown in ${showPlace(place)}`
@@ -43,7 +43,7 @@ export const reasonOf = (error: unknown): string => {
   }
 }
 
-/** The models and suites among what a module exports. */
+/** Collects the models and suites among a module's exports. */
 const collect = (module: object): ModelFile => {
   const exported = Object.entries(module).flatMap(([name, value]: readonly [string, unknown]) =>
     Array.isArray(value)

@@ -27,14 +27,14 @@ import { isOurs } from "./known-modules.ts"
 import { partFor, whole } from "./partial-index.ts"
 import { pathsOf } from "./type-settings.ts"
 
-/** The packages that every file of models imports. Where the folder of the file has none, it gets ours. */
+/** The packages that every model file imports. They resolve to our copies if the user has not installed them. */
 const LENT = /^(touchstone|effect)(\/|$)/
-/** Packages are compiled already, and Node knows how to load them. */
+/** Matches user files. Packages are excluded, since they are already compiled and Node can load them. */
 const OF_A_USER = /^file:(?!.*\/node_modules\/).*\.([cm]?[jt]s|[jt]sx|json)(?:\?|$)/
 
 /**
- * The ES module that an import of CommonJS, or of JSON, gets. (What Node itself makes of it cannot, before 24.12, `require` a module that
- * a hook loads.)
+ * An ES module wrapper for a CommonJS or JSON file. Before 24.12, Node's own wrapper cannot `require` a module that a
+ * hook loads.
  */
 const asModule = (path: string): string => {
   const names = Object.keys(createRequire(path)(path) as object).filter((name) => name !== "default")
@@ -51,7 +51,7 @@ const asModule = (path: string): string => {
 
 const EXTENSIONS = [".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json"]
 
-/** The file that an import means in TypeScript, where Node finds none. */
+/** Resolves an import by TypeScript's rules, for use when Node's resolution fails. */
 const found = (specifier: string, from: string): string | undefined => {
   const file = fileURLToPath(from)
   const named = /^\.{0,2}\//.test(specifier) ? [resolvePath(dirname(file), specifier)] : pathsOf(specifier, file)
@@ -65,7 +65,7 @@ const found = (specifier: string, from: string): string | undefined => {
   return path === undefined ? undefined : pathToFileURL(path).href
 }
 
-/** What Node says of a text that it cannot take, with the place. That is in the first lines of the stack: the line, and a mark below it. */
+/** Adds the location to a syntax error from Node, taken from the line number and caret at the top of its stack. */
 const syntaxError = (path: string, error: unknown): unknown => {
   if (!(error instanceof Error && "code" in error)) return error
   const [, line] = /^.*:(\d+)\n/.exec(error.stack ?? "") ?? []
@@ -77,8 +77,8 @@ const syntaxError = (path: string, error: unknown): unknown => {
 const hashOf = (text: string): string => Buffer.from(sha256(Buffer.from(text))).toString("hex")
 
 /**
- * A text without its types, as it was kept when it was last asked for: to start the compiler takes longer than anything else that a
- * small model needs. Node keeps what V8 has compiled in the same folder.
+ * Strips types, caching the result in Node's compile cache folder. Starting the compiler would otherwise dominate the
+ * time to check a small model.
  */
 const stripped = (text: string): string => {
   const folder = getCompileCacheDir()
@@ -89,11 +89,11 @@ const stripped = (text: string): string => {
   } catch {
     const source = stripTypeScriptTypes(text)
     try {
-      // Whoever reads it sees all of it, or nothing.
+      // Write atomically, so that readers never see a partial file.
       writeFileSync(`${file}.${process.pid}`, source)
       renameSync(`${file}.${process.pid}`, file)
     } catch {
-      // Then it is compiled again the next time.
+      // The cache is optional.
     }
     return source
   }
@@ -101,7 +101,7 @@ const stripped = (text: string): string => {
 
 /** Compiles TypeScript to JavaScript. Types are replaced by whitespace, which preserves source positions. */
 export const compiled = (path: string, text: string): string => {
-  // Node says that this is an experiment of its own; that is nothing to somebody who checks a model.
+  // Suppress Node's experimental-feature warning, which is irrelevant to users.
   const { emitWarning } = process
   process.emitWarning = () => {}
   try {
@@ -110,7 +110,7 @@ export const compiled = (path: string, text: string): string => {
     if (!(error instanceof Error && "code" in error && error.code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX")) {
       throw syntaxError(path, error)
     }
-    // An `enum`, for example, is code. From version 26 on, Node makes none of it.
+    // Syntax such as `enum` needs code generation, which Node no longer supports from version 26.
     try {
       return stripTypeScriptTypes(text, { mode: "transform", sourceMap: true, sourceUrl: path })
     } catch (cause) {
@@ -126,7 +126,7 @@ export const compiled = (path: string, text: string): string => {
   }
 }
 
-/** Whether a text is an ES module: as the body of a function, which CommonJS is, it is wrong. */
+/** Whether a source is an ES module, detected by its failure to compile as a CommonJS function body. */
 const isModule = (source: string): boolean => {
   try {
     compileFunction(source, ["exports", "require", "module", "__filename", "__dirname"])
@@ -141,7 +141,7 @@ const located: ResolveHookSync = (specifier, context, next) => {
     return next(specifier, context)
   } catch (error) {
     const { parentURL } = context
-    // Where this package is not built yet, it cannot lend itself.
+    // Checking the parent avoids infinite recursion if this package is not built and cannot resolve itself.
     if (LENT.test(specifier) && parentURL !== import.meta.url) {
       return { url: import.meta.resolve(specifier), shortCircuit: true }
     }
@@ -151,7 +151,7 @@ const located: ResolveHookSync = (specifier, context, next) => {
   }
 }
 
-/** The ES modules of a user's own, as they were loaded, by their addresses. */
+/** The sources of the user's loaded ES modules, by URL. */
 const sources = new Map<string, string>()
 
 const resolve: ResolveHookSync = (specifier, context, next) => {
@@ -167,14 +167,14 @@ export const loadedFiles = new Set<string>()
 export const loadedTexts = new Map<string, string>()
 
 const load: LoadHookSync = (url, context, next) => {
-  // A checkout that is built, or linked into a project, is in no `node_modules`, and is a package all the same.
+  // A built or linked checkout counts as a package, although it is outside `node_modules`.
   if (!OF_A_USER.test(url) || (isOurs(url) && whole(url).endsWith(".js"))) return next(url, context)
   const path = fileURLToPath(url)
   loadedFiles.add(path)
   const text = readFileSync(path, "utf8")
   loadedTexts.set(path, hashOf(text))
   const extension = extname(path)
-  // Up to Node 24.4 it is a set, whatever the documentation says.
+  // Up to Node 24.4, `conditions` is a Set, contrary to the documentation.
   const isRequired = new Set(context.conditions).has("require")
   if (extension === ".json") {
     if (isRequired || "type" in context.importAttributes) return next(url, context)
@@ -183,7 +183,7 @@ const load: LoadHookSync = (url, context, next) => {
   const isTypeScript = extension.includes("ts")
   const source = isTypeScript ? compiled(path, text) : text
   if (isModule(source)) {
-    // JavaScript is asked about only for what may be wrong with it: the place is in no error of an import.
+    // Compile JavaScript only to locate syntax errors, since import errors have no location.
     if (!isTypeScript) compiled(path, text)
     sources.set(url, source)
     return { format: "module", source, shortCircuit: true }
@@ -201,7 +201,7 @@ let isRegistered = false
 export const loadModule = async (url: URL): Promise<object> => {
   if (!isRegistered) {
     registerHooks({ resolve, load })
-    // No place in a package is ever shown, and their maps are large.
+    // Skip the source maps of packages: they are large, and locations in packages are never shown.
     setSourceMapsSupport(true, { generatedCode: true, nodeModules: false })
   }
   isRegistered = true

@@ -7,16 +7,16 @@
  * @module
  */
 
-/** How a text mentions a package, and how it takes from it by names. */
+/** Patterns for any mention of a package, and for named imports from it. */
 const spellingsOf = (name: string) => ({
   mention: new RegExp(String.raw`["']${name}["']|\(\s*\x60${name}\x60`, "g"),
   named: new RegExp(String.raw`\{([^}]*)\}\s*from\s*["']${name}["']`, "g"),
 })
 
-/** The packages that every file of models imports. */
+/** The packages that every model file imports. */
 const PACKAGES = new Map(["effect", "touchstone"].map((name) => [name, spellingsOf(name)]))
 
-/** A line of an index that is there for one name. */
+/** An index line that exports a single name. */
 const SINGLE = /^export (?:\* as (\w+)|\{ (\w+) \}) from .*$/gm
 
 /** Removes the `?only=` query from the URL of a partial index. */

@@ -17,7 +17,7 @@ import { fileIn } from "./argument.ts"
 import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.ts"
 import { acceptedNames, shortNamed, suiteNamed } from "./suite-names.ts"
 
-/** So many names are all given where one is unknown; of more, the nearest. */
+/** An error lists all valid names up to this number, and otherwise only the closest matches. */
 const FEW = 8
 
 /** A suite, configuration, constant or expression does not exist. */
@@ -76,16 +76,16 @@ export interface WholeSuite extends Pick<Suite, "name" | "unreachable"> {
   readonly isPart: boolean
 }
 
-/** A configuration that was asked for, before any constants are set. */
+/** A requested configuration, before `--set` is applied. */
 interface Candidate {
   readonly suite: string
   /** The constants that may be set. */
   readonly declared: { readonly [name: string]: Constant }
   readonly show: Expressions
   readonly configuration: Configuration
-  /** The suite that it is in, if it is in one. */
+  /** The suite that contains it, if any. */
   readonly from?: Suite
-  /** Whether it is asked for by its own name, and not with a whole suite. */
+  /** Whether it was requested by name, rather than as part of a suite. */
   readonly isNamed?: boolean
 }
 
@@ -106,7 +106,7 @@ const candidates = (from: Suite): ReadonlyArray<Candidate> =>
     from,
   }))
 
-/** Paths that were found in a folder, and that nobody named: such a file may export nothing to check. */
+/** Paths that were found in a folder rather than named. These files need not export a model. */
 type Unnamed = ReadonlySet<string>
 
 const load = (path: string, unnamed: Unnamed): Effect.Effect<ModelFile, Refused | NoModels> =>
@@ -144,7 +144,7 @@ const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName |
   })
 }
 
-/** The suites of a file, and its models as another one. */
+/** The suites that a file exports, plus one suite made of its exported models. */
 const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed) {
   const { models, suites } = yield* load(path, unnamed)
   const configurations = models.map(({ model, name }): Configuration => ({
@@ -223,7 +223,7 @@ const read = (name: string, text: string, constant: Constant) =>
     return "value" in found ? found.value : yield* invalid(found.refused)
   })
 
-/** The constants of a configuration, with those replaced that are set. */
+/** The constants of a configuration, with `--set` applied. */
 const constantsOf = Effect.fnUntraced(function*(
   { configuration, declared }: Candidate,
   settings: { readonly [name: string]: string },
@@ -278,7 +278,7 @@ export const plan = Effect.fn("plan")(function*(
       }),
   )
   type Resolved = (typeof resolved)[number]
-  // Of configurations that come to be the same, the one that has these constants anyway is kept: it knows the counts.
+  // Among configurations that become identical, prefer an unchanged one, which still has its expected counts.
   const isRepeated = (one: Resolved, index: number) =>
     resolved.some((other, at) =>
       other.configuration.model === one.configuration.model && other.encoded === one.encoded &&

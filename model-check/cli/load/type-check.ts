@@ -16,7 +16,9 @@ import { loadedFiles } from "./module-loader.ts"
 import { atTheName } from "./type-error.ts"
 import { settingsOf } from "./type-settings.ts"
 
-/** The compiler that a file's own project has installed: TypeScript's package has a single command of that kind, whatever its version. */
+/**
+ * The compiler installed in a file's project. Every TypeScript version has exactly one binary that starts with `tsc`.
+ */
 const compilerOf = (file: string): string | undefined => {
   try {
     const manifest = createRequire(file).resolve("typescript/package.json")
@@ -28,7 +30,7 @@ const compilerOf = (file: string): string | undefined => {
   }
 }
 
-/** What a compiler says of a project; nothing if all is well. */
+/** The compiler's errors for a project, or an empty string. */
 const said = (compiler: string, project: string): Effect.Effect<string> =>
   Effect.callback((resume) => {
     const args = [compiler, "--noEmit", "--pretty", "false", "--project", project]
@@ -50,7 +52,7 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
   if (files.length === 0) {
     return yield* new Refused("--typecheck requires a model file to type-check; name one")
   }
-  // With --watch, whoever repairs them need not start again.
+  // Register the files now, so that --watch reruns once their type errors are fixed.
   for (const file of files) loadedFiles.add(resolve(file))
   const projects = new Map<string, string>()
   for (const file of files) {

@@ -10,11 +10,11 @@
 /** A message of `tsc --pretty false`, with the lines below it that explain it. */
 const MESSAGE = /^(.+)\((\d+),(\d+)\): error (TS\d+): (.*(?:\n .*)*)/gm
 
-/** A sentence: the fault, the name that there is not, or else what has a wrong value or lacks something, and what may have been meant. */
+/** Matches the sentence in an expected type, capturing the unknown name or the invalid path, and any suggestion. */
 const SENTENCE =
   /"(?<fault>there is no (?<missing>[^";]+)|(?<path>[^" ]+) (?:lacks|cannot be(?! this")) [^";]+)(?:; did you mean (?<meant>[^"]+)\?)?"/g
 
-/** Where a name stands behind a place in a text: first of all as a key. */
+/** The next offset of a name in a text, preferring its use as an object key. */
 const find = (name: string, text: string, from: number): number => {
   const word = String.raw`(?<![\w$.])${name.replaceAll(/\W/g, String.raw`\$&`)}(?![\w$])`
   const places = [`${word}(?=["']?\\s*:)`, word].map((pattern) => text.slice(from).search(new RegExp(pattern)))
@@ -24,7 +24,7 @@ const find = (name: string, text: string, from: number): number => {
 /**
  * Rewrites compiler errors about an action's return value as one line at the offending name.
  *
- * @param said - the compiler's output.
+ * @param diagnostics - the compiler's output.
  * @param read - returns the contents of a file named in the output.
  */
 export const atTheName = (said: string, read: (file: string) => string): string =>

@@ -13,7 +13,7 @@ import {
 import { statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 
-/** Settings, and all those to which they refer: templates of today have a file that does nothing else. */
+/** A tsconfig and its transitive references. The root tsconfig of many project templates has only references. */
 const withReferences = (settings: Settings, seen = new Set<string>()): ReadonlyArray<Settings> => {
   if (seen.has(settings.path)) return []
   seen.add(settings.path)

@@ -15,7 +15,7 @@ const isNewer = (file: string, than: number): boolean => {
   try {
     return statSync(file).mtimeMs > than
   } catch {
-    // It is gone, or about to be written again.
+    // The file was deleted, or is being replaced.
     return true
   }
 }
@@ -34,7 +34,7 @@ export const changed = (files: ReadonlyArray<string>, since: number): Promise<bo
     }
     const stop = (): void => end(false)
     process.on("SIGINT", stop).on("SIGTERM", stop)
-    // Folders are watched, since many editors put another file in the place of the old one.
+    // Watch folders, since many editors save by replacing the file.
     const watchers = [...new Set(files.map((file) => dirname(file)))].map((folder) =>
       watch(folder, (_, name) => {
         if (name === null || files.includes(join(folder, name))) end(true)
@@ -43,7 +43,7 @@ export const changed = (files: ReadonlyArray<string>, since: number): Promise<bo
     if (files.some((file) => isNewer(file, since))) end(true)
   })
 
-/** What is compared of an outcome. */
+/** The parts of an outcome that are compared between runs. */
 type Compared = Pick<Outcome, "suite" | "configuration"> & { readonly report: Judged }
 
 const verdictOf = ({ properties, verdict }: Judged): string => {

@@ -47,7 +47,7 @@ const proofsOfSuite = Effect.fnUntraced(function*(target: string) {
   )
 })
 
-/** Succeeds at the first signal to stop. */
+/** Completes on the first SIGINT or SIGTERM. */
 const interrupt = Effect.callback<void>((resume) => {
   const release = (): void => void process.off("SIGINT", stop).off("SIGTERM", stop)
   const stop = (): void => {

@@ -36,7 +36,7 @@ export const givenOf = ({ configuration, suite }: Selected, set: CheckFlags["set
   ...Object.fromEntries(ownFiles().map((path) => [FILE + relative("", path), digestOf(path)])),
 })
 
-/** What a folder says of its search. If it cannot be read, the search itself will say why. */
+/** The search identity stored in a folder. Read errors are left for the search to report. */
 const storedIn = (folder: string): Searched | undefined => {
   try {
     return searchedIn(folder)
@@ -80,7 +80,7 @@ export const witnessesAddedSince = (folder: string, { model }: Selected): Readon
   return witnessesOf(model).filter((name) => !(PROPERTY + name in stored))
 }
 
-/** A folder and those above it. */
+/** A folder and its ancestors. */
 const upwards = (folder: string): ReadonlyArray<string> =>
   dirname(folder) === folder ? [folder] : [folder, ...upwards(dirname(folder))]
 
@@ -89,7 +89,7 @@ const upwards = (folder: string): ReadonlyArray<string> =>
  * started, and above the checkpoint, with which a project may have moved. Only an unchanged file is loaded from elsewhere.
  */
 const located = (folder: string, search: Searched, configuration: string): Effect.Effect<string, Refused> => {
-  // A suite of the user's own goes by its name, and is in the file that was loaded first.
+  // A user's suite is stored by name; its file is the first one that was loaded.
   const entry = Object.keys(search).find((name) => name.startsWith(FILE))?.slice(FILE.length)
   const isOfOwnSuite = entry !== undefined && fileIn(configuration).path === undefined
   const argument = isOfOwnSuite ? `${entry}/${configuration}` : configuration

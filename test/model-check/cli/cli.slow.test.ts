@@ -34,7 +34,7 @@ describe.concurrent("touchstone check", () => {
     expect(stdout).not.toMatch(control)
   })
 
-  it("decides every property when it is to keep going", async () => {
+  it("decides every property with --keep-going", async () => {
     const file = fixture("two-wrong.ts")
     const [stops, goesOn] = [await touchstone("check", file), await touchstone("check", file, "--keep-going")]
     expect([stops.status, goesOn.status]).toEqual([1, 1])
@@ -42,7 +42,7 @@ describe.concurrent("touchstone check", () => {
     expect(goesOn.stdout).toMatch(/violated +small \(always, 2 steps\)[^]*violated +tiny \(always, 4 steps\)/)
   })
 
-  it("checks what is named several times once", async () => {
+  it("checks a repeated target once", async () => {
     const names = [
       "consensus",
       "consensus/3-values",
@@ -59,7 +59,7 @@ describe.concurrent("touchstone check", () => {
     ])
   })
 
-  it("prints the trace of a violation, with what changes in each step", async () => {
+  it("prints the trace of a violation, with the changes of each step", async () => {
     const { stdout } = await touchstone("check", "two-phase/sabotage-one-missing-2-rms")
     expect(stdout).toContain("violated   consistent (always for rm1: rm2, rm2: rm1, 5 steps)")
     expect(stdout).toContain("1 rmPrepare(rm: rm1)")
@@ -68,7 +68,7 @@ describe.concurrent("touchstone check", () => {
     expect(stdout).toMatch(/action +enabled +new states/)
   })
 
-  it("needs one line for what is as expected, and shows the rest whole and at the end", async () => {
+  it("prints one line per expected result, then unexpected results in full", async () => {
     const file = fixture("suites.ts")
     const { stdout } = await touchstone("check", "two-phase/sabotage-one-missing-2-rms", file)
     const [summary, ...rest] = stdout.split(/\n(?=\d+ configurations: .*\n)/)
@@ -80,7 +80,7 @@ describe.concurrent("touchstone check", () => {
     expect(stdout).not.toContain("rmPrepare")
   })
 
-  it("tells of each configuration what it tells of a single one, if it is asked to", async () => {
+  it("prints the full report of every configuration with --verbose", async () => {
     const names = ["two-phase/sabotage-one-missing-2-rms", "consensus/3-values"]
     const [verbose, one] = [await touchstone("check", ...names, "--verbose"), await touchstone("check", names[0] ?? "")]
     const untimed = (text: string) => text.replaceAll(/[\d.]+ (s|[KM]iB)/g, "#")
@@ -88,7 +88,7 @@ describe.concurrent("touchstone check", () => {
     expect(verbose.stdout).toMatch(/\ntla\/consensus\/3-values [^]*\n2 configurations: 2 as expected, 0 not\n$/)
   })
 
-  it("warns of what the models of a file never put to the test", async () => {
+  it("warns of actions that are never enabled in a file's models", async () => {
     const { status, stdout } = await touchstone("check", fixture("never-enabled.ts"))
     expect(status).toBe(0)
     expect(stdout).toMatch(
@@ -162,7 +162,7 @@ describe.concurrent("touchstone check", () => {
     }
   })
 
-  it("walks, tells what it finds shortened, and makes that walk again", async () => {
+  it("finds a violation by random simulation, and replays the shrunk walk", async () => {
     const about = ["two-phase/sabotage-one-missing-3-rms", "--search", "walk", "--json"]
     const found = await touchstone("check", ...about, "--walks", "500", "--depth", "30", "--seed", "4")
     expect(found.status).toBe(0)
@@ -186,7 +186,7 @@ describe.concurrent("touchstone check", () => {
     expect(replayed?.properties).toEqual(seeded?.properties)
   })
 
-  it("says of walks that found nothing that they prove nothing", async () => {
+  it("reports incomplete when random simulation finds no violation", async () => {
     const { status, stderr, stdout } = await touchstone("check", "two-phase/3-rms", "--search", "walk", "--walks", "20")
     expect([status, stderr]).toEqual([0, ""])
     expect(stdout).toMatch(/incomplete consistent/)
@@ -237,19 +237,19 @@ describe.concurrent("touchstone check", () => {
     ])
   })
 
-  it("checks one model of a file, as reports name it", async () => {
+  it("selects one model of a file by its reported name", async () => {
     const { status, stdout } = await touchstone("check", `${fixture("suites.ts")}/default[1]`)
     expect(status).toBe(0)
     expect(stdout).toContain(`${fixture("suites.ts")}/default[1]\n  holds      digit (always)\n`)
   })
 
-  it("exits with 2 when anything could not be carried out, whatever else there is", async () => {
+  it("exits with 2 if any check fails to run, regardless of the other results", async () => {
     const { status, stdout } = await touchstone("check", fixture("small.ts"), fixture("throws.ts"), "peterson")
     expect(status).toBe(2)
     expect(stdout).toContain("5 configurations: 3 as expected, 2 not")
   })
 
-  it("ends quietly when nobody reads on", async () => {
+  it("exits silently when its output pipe closes", async () => {
     const { child, run } = start("check", "two-phase", "transaction-commit", "--json")
     child.stdout?.once("data", () => child.stdout?.destroy())
     expect(await run).toMatchObject({ status: 2, stderr: "" })
@@ -267,7 +267,7 @@ describe.concurrent("touchstone check", () => {
     expect(readFileSync(mermaid, "utf8")).toMatch(/^stateDiagram-v2\n/)
   })
 
-  it("shows expressions along traces, in words and in JSON", async () => {
+  it("shows trace expressions in text and in JSON", async () => {
     const asked = ["check", "paxos/sabotage-two-values", "--show", "votes, maxBal.a1"]
     const { stdout } = await touchstone(...asked)
     expect(stdout).toMatch(
@@ -280,7 +280,7 @@ describe.concurrent("touchstone check", () => {
     })
   })
 
-  it("draws the sequence of messages that leads to what is reachable", async () => {
+  it("draws a witness trace as a sequence diagram", async () => {
     const file = join(mkdtempSync(join(tmpdir(), "touchstone-")), "sequence.mmd")
     expect(await touchstone("check", "paxos-register/1-client", "--sequence", file)).toMatchObject({ status: 0 })
     expect(readFileSync(file, "utf8")).toMatch(
@@ -290,7 +290,7 @@ describe.concurrent("touchstone check", () => {
 })
 
 describe.concurrent("bad input", () => {
-  /** What can be known only of a file that is loaded, and the last of which is loaded. */
+  /** Errors that appear only once a target is loaded. Each case needs its own run. */
   const cases: ReadonlyArray<readonly [what: string, args: ReadonlyArray<string>, message: RegExp]> = [
     [
       "a memory limit too small",
@@ -325,7 +325,7 @@ describe.concurrent("bad input", () => {
     expect(stdout + stderr).not.toMatch(control)
   })
 
-  /** Models at fault: the others are checked all the same. */
+  /** Faulty models. They share one run, since an error in one does not stop the others. */
   const faults: ReadonlyArray<readonly [what: string, file: string, message: RegExp]> = [
     ["a model without initial states", fixture("no-initial-state.ts"), /the model nowhere has no initial state/],
     [
@@ -398,7 +398,7 @@ describe.concurrent("bad input", () => {
       "timer",
       /^touchstone: uncaught error outside the check: tick\n {2}thrown in .*broken\/timer.ts:3:\d+\n/,
     ],
-  ])("keeps what was found of a file that %s", async (_, name, message) => {
+  ])("keeps the results of a file that %s", async (_, name, message) => {
     const { status, stderr, stdout } = await touchstone("check", fixture(`broken/${name}.ts`), "--json")
     expect(results(stdout)[0]).toMatchObject({ configuration: "small", distinct: 7 })
     expect(stderr).toMatch(message)
@@ -406,13 +406,13 @@ describe.concurrent("bad input", () => {
     expect(status).toBe(2)
   })
 
-  it("does not wait for what a file leaves open", async () => {
+  it("does not wait for handles that a file leaves open", async () => {
     const { status, stdout } = await touchstone("check", fixture("broken/interval.ts"), "--json")
     expect(results(stdout)[0]).toMatchObject({ configuration: "small", distinct: 7 })
     expect(status).toBe(1)
   })
 
-  it("keeps what was found until an error, in JSON too", async () => {
+  it("keeps partial results after an error, also in JSON", async () => {
     const { status, stderr, stdout } = await touchstone("check", fixture("throws.ts"), "--json")
     expect(status).toBe(2)
     expect(stderr).toContain("two is too many")
@@ -437,7 +437,7 @@ describe.concurrent("bad input", () => {
     }
   })
 
-  long("ends before JavaScript's own heap is full, and reports what was found", async () => {
+  long("stops before the JavaScript heap is full, and reports partial results", async () => {
     const { status, stdout } = await touchstoneWith(
       { NODE_OPTIONS: "--max-old-space-size=64" },
       "check",
@@ -457,7 +457,7 @@ describe.concurrent("bad input", () => {
     expect(found?.distinct).toBeGreaterThan(100)
   })
 
-  it.each(["SIGINT", "SIGTERM"] as const)("keeps what was found when it is interrupted: %s", async (signal) => {
+  it.each(["SIGINT", "SIGTERM"] as const)("keeps partial results on %s", async (signal) => {
     const { child, run } = start("check", fixture("announces.ts"), "peterson", "--json")
     child.stderr?.once("data", () => setTimeout(() => child.kill(signal), 300))
     const { status, stderr, stdout } = await run

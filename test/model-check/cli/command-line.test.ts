@@ -1,4 +1,4 @@
-/** The command line in this process: what it refuses, and what it tells of itself. What it checks is told by the supervisor. */
+/** In-process tests of usage errors, help and listings. Check results need the supervisor, and are tested elsewhere. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
@@ -43,7 +43,7 @@ describe("touchstone", () => {
     expect((await run("--completions", "bash")).stdout).toContain("'tla/two-phase' 'two-phase'")
   })
 
-  it("has no wizard: it asks no questions", async () => {
+  it("has no interactive wizard", async () => {
     expect(await run("--wizard")).toEqual({
       status: 2,
       stdout: "",
@@ -51,7 +51,7 @@ describe("touchstone", () => {
     })
   })
 
-  it("writes of a wrong command line on standard error only", async () => {
+  it("prints usage errors only to standard error", async () => {
     const { status, stderr, stdout } = await run("check", "--json", "--nonsense")
     expect([status, stdout]).toEqual([2, ""])
     expect(stderr).toBe(
@@ -65,7 +65,7 @@ describe("touchstone", () => {
 
 const fixture = (name: string): string => `test/model-check/fixtures/${name}`
 
-describe("touchstone check refuses", () => {
+describe("touchstone check rejects", () => {
   const cases: ReadonlyArray<readonly [what: string, args: ReadonlyArray<string>, message: RegExp]> = [
     [
       "an unknown suite",
@@ -184,7 +184,7 @@ describe("touchstone check refuses", () => {
     [["--search", "walk", "--depth", "NaN"], "--depth"],
     [["--search", "walk", "--replay", "1,x"], "a comma-separated list of numbers such as 0,3,1, not 1,x"],
     [["--search", "random"], "--search"],
-  ])("refuses %j", async (flags, message) => {
+  ])("the flags %j", async (flags, message) => {
     const { status, stderr, stdout } = await run("check", "two-phase", ...flags)
     expect([status, stdout]).toEqual([2, ""])
     expect(stderr).toContain(message)

@@ -1,5 +1,5 @@
 /**
- * The command line in this process, for all that needs no supervisor: to start another one takes longer than what most commands do.
+ * Runs commands that need no supervisor in this process, since spawning one takes longer than most commands do.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { stripVTControlCharacters } from "node:util"
 import { run as runEffect } from "../../../model-check/cli/command-line.ts"
 import type { Run } from "../touchstone.ts"
 
-/** A command says by the exit code of its process how it ended, so one runs after the other. */
+/** Commands report through `process.exitCode`, so they must run sequentially. */
 let last: Promise<unknown> = Promise.resolve()
 
 const runNow = async (args: ReadonlyArray<string>): Promise<Run> => {
@@ -26,7 +26,7 @@ const runNow = async (args: ReadonlyArray<string>): Promise<Run> => {
   }
 }
 
-/** Runs the command line, and keeps what it says. */
+/** Runs the command line and captures its output. */
 export const run = (...args: ReadonlyArray<string>): Promise<Run> => {
   const ended = last.then(() => runNow(args))
   last = ended.catch(() => undefined)

@@ -37,7 +37,7 @@ const lease = (expires: boolean, initial: ReadonlyArray<"nobody" | "w1"> = ["nob
   })
 
 describe("the explorer", () => {
-  it("says what may happen next, and what that would change and violate", () => {
+  it("lists the enabled steps with their changes and violations", () => {
     const explorer = new Explorer(lease(true))
     const start = explorer.look([])
     expect(start).toMatchObject({ model: "A lease", reached: [], steps: 0, beginnings: [] })
@@ -56,7 +56,7 @@ describe("the explorer", () => {
     })
   })
 
-  it("says what is true and false where it is, and why", () => {
+  it("evaluates properties in the current state, and explains violations", () => {
     const { claims } = new Explorer(lease(true)).look(["acquire(w1)", "expire", "acquire(w2)"])
     expect(claims).toEqual([
       {
@@ -70,11 +70,11 @@ describe("the explorer", () => {
     ])
   })
 
-  it("says that a state has been there before", () => {
+  it("detects a revisited state", () => {
     expect(new Explorer(lease(true)).look(["acquire(w1)", "expire", "finish(w1)"]).again).toBe(0)
   })
 
-  it("goes as far as the model still has the way, and says where it ends", () => {
+  it("follows a path up to its first disabled step, and reports that step", () => {
     const { lost, reached, state } = new Explorer(lease(false)).look(["acquire(w1)", "expire", "acquire(w2)"])
     expect(reached).toEqual(["acquire(w1)"])
     expect(state[0]).toBe("lease = w1")
@@ -85,7 +85,7 @@ describe("the explorer", () => {
     })
   })
 
-  it("takes a way that was escaped more, or less, on its way", () => {
+  it("accepts a path whose percent-encoding has changed", () => {
     const { action, model } = variables({ said: Schema.String })
     const words = ["100 %", "a/b", "{ü}", "x → y", "it's (so)"]
     const speaker = model({
@@ -103,7 +103,7 @@ describe("the explorer", () => {
     }
   })
 
-  it("begins in any of several initial states", () => {
+  it("starts in any of several initial states", () => {
     const explorer = new Explorer(lease(true, ["nobody", "w1"]))
     expect(explorer.look([]).beginnings.map(({ changes, name }) => [name, changes]))
       .toEqual([["@2", ["lease: nobody → w1"]]])
@@ -116,7 +116,7 @@ describe("the explorer", () => {
     })
   })
 
-  it("puts what goes wrong behind all else, and names messages, whatever carries them", () => {
+  it("lists faults last, and names messages on unordered and FIFO networks", () => {
     for (const network of [unordered({ loss: 1 }), fifo({ loss: 1 })]) {
       const system = twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network, faults: { crashStop: 1 } })
       const { next } = new Explorer(system.model()).look([])
@@ -127,7 +127,7 @@ describe("the explorer", () => {
     }
   })
 
-  it("shows the state in which a function of the model throws, and what it said", () => {
+  it("shows the state and the error when a model function throws", () => {
     const { action, model } = variables({ n: Schema.Int })
     const broken = model({
       name: "broken",
@@ -206,7 +206,7 @@ describe("a configuration with a specification page", () => {
   })
 })
 
-describe("the shortest way", () => {
+describe("the shortest-path search", () => {
   const explorer = new Explorer(lease(true), { busy: (s) => workers.filter((w) => s["working"][w]) })
   const find = (way: Way, wanted: Wanted) => Effect.runPromise(explorer.find(way, wanted))
   const none = async (expression: string) => {
@@ -214,7 +214,7 @@ describe("the shortest way", () => {
     return "none" in found ? found.none : found.way
   }
 
-  it("leads on from where somebody is to a state of which an expression is true", async () => {
+  it("extends the current path to a state that satisfies an expression", async () => {
     expect(await find(["acquire(w1)"], { expression: `lease === "w2" && !working.w1` }))
       .toEqual({ way: ["acquire(w1)", "expire", "acquire(w2)", "finish(w1)"] })
     expect(await find([], { expression: "s.working.w2" })).toEqual({ way: ["acquire(w2)"] })
@@ -223,20 +223,20 @@ describe("the shortest way", () => {
     expect(await find(["acquire(w1)"], { expression: "working.w1" })).toEqual({ way: ["acquire(w1)"] })
   })
 
-  it("leads to a counterexample, and to what can be reached", async () => {
+  it("finds counterexamples and witnesses", async () => {
     const broken = ["acquire(w1)", "expire", "acquire(w2)"]
     expect(await find([], { property: "alone" })).toEqual({ way: broken })
     expect(await find(["acquire(w2)"], { property: "alone" }))
       .toEqual({ way: ["acquire(w2)", "expire", "acquire(w1)"] })
     expect(await find([], { property: "used" })).toEqual({ way: ["acquire(w2)"] })
-    // What must happen in the end is judged from the beginning.
+    // Liveness is checked from the initial states.
     expect(await find(broken, { property: "fair" })).toEqual({
       way: [],
       forever: "then the behaviour stutters forever",
     })
   })
 
-  it("goes on from a state outside of the constraint", async () => {
+  it("continues from a state outside the constraint", async () => {
     const { action, model } = variables({ n: Schema.Int })
     const counter = model({
       name: "counter",
@@ -251,7 +251,7 @@ describe("the shortest way", () => {
       .toEqual({ way: ["rise", "rise", "rise", "rise", "rise"] })
   })
 
-  it("is not looked for where an expression is none, and one sentence says why", async () => {
+  it("rejects an invalid expression with a one-line reason", async () => {
     expect(await none(`lease === "nobody`)).toBe("not a JavaScript expression: Invalid or unexpected token")
     expect(await none(`leese === "w1"`)).toBe("unknown name leese; did you mean lease?")
     expect(await none("x")).toBe("unknown name x; expected one of: lease, working, busy")
@@ -267,8 +267,8 @@ describe("the shortest way", () => {
   })
 })
 
-describe("a way as a test", () => {
-  it("is replayed, and violates the same", () => {
+describe("a path exported as a test", () => {
+  it("reproduces the violation when replayed", () => {
     const test = (way: Way) =>
       new Explorer(lease(true), {}, { lines: [`import { lease } from "./lease.ts"`], model: "lease" }).look(way).test
     expect(test(["acquire(w1)", "expire", "acquire(w2)"])).toBe(`import { expect, test } from "vitest"
@@ -293,7 +293,7 @@ test("this path violates alone", () => {
 })
 
 describe("the neighbourhood of a state", () => {
-  it("has all that can be reached in two steps, each state once", () => {
+  it("contains each state within two steps exactly once", () => {
     const { near } = new Explorer(lease(true)).look(["acquire(w1)", "expire"])
     expect(near.more).toBe(0)
     expect(near.states.map(({ isWrong, way }) => [way.join("/"), isWrong])).toEqual([
@@ -310,10 +310,10 @@ describe("the neighbourhood of a state", () => {
   })
 })
 
-describe("what the explorer says of random models", () => {
+describe("the explorer on random models", () => {
   const kinds = new Set<string>()
 
-  /** What a check has shown to be true, or unreachable, is so in each state on some way. */
+  /** Asserts that no state on a sample path contradicts a property that the check proved or found unreachable. */
   const disproves = (explorer: Explorer, properties: Report["properties"]): void => {
     const verdicts = new Map(properties.map(({ kind, name, verdict }) => [name, [kind, verdict]]))
     for (let scene = explorer.look([]), step = 0; step < 6 && !scene.isOutside; step++) {
@@ -327,7 +327,7 @@ describe("what the explorer says of random models", () => {
     }
   }
 
-  /** The counterexamples of a check are such to the explorer too. */
+  /** Asserts that the explorer confirms the counterexamples and witnesses of a check. */
   const agrees = (model: Model<any>): void => {
     const report = Effect.runSync(
       check(model, { maxStates: 300 }).pipe(

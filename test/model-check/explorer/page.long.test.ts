@@ -8,7 +8,7 @@ import { inBrowser } from "../../browser.ts"
 import { run } from "../cli/in-process.ts"
 import { root, start } from "../touchstone.ts"
 
-/** Starts the explorer, and ends it when `use` is done with its address. */
+/** Starts the explorer, passes its URL to `use`, and stops it afterwards. */
 const explored = async <A>(args: ReadonlyArray<string>, use: (address: string) => Promise<A>): Promise<A> => {
   const { child, run } = start("explore", ...args)
   try {
@@ -25,14 +25,14 @@ const explored = async <A>(args: ReadonlyArray<string>, use: (address: string) =
   }
 }
 
-/** The page has shown the end of a way with so many steps. */
+/** A browser expression that is true once the page shows a path of `count` steps. */
 const steps = (count: number): string => `document.title.endsWith("step ${count}")`
 
 describe("the page of the explorer", () => {
-  it("is stepped through by keyboard, and the address brings another reader to the same place", async () => {
+  it("supports keyboard navigation, and restores the state from its URL", async () => {
     await explored(["commit/two-phase-commit/blocked-2"], (address) =>
       inBrowser(async (page) => {
-        // It is a configuration that is to be violated, so the page begins where it is.
+        // A violation is expected, so the page starts at the end of the counterexample.
         await page.open(address)
         await page.until(steps(9))
         expect(await page.value(`document.querySelector("#news").innerText`)).toMatch(
@@ -47,7 +47,7 @@ describe("the page of the explorer", () => {
         }
         const way = "#/deliver(coordinator~p1:Prepare)/p1.vote(true)/stop(coordinator)"
         expect(await page.value("location.hash")).toBe(way)
-        // What is offered for sharing lacks the secret of the address.
+        // The text for sharing omits the URL's secret.
         expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--way '${way}'`)
         await page.press("ArrowLeft")
         await page.until(steps(2))
@@ -68,7 +68,7 @@ describe("the page of the explorer", () => {
       }))
   })
 
-  it("keeps the way when the file changes, as far as there still is one", async () => {
+  it("replays the path as far as possible when the file changes", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-explored-"))
     const file = join(folder, "counter.ts")
     const write = (most: number, error = "") =>
@@ -101,7 +101,7 @@ ${error}`,
     }
   })
 
-  it("says in one sentence why there is nothing to explore", async () => {
+  it("reports usage errors in one sentence", async () => {
     const said = async (...args: ReadonlyArray<string>) => (await run("explore", ...args)).stderr
     expect(await said("two-phase-commit/blokked-2")).toBe(
       "touchstone: unknown configuration two-phase-commit/blokked-2; did you mean two-phase-commit/blocked-2 or two-phase-commit/blocked-3?\n",

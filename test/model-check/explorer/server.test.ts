@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers"
 import { expect, it } from "vitest"
 import { type Running, serve } from "../../../model-check/explorer/server.ts"
 
-/** Serves whoever answers, and closes again when `use` is done. */
+/** Runs a server with the given handler for the duration of `use`. */
 const served = async (use: (running: Running) => Promise<void>, answer = async (question: unknown) => question) => {
   const running = await serve("a </title> <b>", 0, "/* the script */", { way: ["</script>"] }, answer)
   try {
@@ -14,14 +14,14 @@ const served = async (use: (running: Running) => Promise<void>, answer = async (
   }
 }
 
-/** What comes back, also if the server is called by a name that is not its own. */
+/** Sends a request, optionally with another Host header, and returns the response. */
 const asked = async (address: string, { body = "", host = "", method = "GET" } = {}) => {
   const sent = request(address, { method, headers: host === "" ? {} : { host } }).end(body)
   const [response] = await once(sent, "response") as [IncomingMessage]
   return { status: response.statusCode, headers: response.headers, body: await text(response) }
 }
 
-it("answers only who knows the address, and calls it by its name", () =>
+it("requires the secret URL and a valid Host header", () =>
   served(async ({ address }) => {
     const { origin, port } = new URL(address)
     const question = { method: "POST", body: "{\"way\":[]}" }
@@ -38,20 +38,20 @@ it("answers only who knows the address, and calls it by its name", () =>
     expect(Object.keys(headers).filter((name) => name.startsWith("access-control"))).toEqual([])
   }))
 
-it("lets a ticket lead to the page once", () =>
+it("redirects a ticket to the page only once", () =>
   served(async ({ address, ticket }) => {
     expect(await asked(ticket)).toMatchObject({ status: 302, headers: { location: new URL(address).pathname } })
     expect((await asked(ticket)).status).toBe(404)
   }))
 
-it("leaves texts of the model texts", () =>
+it("escapes text from the model", () =>
   served(async ({ address }) => {
     const { body } = await asked(address)
     expect(body).toContain("<title>a &lt;/title&gt; &lt;b&gt;</title>")
     expect(body.match(/<\/script>/g)).toHaveLength(1)
   }))
 
-it("says what is wrong with a question", () =>
+it("returns the error of a failed request", () =>
   served(
     async ({ address }) => {
       const wrong = await asked(`${address}ask`, { method: "POST", body: "{\"way\":[]}" })

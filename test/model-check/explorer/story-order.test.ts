@@ -11,7 +11,7 @@ const blocked = twoPhaseCommitSuite.configurations.find(({ name }) => name === "
 const model = blocked.model(blocked.constants)
 const trace = Effect.runSync(check(model)).properties.find(({ verdict }) => verdict === "violated")?.trace as Trace
 
-it("has the same steps and the same end, and the fault later", () => {
+it("keeps the steps and the final state, and moves the fault later", () => {
   const told = toldInRounds(model, trace, false)
   const steps = ({ steps }: Trace) => steps.map(({ action, parameters }) => JSON.stringify([action, parameters]))
   expect(steps(told)).not.toEqual(steps(trace))
@@ -22,18 +22,18 @@ it("has the same steps and the same end, and the fault later", () => {
   expect(fault(told)).toBeGreaterThan(fault(trace))
 })
 
-it("keeps the order of what happens again and again, and not of what comes before the end", () => {
+it("keeps the order of a lasso, unless it only stutters at the end", () => {
   const last = trace.steps.length - 1
   expect(toldInRounds(model, { ...trace, loop: 0 }, false).steps).toEqual(trace.steps)
   const ended = toldInRounds(model, { ...trace, loop: last }, false)
   expect([ended.loop, ended.steps]).toEqual([last, toldInRounds(model, trace, false).steps])
 })
 
-it("leaves the last step where it is, if that is what is violated", () => {
+it("keeps the last step in place for a step property", () => {
   expect(toldInRounds(model, trace, true).steps.at(-1)?.parameters).toEqual(trace.steps.at(-1)?.parameters)
 })
 
-it("refuses what is no behaviour", () => {
+it("rejects a trace that is not a behaviour of the model", () => {
   const cut = { steps: [...trace.steps.slice(0, 1), ...trace.steps.slice(4)] }
   expect(() => toldInRounds(model, cut, false)).toThrow(/cannot take step \d of its own trace/)
 })

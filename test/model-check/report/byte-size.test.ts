@@ -11,12 +11,12 @@ describe("a number of bytes", () => {
     ["2K", 2048],
     ["3T", 3 * 2 ** 40],
     ["64B", 64],
-  ])("%s is read", (text, bytes) => {
+  ])("parses %s", (text, bytes) => {
     expect(parseByteSize(text)).toBe(bytes)
   })
 
   it.each(["", "0", "0G", "-1M", "M", "1Q", "1e9", "0x10", "much", "1MM", "99999999T", "Infinity"])(
-    "%j is refused",
+    "rejects %j",
     (text) => {
       expect(parseByteSize(text)).toBeUndefined()
     },
@@ -29,7 +29,7 @@ describe("a number of bytes", () => {
     [3_250_000, "3.1 MiB"],
     [2 ** 29, "512 MiB"],
     [1.5 * 2 ** 30, "1.5 GiB"],
-  ])("%d is shown", (bytes, text) => {
+  ])("formats %d", (bytes, text) => {
     expect(showByteSize(bytes)).toBe(text)
   })
 })

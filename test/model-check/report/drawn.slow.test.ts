@@ -1,6 +1,4 @@
-/**
- * What users call things is drawn as they wrote it, whatever Mermaid and Graphviz could take it for.
- */
+/** User-defined names are drawn verbatim, even if they look like Mermaid or Graphviz syntax. */
 import { Graphviz } from "@hpcc-js/wasm-graphviz"
 import { Schema } from "effect"
 import { Window } from "happy-dom"
@@ -68,7 +66,7 @@ const graph = {
     ...ODD.map((action) => ({ from: 1, to: 2, action, parameters: {} })),
   ],
 }
-/** What is not among the texts that were drawn. */
+/** The expected labels that were not drawn. */
 const missing = (drawn: ReadonlyArray<string>): ReadonlyArray<string> => [
   ...ODD.flatMap((name) => [`${name} = 0`, `${name} = 1`]).filter((text) => !drawn.includes(text)),
   ...ODD.filter((name) => drawn.filter((text) => text === name).length < 2),
@@ -94,10 +92,10 @@ const sequence = (() => {
   return sequenceDiagram(model({}), { steps: [{ action: null, parameters: {}, state: state([]) }, ...steps] })
 })()
 
-/** Spaces count as one, and what nobody sees as nothing. */
+/** Collapses whitespace and removes zero-width characters. */
 const plain = (text: string): string => text.replaceAll(/[\u200b\u2060]/g, "").replaceAll(/\s+/g, " ").trim()
 
-it("Mermaid draws every text as it is", async () => {
+it("Mermaid renders every label verbatim", async () => {
   const drawn = await inChromium(
     `
     mermaid.initialize({ startOnLoad: false, maxTextSize: 1e6, maxEdges: 1e4 })
@@ -118,7 +116,7 @@ it("Mermaid draws every text as it is", async () => {
   expect(ODD.filter((text) => messages.filter((one) => one === text).length < 4)).toEqual([])
 })
 
-it("Graphviz draws every text as it is", async () => {
+it("Graphviz renders every label verbatim", async () => {
   const svg = (await Graphviz.load()).dot(dot(odd, graph))
   const { DOMParser } = new Window()
   const texts = [...new DOMParser().parseFromString(svg, "image/svg+xml").querySelectorAll("text")]

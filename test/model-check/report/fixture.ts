@@ -9,7 +9,7 @@ const { model } = variables({
   votes: record(["a", "b"], struct({ seen: set(["x", "y"]), ballot: Schema.Int })),
 })
 
-/** A model with every kind of variable; it is only looked at. */
+/** A model with every kind of variable, used only for formatting. */
 export const everything = model({
   name: "every \"kind\"",
   initial: {

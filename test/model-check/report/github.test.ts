@@ -35,7 +35,7 @@ const reported = (model: Model<any>, suite: string, configuration: string): Repo
   }
 }
 
-/** The commands, each as its title and its file. */
+/** Parses workflow commands into their properties and message. */
 const commands = (text: string) =>
   text.trimEnd().split("\n").map((line) => {
     const [, properties = "", message = ""] = /^::error (.*?)::(.*)$/.exec(line) ?? []
@@ -45,7 +45,7 @@ const commands = (text: string) =>
   })
 
 describe("annotations", () => {
-  it("name a path that is found whatever folder the check runs in, and the configuration once", () => {
+  it("use absolute paths, and name the configuration once", () => {
     const [file, thrown] = commands(
       annotations([reported(small, "./models/small.ts", "small"), reported(throws, "models/throws.ts", "m")], []),
     )
@@ -60,7 +60,7 @@ describe("annotations", () => {
     expect(thrown?.["line"]).toMatch(/^\d+$/)
   })
 
-  it("tell once what is thrown in one place", () => {
+  it("merge identical errors from the same location", () => {
     const [thrown, ...others] = commands(
       annotations(["one", "two", "three"].map((name) => reported(throws, "models/throws.ts", name)), []),
     )
@@ -68,7 +68,7 @@ describe("annotations", () => {
     expect(others).toEqual([])
   })
 
-  it("are no more than GitHub shows, and say how many there are", () => {
+  it("stay within GitHub's limit, and count the rest", () => {
     const one = reported(small, "suite", "0")
     const many = (count: number) =>
       Array.from({ length: count }, (_, name) => ({ ...one, outcome: { ...one.outcome, configuration: `${name}` } }))
@@ -80,7 +80,7 @@ describe("annotations", () => {
   })
 })
 
-describe("the classes of JUnit", () => {
+describe("JUnit class names", () => {
   it.each([
     ["./models/lock.ts", "models/lock"],
     ["../models.v2/lock.spec.mts", "models_v2/lock_spec"],

@@ -11,19 +11,19 @@ import { everything, initial } from "./fixture.ts"
 const two = Consensus({ values: 2 })
 const drawn = Effect.runSync(graph(two, 10))
 
-/** Labels full of what the two languages read as syntax. */
+/** Labels full of DOT and Mermaid syntax. */
 const awkward = {
   states: [{ ...initial, phase: "a\"b\\c\nd", sent: ["<b>;#:{}%%"] }],
   initial: [0],
   edges: [{ from: 0, to: 0, action: "say", parameters: { what: "\"; end --> [*] : \\" } }],
 }
 
-describe("a state graph in words", () => {
+describe("state graph labelling", () => {
   const { model } = variables({ on: [false, true], n: [0, 1, 2] })
   const counter = model({ name: "counter", initial: { on: false, n: 0 }, actions: {} })
   const step = (from: number, to: number, action: string) => ({ from, to, action, parameters: {} })
 
-  it("tells of a state what differs from the initial one, and of steps to one state together", () => {
+  it("shows differences from the initial state, and merges parallel edges", () => {
     const graph = {
       states: [{ on: false, n: 0 }, { on: false, n: 1 }, { on: true, n: 2 }],
       initial: [0],
@@ -39,7 +39,7 @@ describe("a state graph in words", () => {
     })
   })
 
-  it("leaves out only what is as in every initial state", () => {
+  it("omits only values shared with every initial state", () => {
     const states = [{ on: false, n: 0 }, { on: false, n: 1 }, { on: false, n: 2 }]
     expect(graphInWords(counter, { states, initial: [0, 1], edges: [] }).states).toEqual([
       ["on = false", "n = 0"],
@@ -68,7 +68,7 @@ describe("DOT", () => {
     const lines = dot(everything, awkward).split("\n")
     expect(lines[0]).toBe("digraph \"every \\\"kind\\\"\" {")
     expect(lines[4]).toContain("phase = \\\"a\\\\\\\"b\\\\\\\\c\\\\nd\\\"\\l")
-    // Without what is escaped, the quotes that are left are those around the label.
+    // Once escapes are removed, only the label's enclosing quotes remain.
     expect(lines[5]?.replaceAll(/\\./g, "").match(/"/g)).toHaveLength(2)
   })
 })
@@ -85,7 +85,7 @@ describe("Mermaid", () => {
 `)
   })
 
-  it("writes what could be syntax as character codes", () => {
+  it("escapes syntax characters as entities", () => {
     const [, state, , edge] = mermaid(everything, awkward).split("\n")
     const label = state?.slice("  state \"".length, -"\" as s0".length).replaceAll(/#\d+;|<br\/>/g, "")
     expect(label).not.toMatch(/["#;:<>{}%\\]/)

@@ -21,7 +21,7 @@ import {
   variables,
 } from "../../../src/index.ts"
 
-/** What a report says of growth, a line each. */
+/** The growth lines of a model's report. */
 const growth = (model: Model<any>, options: CheckOptions = { maxStates: 1_000 }): ReadonlyArray<string> => {
   const report = Effect.runSync(check(model, options))
   const about = { suite: "", configuration: model.name, constants: {}, expected: { verdict: "holds" } as const }
@@ -57,7 +57,7 @@ type Run = (s: State<typeof declared>) => any
 const endless = (step: Run, name = "endless") =>
   model({ name, initial, actions: { step: action(step), turn: action((s) => ({ turn: 1 - s.turn })) } })
 
-it("what must happen in the end is not known where numbers grow, and the report says what to do", () => {
+it("suggests a view or a bound when growing numbers leave liveness undecided", () => {
   const { eventually } = variables(declared)
   const promising = model({
     name: "promising",
@@ -72,7 +72,7 @@ it("what must happen in the end is not known where numbers grow, and the report 
   )
 })
 
-describe("what grows, where a limit ended the search", () => {
+describe("the growth report after a limit", () => {
   it.each<[string, Run, string]>([
     ["a number", (s) => ({ count: { b: s.count.b + 1 } }), "count.b increases with depth"],
     ["a number below 0", (s) => ({ debt: s.debt - 3n }), "debt decreases with depth"],
@@ -89,7 +89,7 @@ describe("what grows, where a limit ended the search", () => {
       "local.round increases with depth",
     ],
     ["a text", (s) => ({ local: { ...s.local, name: `${s.local.name}.` } }), "local.name gets longer with depth"],
-  ])("is named: %s", (_, step, said) => {
+  ])("names %s", (_, step, said) => {
     expect(growth(endless(step))).toEqual([said])
     expect(growth(endless(step), { search: "dfs", maxStates: 1_000 })).toEqual([said])
     expect(growth(endless(step), { search: "dfid", maxDepth: 30 })).toEqual([said])
@@ -119,18 +119,18 @@ describe("what grows, where a limit ended the search", () => {
     ["unordered", unordered(), "network gains elements with depth, mostly client → server: Ask"],
     ["fifo", fifo(), "channels.client → server gains elements with depth, mostly Ask"],
     ["connections", connections(), "channels.client → server gains elements with depth, mostly Ask"],
-  ])("is a network that is filled: %s", (_, network, said) => {
+  ])("names a network that fills up: %s", (_, network, said) => {
     expect(growth(polling(network as Network<any, any>))).toEqual([said])
   })
 
-  it("is not said of what cannot grow for ever, nor where all was explored", () => {
+  it("is empty for bounded variables and for a complete search", () => {
     expect(growth(endless((s) => ({ known: { add: [1 + s.known.size] } })), { maxDepth: 15 })).toEqual([])
     expect(growth(endless((s) => s.phase < 3 && { phase: (s.phase + 1) as 1 }), {})).toEqual([])
     expect(growth(endless((s) => ({ count: { a: (s.count.a + 1) % 7, b: (s.count.b + 1) % 11 } })), { maxStates: 100 }))
       .toEqual([])
   })
 
-  it("is in the report with its sizes", () => {
+  it("includes the sizes", () => {
     const { growing } = Effect.runSync(check(endless(() => ({ jobs: { add: ["y"] } })), { maxDepth: 64 }))
     expect(growing).toEqual([{
       variable: "jobs",

@@ -25,7 +25,7 @@ const about = { suite: "file.ts", configuration: "odd", constants: {}, expected:
 
 describe("a result as JSON", () => {
   it("has a schema, which is published", async () => {
-    // `vitest -u` writes the file anew.
+    // `vitest -u` regenerates the file.
     await expect(`${JSON.stringify(checkResultJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published.pathname)
   })
 
@@ -47,7 +47,7 @@ describe("a result as JSON", () => {
     expect(accepts({ ...results[0], verdict: "unknown" })).toBe(false)
   })
 
-  long("is written in pieces, which may come to more than a string can hold", () => {
+  long("is written in chunks, so it can exceed the maximum string length", () => {
     const step = { action: "grow", parameters: {}, state: { text: "x".repeat(6_000) } }
     const property = { name: "short", kind: "always", verdict: "violated", trace: { steps: [step, step] } }
     const result = { suite: "file.ts", properties: [property, { ...property, name: "long" }], coverage: [], depth: 2 }
@@ -59,7 +59,7 @@ describe("a result as JSON", () => {
     expect(length).toBeGreaterThan(2 ** 29)
   })
 
-  it("keeps values that JSON does not know", () => {
+  it("encodes values that JSON cannot represent directly", () => {
     const values = [
       1n,
       Number.NaN,
@@ -89,7 +89,7 @@ describe("a result as JSON", () => {
     ])
   })
 
-  it("says what ended a check, and where", () => {
+  it("includes the error that ended a check, and its trace", () => {
     const broken = model({
       name: "broken",
       initial: { value: 0 },

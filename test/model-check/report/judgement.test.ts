@@ -16,8 +16,8 @@ const violating = Effect.runSync(
 )
 const unreached = Effect.runSync(check({ ...counter, properties: { negative: reachable((s) => s.n < 0) } }))
 
-describe("a judgement", () => {
-  it("finds nothing to say when all is as expected", () => {
+describe("the comparison with an expected result", () => {
+  it("finds no differences when the report matches", () => {
     expect(differences(report, { verdict: "holds", distinct: 10, generated: 10, depth: 10 })).toEqual([])
     expect(differences(violating, { verdict: "violated", property: "low", steps: 3 })).toEqual([])
     expect(differences(unreached, { verdict: "violated", property: "negative" })).toEqual([])

@@ -1,6 +1,4 @@
-/**
- * Counterexamples that go on for ever are shown as such, wherever they are shown.
- */
+/** Every output format shows the cycle of a lasso. */
 import { Effect } from "effect"
 import { Window } from "happy-dom"
 import { expect, it } from "vitest"
@@ -31,13 +29,13 @@ const FOREVER = [
   "  timeout(client.retry) is taken in step 3",
 ]
 
-it("text says what happens again and again, and why that is fair, a line for each fair action", async () => {
+it("text describes the cycle and why it is fair, with one line per fair action", async () => {
   expect(traceLines(retrying, result.trace).at(-1)).toBe("then steps 1 to 3 repeat forever")
   await expect(expect(retrying).toHold()).rejects.toThrow(FOREVER.map((line) => `    ${line}`).join("\n"))
   await expect(retrying).toViolate("served", { steps: 3 })
 })
 
-it("JSON has the loop, and why it is fair; what was kept is replayed with its cycle", async () => {
+it("JSON includes the loop and fairness witnesses, and its trace replays with the cycle", async () => {
   const { stdout } = await touchstone("check", "test/model-check/fixtures/retrying.ts", "--json")
   const [{ fairness, trace }] = JSON.parse(stdout).properties
   expect([trace.loop, trace.steps.length]).toEqual([0, 4])
@@ -45,7 +43,7 @@ it("JSON has the loop, and why it is fair; what was kept is replayed with its cy
   expect(replay(retrying, trace).violation?.property).toBe("served")
 })
 
-it("a sequence diagram has a frame around what happens again and again", () => {
+it("a sequence diagram draws a loop frame around the cycle", () => {
   expect(sequenceDiagram(retrying, result.trace).split("\n").slice(4).map((line) => line.trim())).toEqual([
     "p0-)network: (1) to server: Ask",
     "loop forever",
@@ -60,7 +58,7 @@ it("a sequence diagram has a frame around what happens again and again", () => {
   expect(sequenceDiagram(retrying, stopped)).toContain("Note over p0,p1: stutters forever")
 })
 
-it("a page marks it too, and goes around the cycle step by step", () => {
+it("an HTML page marks the cycle, and wraps around when stepping through it", () => {
   const outcome = renderOutcome(
     { suite: "", configuration: "retrying", constants: {}, model: retrying, expected: { verdict: "holds" }, report },
     withDiagrams(inWords),

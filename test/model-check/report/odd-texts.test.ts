@@ -1,6 +1,4 @@
-/**
- * Whatever users call things, and whatever their functions throw, stays text: in a terminal, a log, a page, XML and JSON.
- */
+/** User-defined names and error messages are escaped in every output: terminal, log, HTML, XML and JSON. */
 import { Effect, Result, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
@@ -16,7 +14,7 @@ import { legible, showString } from "../../../model-check/report/string.ts"
 import { type OutcomeInWords, plain } from "../../../model-check/report/text.ts"
 import { type Model, record, variables } from "../../../src/index.ts"
 
-/** Clears the screen, sets a colour in eight bits, deletes, turns the direction of what follows, and is half a character. */
+/** A clear-screen sequence, an 8-bit colour sequence, DEL, bidirectional controls and a lone surrogate. */
 const ODD = "\u001b[2J\u009b31m\u007f\u202egnp\u2066\u061c\ud800"
 const SHOWN = "\\u001b[2J\\u009b31m\\u007f\\u202egnp\\u2066\\u061c\\ud800"
 // oxlint-disable-next-line no-control-regex -- control characters are what must not be there
@@ -60,12 +58,12 @@ describe.each([["names and values", named], ["what is thrown", thrown]])("%s", (
     ["annotations", () => annotations([reported(odd)], [])],
     ["a page", () => [...page([reported(odd)], [])].join("")],
     ["JSON", () => [...jsonPieces(checkResult(odd))].join("")],
-  ])("are text in %s", (_, told) => {
+  ])("has no raw control characters in %s", (_, told) => {
     expect(told()).not.toMatch(obeyed)
   })
 })
 
-it("is told with every character, and as JSON has the same", () => {
+it("escapes without dropping characters, and preserves JSON values", () => {
   expect(outcomeText(named, plain)).toContain(`\n        on.${SHOWN}: false → true\n`)
   expect(errorText(thrown)).toContain(`threw: first line\n::stop-commands::x\n##[error]${SHOWN}\n`)
   expect(JSON.parse([...jsonPieces(checkResult(named))].join(""))).toEqual(
@@ -76,7 +74,7 @@ it("is told with every character, and as JSON has the same", () => {
 })
 
 describe("for GitHub", () => {
-  it("what its runner would obey in a log is shown there", () => {
+  it("neutralises workflow commands without changing the visible text", () => {
     const text = "::error::no\n  ::stop-commands::x\nfine: a::b ##[error]no"
     const shown = inert(text)
     expect(shown.replaceAll("\u2060", "")).toBe(text)

@@ -40,7 +40,7 @@ describe.concurrent("a page of results", () => {
     expect(classes().slice(2, 6)).toEqual(["", "", "now", "later"])
   })
 
-  it("is refused where it cannot be written, or has no words, before anything is checked", async () => {
+  it("is rejected before any check if the file is not writable or --json is set", async () => {
     const nowhere = await touchstone("check", "consensus", "--html", "nowhere/at/all.html")
     expect(nowhere).toMatchObject({ status: 2, stdout: "" })
     expect(nowhere.stderr).toBe(

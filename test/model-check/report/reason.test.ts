@@ -29,8 +29,8 @@ const reasons = (properties: Model<any>["properties"]): ReadonlyArray<string | u
   return Effect.runSync(check(checked, { keepGoing: true })).properties.map((result) => reasonOf(checked, result))
 }
 
-describe("the reason of a violation", () => {
-  it("is what the property has read of the last state", () => {
+describe("the explanation of a violation", () => {
+  it("lists the values that the property read in the last state", () => {
     expect(reasons({
       dark: always((s) => !s.lit.k2),
       each: always({ k: keys }, (s, { k }) => k === "k1" || !s.lit[k]),
@@ -91,7 +91,7 @@ describe("the reason of a violation", () => {
     ])
   })
 
-  it("is, of a step, what it has read before and after", () => {
+  it("lists the reads before and after the step for a step property", () => {
     expect(reasons({
       still: step((before, after) => before.lit.k1 === after.lit.k1),
       dark: step((_, after) => !after.lit.k1),
@@ -103,7 +103,7 @@ describe("the reason of a violation", () => {
     ])
   })
 
-  it("is, of a refinement, what the last step changes in the abstract model", () => {
+  it("lists the abstract changes of the last step for a refinement", () => {
     const { action, model } = variables({ lights: Schema.Literals([0, 1, 2]), of: record(keys, Schema.Boolean) })
     const off = model({ name: "off", initial: { lights: 0, of: () => false }, actions: { never: action(() => false) } })
     const counted = { lights: (s: any) => keys.filter((k) => s.lit[k]).length, of: () => () => false }
@@ -113,13 +113,13 @@ describe("the reason of a violation", () => {
     })).toEqual(["lights: 0 → 1", "lights = 0, of.k1 = false, of.k2 = false"])
   })
 
-  it("is, of an end, why that may not be one", () => {
+  it("says why a deadlocked state is not a valid final state", () => {
     expect(reasons({ ends: deadlockFree((s) => s.seen.has("k1") && s.queue.length < 2) })).toEqual([
       "it is not a valid final state, since seen has k1, queue.length = 2",
     ])
   })
 
-  it("is not given where there is nothing to read", () => {
+  it("is absent if the property holds or reads nothing", () => {
     expect(reasons({ ends: deadlockFree(), holds: always((s) => s.seen.size < 3), wrong: always(() => false) }))
       .toEqual([undefined, undefined, undefined])
   })

@@ -4,8 +4,8 @@ import { touchstone } from "../touchstone.ts"
 
 const fixture = (name: string): string => `test/model-check/fixtures/${name}.ts`
 
-describe.concurrent("results for continuous integration", () => {
-  it("are JUnit XML: a test case per configuration, with the trace of what is not as expected", async () => {
+describe.concurrent("CI reporters", () => {
+  it("write JUnit XML with one test case per configuration, and traces for unexpected results", async () => {
     const run = await touchstone("check", "consensus", fixture("suites"), fixture("throws"), "--reporter", "junit")
     expect(run.status).toBe(2)
     expect(run.stdout.startsWith("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites ")).toBe(true)
@@ -28,7 +28,7 @@ describe.concurrent("results for continuous integration", () => {
     expect(xml.getElementsByTagName("error")[0]?.getAttribute("message")).toContain("increment threw: two is too many")
   })
 
-  it("are annotations for GitHub, below the words", async () => {
+  it("write GitHub annotations after the text", async () => {
     const { stdout } = await touchstone("check", fixture("small"), fixture("throws"), "--reporter", "github")
     expect(stdout).toContain("2 configurations: 0 as expected, 2 not\n")
     const [small, throws, ...others] = stdout.split("\n").filter((line) => line.startsWith("::"))
@@ -40,7 +40,7 @@ describe.concurrent("results for continuous integration", () => {
     expect(others).toEqual([])
   })
 
-  it("come in one way at a time", async () => {
+  it("cannot be combined with --json", async () => {
     const { status, stderr, stdout } = await touchstone("check", "consensus", "--json", "--reporter", "junit")
     expect([status, stdout]).toEqual([2, ""])
     expect(stderr).toBe("touchstone: --json and --reporter junit both write to standard output; choose one\n")

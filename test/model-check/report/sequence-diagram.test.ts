@@ -71,15 +71,15 @@ const livesOver = (network: Network): Model<any> =>
     network,
     faults: { crashRecovery: { total: 1, of: ["a"] } },
   }).model()
-/** A process that sends when it is told to, and when it restarts. */
+/** A process that sends on an input and on restart. */
 const lives = livesOver(fifo())
 const connectedLives = livesOver(connections())
-/** The same in time without an end, and without crashes. */
+/** The same system with an unbounded clock and no crashes. */
 const timedLives = (network: AnyNetwork): Model<any> =>
   system({ name: "timed", processes: [named("a", pings), named("b", hears)], network, clock: {} }).model()
 
 describe("a sequence diagram", () => {
-  it("has an arrow per message that arrives at once, and numbers for those that do not", () => {
+  it("draws one arrow for an immediate delivery, and numbers delayed messages", () => {
     expect(lines([step("a.call", { loudly: true }), step("deliver", { channel })])).toEqual([
       "Note over p0: call(loudly: true)",
       "p0->>p1: Hello{text: \"B!\"}",
@@ -113,7 +113,7 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("shows what is not on the disk after a crash", () => {
+  it("shows unsynced writes that are lost in a crash", () => {
     const { input, next, process } = machine({ unforced: { n: Schema.Int }, messages: Ping })
     const writes = process({ initial: { n: 0 }, inputs: { write: input(() => next({ n: 1 })) } })
     const model = system({
@@ -159,14 +159,14 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("crosses what is lost, also where that happens at once", () => {
+  it("marks a lost message with a cross, even if it is lost immediately", () => {
     expect(lines([step("a.call", { loudly: false }), step("lose", { channel })])).toEqual([
       "Note over p0: call(loudly: false)",
       "p0--xp1: Hello{text: b} (lost)",
     ])
   })
 
-  it("says that the duplicate of a message has come before", () => {
+  it("marks the repeated delivery of a duplicate", () => {
     const arrivals = lines([
       step("a.call", { loudly: false }),
       step("redeliver", { channel }),
@@ -186,7 +186,7 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("crosses what was sent last where the sender has crashed before", () => {
+  it("marks the last message of a crashed sender as never sent", () => {
     expect(lines(cutShort)).toEqual([
       "activate p0",
       "activate p1",
@@ -203,7 +203,7 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("tells the lives of a process apart, and which of them a message is from", () => {
+  it("distinguishes the incarnations of a process, and names the one that sent a message", () => {
     expect(drawn(lives, [
       step("a.call"),
       step("crash", { process: "a" }),
@@ -225,7 +225,7 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("tells equal messages apart by when they were sent", () => {
+  it("distinguishes equal messages by their send time", () => {
     const call = step("a.call")
     const deliver = (age: number) =>
       step("deliver", { envelope: { _tag: "Envelope", from: "a", to: "b", message: Ping.make({}), age } })
@@ -246,7 +246,7 @@ describe("a sequence diagram", () => {
     ])
     const changed = stepLines(model, naiveTrace(model, run))
       .map(([, ...lines]) => lines.map((line) => line.trim()).join(", "))
-    // Of two that become older, the one is then as old as the other was.
+    // After the tick, the younger message has the older one's previous age.
     expect(changed.slice(1)).toEqual([
       "network: + a → b: Ping (age 0)",
       "network: a → b: Ping (age 0 → 1)",
@@ -278,7 +278,7 @@ describe("a sequence diagram", () => {
     ])
   })
 
-  it("crosses what is gone with a connection", () => {
+  it("marks messages dropped with a connection", () => {
     expect(drawn(connectedLives, [step("a.call"), step("crash", { process: "a" })])).toEqual([
       "activate p0",
       "activate p1",
@@ -297,7 +297,7 @@ describe("a sequence diagram", () => {
     )
   })
 
-  it("is refused where there are no processes", () => {
+  it("rejects a model without processes", () => {
     expect(() => sequenceDiagram(counter as Model<any>, { steps: [] })).toThrow(NotASystem)
   })
 })
@@ -314,14 +314,14 @@ describe("Mermaid", () => {
     return () => void vi.unstubAllGlobals()
   })
 
-  it("reads the diagram", async () => {
+  it("parses the diagram", async () => {
     const restarted = [step("a.call"), step("crash", { process: "a" }), step("restart", { process: "a" })]
     for (const [model, steps] of [[hello, everything], [hello, cutShort], [lives, restarted]] as const) {
       expect(await parse(sequenceDiagram(model, naiveTrace(model, steps)))).toMatchObject({ diagramType: "sequence" })
     }
   })
 
-  it("would complain", async () => {
+  it("rejects an invalid diagram", async () => {
     await expect(parse("sequenceDiagram\n  p0->>: nobody")).rejects.toThrow(/Parse error/)
   })
 })
@@ -334,7 +334,7 @@ describe("the text of a system's trace", () => {
     return text.slice(at + 1, next).map((line) => line.trim())
   }
 
-  it("begins with all that can change, an observed field once", () => {
+  it("starts with every non-constant variable, showing an observed field once", () => {
     expect(after("initial state")).toEqual([
       "state.a = {called: 0}",
       "state.b = {heard: 0}",
@@ -364,7 +364,7 @@ describe("the text of a system's trace", () => {
     expect(titles).toContain("12 deliverAndCrash(a → b: Hello{text: \"B!\"})")
   })
 
-  it("names the message at the tail of a channel where that is what was not sent", () => {
+  it("names the message at the tail of a channel for loseUnsent", () => {
     const shown = traceLines(hello, told(cutShort))
     expect(shown.slice(shown.findIndex((line) => line.startsWith("4")), -1).slice(0, 3)).toEqual([
       "4 loseUnsent(a → b: Hello{text: b})",
@@ -373,7 +373,7 @@ describe("the text of a system's trace", () => {
     ])
   })
 
-  it("has only those channels that hold something", () => {
+  it("omits empty channels", () => {
     const [, called] = told([step("a.call", { loudly: false })]).steps
     const { state } = called as { readonly state: PlainState }
     expect(stateLines(hello, state).filter((line) => line.startsWith("channels"))).toEqual([
@@ -381,7 +381,7 @@ describe("the text of a system's trace", () => {
     ])
   })
 
-  it("says of a channel what comes to its end, and what leaves its head", () => {
+  it("shows the messages appended to a channel and removed from it", () => {
     const { steps: [start] } = told([])
     const holding = (texts: string): PlainState => ({
       ...start?.state,
@@ -399,7 +399,7 @@ describe("the text of a system's trace", () => {
     expect(changed("ab", "ab")).toEqual([])
   })
 
-  it("shows a change of an observed field once, and who told what", () => {
+  it("shows a change of an observed field once, and the sender of each reply", () => {
     expect(after("timeout")).toEqual([
       "state.a.called: 0 → 1",
       "channels.a → b: + Hello{text: \"are you; there?\"}",
@@ -412,7 +412,7 @@ describe("the text of a system's trace", () => {
     ])
   })
 
-  it("shows an observed field that is not what the process's state says", () => {
+  it("shows an observed field that differs from the local state", () => {
     const { steps } = told([])
     const [start] = steps
     const state = { ...start?.state, called: { a: 7 } }

@@ -16,7 +16,7 @@ import { counter } from "../fixtures/models.ts"
 
 const Call = Schema.TaggedStruct("Call", {})
 
-/** A caller that calls all others at once; whoever hears it calls back. */
+/** The first process broadcasts a call, and each receiver calls back. */
 const calling = (names: ReadonlyArray<string>): Model<any> => {
   const [caller = "", ...others] = names
   const { next, process, send } = machine({ messages: Call })
@@ -41,7 +41,7 @@ const envelope = (from: string, to: string) => ({
 })
 const step = (action: string, parameters: {}) => ({ action, parameters })
 
-/** `a` calls `b` and `c`; `b` answers, its answer is lost, and `c` stops before it hears anything. */
+/** `a` calls `b` and `c`; the reply of `b` is lost, and `c` crashes before receiving anything. */
 const three = calling(["a", "b", "c"])
 const drawn = spaceTimeOf(
   three,
@@ -61,8 +61,8 @@ const documentOf = (html: string) => {
 }
 
 describe("a space-time diagram", () => {
-  it("has each message from the row in which it is sent to that in which it arrives, is lost, or stays on its way", () => {
-    // Messages cross no lane: the one that is called by nobody else stands at the side.
+  it("draws each message from its sending row to the row of its delivery or loss", () => {
+    // The caller is in the middle, so no message crosses a lane.
     expect(drawn.lanes).toEqual(["b", "a", "c"])
     expect(drawn.messages).toEqual([
       { from: 1, to: 0, sentAt: 0, endsAt: 1, how: "arrives", label: "Call" },
@@ -78,7 +78,7 @@ describe("a space-time diagram", () => {
     expect(drawn.rows.map(({ looks }) => looks[2])).toEqual(["free", "free", "free", "down"])
   })
 
-  it("has the parts of a message in all rows between, with its head in the last one", () => {
+  it("splits an arrow across the rows that it spans, with its head in the last", () => {
     const slow = spaceTimeOf(
       three,
       naiveTrace(three, [
@@ -99,7 +99,7 @@ describe("a space-time diagram", () => {
     expect(toC[3]?.[0]?.getAttribute("x2")).toBe("83.33%")
   })
 
-  it("leaves out of many processes those to which nothing happens", () => {
+  it("keeps a lane for every sender and receiver, even with many processes", () => {
     const names = ["a", "b", "c", "d", "e", "f", "g", "h"]
     const quiet = spaceTimeOf(three, naiveTrace(three, []))
     expect(quiet.lanes).toHaveLength(3)
@@ -107,7 +107,7 @@ describe("a space-time diagram", () => {
     expect(spaceTimeOf(many, naiveTrace(many, [])).lanes).toEqual(names)
   })
 
-  it("of a model without processes is the list of its steps, and its state", () => {
+  it("shows only the steps and the state for a model without processes", () => {
     const up = spaceTimeOf(counter, naiveTrace(counter, [step("increment", {})]))
     expect([up.lanes, up.messages]).toEqual([[], []])
     const document = documentOf(playerMarkup(up))
@@ -116,7 +116,7 @@ describe("a space-time diagram", () => {
     expect(document.querySelector(".state td span:not([hidden])")?.textContent).toBe("1")
   })
 
-  it("gives lanes to those whom a model without processes is about", () => {
+  it("gives lanes to the declared parties of a model without processes", () => {
     const { parties } = tellingOf({
       parties: { names: () => ["odd", "even"], concerned: ({ after }) => [after.n % 2 === 0 ? "even" : "odd"] },
       words: {},
@@ -125,7 +125,7 @@ describe("a space-time diagram", () => {
     expect([up.lanes, up.rows.map(({ lanes }) => lanes)]).toEqual([["odd", "even"], [[1], [0]]])
   })
 
-  it("shows names of users as text, however they are", () => {
+  it("escapes user-defined names", () => {
     const hostile = ["<img src=x onerror=alert(1)>", "</svg><script>alert(2)</script>", "\"'&amp;%s"]
     const odd = calling(hostile)
     const diagram = spaceTimeOf(odd, naiveTrace(odd, [step("deliver", envelope(hostile[0]!, hostile[1]!))]))
@@ -145,7 +145,7 @@ describe("a space-time diagram", () => {
   })
 })
 
-it("a picture of its own has colours that every program knows", () => {
+it("a standalone SVG uses literal colours instead of CSS variables", () => {
   const [, style = ""] = /<style>([^]*)<\/style>/.exec(traceSvg(drawn)) ?? []
   expect(style.match(/(fill|stroke): #\w+/g)?.length).toBeGreaterThan(10)
   expect(style).not.toMatch(/var\(|\[object|(fill|stroke): *[;}]/)

@@ -12,7 +12,7 @@ import { variables } from "../../../src/index.ts"
 
 const { action, always, deadlockFree, model, reachable, refines } = variables({ on: Schema.Boolean })
 
-/** What a clock and a memory say is not for golden strings. */
+/** Fixes the time, memory and call count, which would vary in golden strings. */
 const steady = (report: Report): Report => ({ ...report, seconds: 0.25, peakMemoryBytes: 2 ** 20, userCalls: 7 })
 
 const outcome = (about: Partial<Outcome> & Pick<Outcome, "model">): Outcome => ({
@@ -60,7 +60,7 @@ describe("a report as text", () => {
 `)
   })
 
-  it("shows the trace of a violation, and says what is wrong with its end", () => {
+  it("shows the trace of a violation, and explains its last state", () => {
     const stuck = {
       ...lamp,
       actions: { light: action((s) => !s.on && { on: true }) },
@@ -80,14 +80,14 @@ describe("a report as text", () => {
 `)
   })
 
-  it("says why a behaviour may not end where it does", () => {
+  it("explains why the last state is not a valid final state", () => {
     const stuck = { ...lamp, actions: {}, properties: { free: deadlockFree((s) => s.on) } }
     expect(outcomeText(outcome({ model: stuck }), plain)).toContain(
       "\n    no action is enabled in the last state, and it is not a valid final state, since on = false\n",
     )
   })
 
-  it("says which step of a refinement is none, and what was not as expected", () => {
+  it("reports the step that violates a refinement, and the unexpected verdict", () => {
     const dark = { ...lamp, actions: {}, properties: {} }
     const text = outcomeText(
       outcome({ model: { ...lamp, properties: { dark: refines(dark, { on: (s) => s.on }) } } }),
@@ -99,7 +99,7 @@ describe("a report as text", () => {
     expect(text).toContain("  NOT AS EXPECTED: verdict violated (dark), expected holds\n")
   })
 
-  it("says what stopped it, and warns of nothing that was not explored", () => {
+  it("names the limit, and omits vacuity warnings for an incomplete search", () => {
     const report = steady(Effect.runSync(check(lamp, { maxDepth: 1 })))
     const text = outcomeText(outcome({ model: lamp, report }), plain)
     expect(text).toContain("  incomplete boolean (always)\n")
@@ -110,7 +110,7 @@ describe("a report as text", () => {
     )
   })
 
-  it("warns of what says nothing, and groups what never happened", () => {
+  it("warns of vacuous properties, and groups unreached milestones", () => {
     const about = ["rm1 receives Abort", "rm2 receives Abort", "tm: timer retry", "Abort is sent", "dawn"]
     const report: Report = {
       ...steady(Effect.runSync(check(lamp))),
@@ -132,7 +132,7 @@ describe("a report as text", () => {
     )
   })
 
-  it("paints without changing a word", () => {
+  it("applies colours without changing the text", () => {
     const found = outcome({ model: lamp })
     const painted = outcomeText(found, (style, text) => `<${style}>${text}</${style}>`)
     expect(painted).toContain("<bold>lamp.ts/lamp</bold>")
@@ -142,7 +142,7 @@ describe("a report as text", () => {
 })
 
 describe("tables", () => {
-  it("sum up", () => {
+  it("summarise the outcomes by suite", () => {
     const good = outcome({
       model: Consensus({ values: 3 }),
       suite: "consensus",
@@ -161,7 +161,7 @@ lamp.ts
     )
   })
 
-  it("have no line that is too long", () => {
+  it("fit the given width", () => {
     const about = {
       suite: "a-suite-with-a-name-of-some-length",
       constants: { servers: 3, ballots: 2, decrements: false },

@@ -7,7 +7,7 @@ import { everything, initial } from "./fixture.ts"
 const changed = (part: object) => changes(everything, initial, { ...initial, ...part })
 
 describe("a state", () => {
-  it("is shown by its small variables", () => {
+  it("is shown with one line per slot", () => {
     expect(stateLines(everything, initial)).toEqual([
       "phase = begin",
       "queue = [m, m]",
@@ -21,19 +21,19 @@ describe("a state", () => {
   })
 })
 
-describe("what changes", () => {
-  it("is nothing between equal states", () => {
+describe("a state diff", () => {
+  it("is empty for equal states", () => {
     expect(changes(everything, initial, structuredClone({ ...initial, local: null }))).toEqual([
       "local: {role: follower, term: 1, vote: none} → null",
     ])
     expect(changed({})).toEqual([])
   })
 
-  it("is the old and the new value of a variable", () => {
+  it("shows the old and new value of a variable", () => {
     expect(changed({ phase: "end" })).toEqual(["phase: begin → end"])
   })
 
-  it("is what a set gains and loses, wherever it stands", () => {
+  it("shows added and removed elements of a set at any depth", () => {
     expect(changed({ sent: [{ _tag: "Vote", to: "a" }, "x y"] })).toEqual(["sent: + Vote{to: a}, + \"x y\""])
     expect(changed({ votes: { a: { seen: ["y"], ballot: 0 }, b: { seen: ["x"], ballot: 2 } } })).toEqual([
       "votes.a.seen: + y, - x",
@@ -41,12 +41,12 @@ describe("what changes", () => {
     ])
   })
 
-  it("is not read as a set's where order and number count", () => {
+  it("does not treat an array as a set", () => {
     expect(changed({ queue: ["m", "n"] })).toEqual(["queue: [m, m] → [m, n]"])
     expect(changed({ queue: ["m"] })).toEqual(["queue: [m, m] → [m]"])
   })
 
-  it("is told field by field where the fields are the same", () => {
+  it("compares field by field when both values have the same fields", () => {
     expect(changed({ local: { role: "follower", term: 2, vote: Option.some("a") } })).toEqual([
       "local.term: 1 → 2",
       "local.vote: none → some(a)",
@@ -56,7 +56,7 @@ describe("what changes", () => {
     ])
   })
 
-  it("sees into values that have no fields of their own", () => {
+  it("compares the contents of a native Set", () => {
     const [one, other] = [{ ...initial, local: new Set([1]) }, { ...initial, local: new Set([2]) }]
     expect(changes(everything, one, other)).toEqual(["local: {1} → {2}"])
   })
@@ -76,7 +76,7 @@ describe("a history", () => {
     expect(stateLines(everything, { ...initial, local: emptyHistory })).toContain("local = {}")
   })
 
-  it("changes by what is asked, answered or given up", () => {
+  it("is diffed by its invoked, completed and abandoned operations", () => {
     const changedTo = (before: History, after: History) =>
       changes(everything, { ...initial, local: before }, { ...initial, local: after })
     expect(changedTo(emptyHistory, begun)).toEqual(["local.c1: Write{value: 1} pending"])

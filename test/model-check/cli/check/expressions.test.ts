@@ -40,7 +40,7 @@ const selected = (model: Model<any>, show: Expressions = {}): Selected => ({
   show,
 })
 
-/** What is shown of a state. */
+/** The values of the named expressions in the test state. */
 const shown = (names: ReadonlyArray<string>, show: Expressions = {}) => {
   const configuration = selected(servers, show)
   const expressions = Effect.runSync(expressionsOf([configuration], names))(configuration)
@@ -49,7 +49,7 @@ const shown = (names: ReadonlyArray<string>, show: Expressions = {}) => {
 const refusal = (name: string, ...configurations: ReadonlyArray<Selected>): string =>
   Effect.runSync(Effect.flip(expressionsOf(configurations, [name]))).message
 
-describe("an expression that is shown along a trace", () => {
+describe("a trace expression", () => {
   it("is a variable, or a part of one", () => {
     expect(shown(["term", "servers.s1.up", "servers.s1.known", "seen", "log", "log.0.term", "dotted.name.n"])).toEqual({
       term: 1,
@@ -68,7 +68,7 @@ describe("an expression that is shown along a trace", () => {
     })
   })
 
-  it("may not be there in every state", () => {
+  it("is undefined in states that lack the field", () => {
     expect(shown(["vote.to", "servers.s1.anything.deep", "servers.s2.anything.deep"])).toEqual({
       "vote.to": undefined,
       "servers.s1.anything.deep": 1,
@@ -98,12 +98,12 @@ describe("an expression that is shown along a trace", () => {
     expect(Object.values(expressions).map((of) => of(initial))).toEqual([0, 0, { heard: 0 }])
   })
 
-  it("stands below its step", () => {
+  it("is printed below its step", () => {
     const steps = [{ action: null, parameters: {}, state, shown: { seen: new Set(["x"]), term: 1 } }]
     expect(traceLines(servers, { steps }).slice(-2)).toEqual(["    » seen = {x}", "    » term = 1"])
   })
 
-  it("is shown of the configurations that have it", () => {
+  it("is shown only for configurations that define it", () => {
     const [one, other] = [selected(servers), selected(hello)]
     const of = Effect.runSync(expressionsOf([one, other], ["term", "clock"]))
     expect([one, other].map((configuration) => Object.keys(of(configuration)))).toEqual([["term"], ["clock"]])
@@ -122,15 +122,15 @@ describe("a name that does not exist", () => {
     ["leaders", "unknown expression leaders; did you mean leader?"],
     ["leader.x", "unknown expression leader.x; did you mean leader?"],
     ["q", "unknown expression q; expected one of: leader, term, vote, log, seen, dotted.name, servers"],
-  ])("%s is refused", (name, message) => {
+  ])("rejects %s", (name, message) => {
     expect(refusal(name, selected(servers, { leader: () => "s1" }))).toBe(message)
   })
 
-  it("is compared with what processes have", () => {
+  it("gets suggestions from the fields of processes", () => {
     expect(refusal("a.caled", selected(hello))).toBe("unknown expression a.caled; did you mean a.called?")
   })
 
-  it("is refused if no configuration has it", () => {
+  it("is rejected if no configuration has it", () => {
     expect(refusal("trem", selected(hello), selected(servers))).toContain("unknown expression trem")
   })
 })

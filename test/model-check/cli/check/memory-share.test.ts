@@ -12,7 +12,7 @@ afterEach(() => {
 
 const GIB = 2 ** 30
 
-it("lets an allocation take an equal part of the memory that is left, and notices one that was denied", () => {
+it("limits an allocation to an equal share of the remaining memory, and records a denial", () => {
   const model = TCommit({ rms: 1 })
   const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" as const } }
   const outcome = { ...about, model, report: Effect.runSync(check(model)) }

@@ -20,7 +20,7 @@ const parsed = async (words: ReadonlyArray<string>): Promise<unknown> => {
   return given
 }
 
-it("is what the parser makes of words that are no flags", async () => {
+it("equals the parser's result for arguments without flags", async () => {
   const word = fc.oneof(fc.string(), fc.constantFrom("", "help", "check", "true", "@file", "a=b", "./a b.ts"))
   await fc.assert(fc.asyncProperty(fc.array(word.filter((text) => !text.startsWith("-"))), async (words) => {
     expect(plainCheck(words)).toEqual(await parsed(words))

@@ -37,7 +37,7 @@ describe.concurrent("a pool of workers", () => {
     expect([attempts("patient"), attempts("quick")]).toEqual([["holds"], ["holds"]])
   })
 
-  it("reports what it has withheld when it is interrupted in an endless loop", async () => {
+  it("prints buffered results when interrupted during an infinite loop", async () => {
     const { child, run } = check(["stuck", "quick"])
     child.stderr?.on("data", (text) => String(text).includes("begun") && child.kill("SIGINT"))
     const { status, stderr, stdout } = await run

@@ -6,7 +6,7 @@ import { type Listener, Pool, type PoolWorker } from "../../../../model-check/cl
 import type { Instruction } from "../../../../model-check/cli/check/publication.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 
-/** What a configuration does. A `tight` one fits in memory only alone, and a `huge` one never. */
+/** The behaviour of a configuration. A `tight` one fits in memory only alone, and a `huge` one never. */
 const KINDS = ["holds", "holds", "holds", "large", "tight", "huge", "hangs", "crashes"] as const
 
 interface Scenario {
@@ -17,7 +17,7 @@ interface Scenario {
   readonly seconds?: number
   /** The step at which the run is interrupted. */
   readonly interrupt?: number | undefined
-  /** What goes wrong when the second worker loads. */
+  /** The fault injected when the second worker loads. */
   readonly second?: "throws" | "differs" | "edited"
 }
 
@@ -118,7 +118,7 @@ const ALONE = { most: 1, isGiven: true }
 /** The first attempt at the first unfinished configuration prints immediately, and a repetition prints again. */
 const withoutRepeats = (lines: ReadonlyArray<string>) => lines.filter((line, at) => line !== lines[at - 1])
 
-it("prints what one worker prints, whatever the interleaving", async () => {
+it("prints the same output as a single worker under any interleaving", async () => {
   let [concurrent, repeated] = [0, 0]
   await fc.assert(
     fc.asyncProperty(scenario, async (given) => {
@@ -150,7 +150,7 @@ it("ends after an interrupt at any moment, with its results in order", async () 
 const twenty = Array.from({ length: 20 }, () => "holds" as const)
 const DEFAULT = { most: 4, isGiven: false }
 
-it("starts more workers only as far as the run is long", async () => {
+it("scales the number of workers with the length of the run", async () => {
   const workersFor = (seconds: number) =>
     simulate({ kinds: twenty, workers: DEFAULT, seconds }).then(({ started }) => started)
   expect([await workersFor(0.3), await workersFor(0.8), await workersFor(10)]).toEqual([1, 2, 4])
@@ -169,7 +169,7 @@ it.each(
     ["differs", "loading the files again selected different configurations\n"],
     ["edited", "model.ts has changed since the check started\n"],
   ] as const,
-)("does without a worker whose file %s", async (second, reason) => {
+)("drops a worker after a loading problem: %s", async (second, reason) => {
   const { lines, status } = await simulate({ kinds: twenty, workers: { most: 2, isGiven: true }, second })
   const notice = `touchstone: continuing with fewer workers: ${reason}`
   expect(lines).toContain(notice)

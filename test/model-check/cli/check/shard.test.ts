@@ -25,7 +25,7 @@ const selections = fc.array(
   { maxLength: 40, size: "max" },
 ).map((rows) => rows.map((row, at) => ({ ...row, configuration: String(at) })))
 
-it("gives each configuration to one shard, in balance, and judges a suite's coverage once or says that it cannot", () => {
+it("partitions configurations into balanced shards, and checks a suite's coverage once or reports it as split", () => {
   const seen = { together: 0, split: 0 }
   const whole = SUITES.map((name) => ({ name, unreachable: {}, isPart: false }))
   fc.assert(

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
 import { stoppedBy } from "../../../../model-check/cli/check/check-worker.ts"
 
-it("says what was thrown in a worker, also where it has lost its prototype on the way", async () => {
+it("reports a value thrown in a worker, even if cloning removed its prototype", async () => {
   const thrown: unknown = Object.assign(Object.create(null), { reason: "odd" })
   expect(await stoppedBy(thrown)).toMatchObject({ why: "error", said: expect.stringContaining("reason: 'odd'") })
   expect(await stoppedBy(new Error("no"))).toMatchObject({
@@ -10,7 +10,7 @@ it("says what was thrown in a worker, also where it has lost its prototype on th
   })
 })
 
-it("starts fast: it loads nothing of effect, which its worker needs", () => {
+it("does not load effect, which only its workers need", () => {
   const program = [
     `import { registerHooks } from "node:module"`,
     `const load = (url, context, next) => { if (url.includes("/effect/")) console.log(url); return next(url, context) }`,

@@ -6,12 +6,12 @@ const none = { threads: Option.none(), maxStates: Option.none(), memory: Option.
 const holds = { verdict: "holds" } as const
 const machine = (cores: number, gibibytes = 64) => ({ cores: () => cores, memory: () => gibibytes * 2 ** 30 })
 
-it("takes a thread for each core, up to eight, and as far as there is memory", () => {
+it("uses one thread per core, up to eight and within the available memory", () => {
   const machines = [machine(1), machine(6), machine(64), machine(6, 3.5), machine(6, 0.5)]
   expect(machines.map((one) => threadsFor(none, holds, one))).toEqual([1, 6, 8, 3, 1])
 })
 
-it("takes one where others would not help", () => {
+it("uses one thread when more would not help", () => {
   expect([
     threadsFor({ ...none, memory: Option.some(2 ** 33) }, holds, machine(6)),
     threadsFor({ ...none, maxStates: Option.some(1e7) }, holds, machine(6)),
@@ -21,11 +21,11 @@ it("takes one where others would not help", () => {
   ]).toEqual([1, 1, 1, 1, 6])
 })
 
-it("takes as many as it is told to", () => {
+it("respects --threads", () => {
   expect(threadsFor({ ...none, threads: Option.some(12), memory: Option.some(2 ** 33) }, holds, machine(2))).toBe(12)
 })
 
-it("takes a worker for each core that --threads leaves, within the available memory, by default", () => {
+it("defaults the number of workers to the cores divided by --threads, within the available memory", () => {
   const most = (flags: Partial<Parameters<typeof workersFor>[0]>, on = machine(6)) =>
     workersFor({ ...none, workers: Option.none(), ...flags }, on).most
   expect([most({}), most({}, machine(64)), most({}, machine(6, 2.5))]).toEqual([6, 8, 2])

@@ -19,7 +19,10 @@ const write = (bound: number) =>
     export const counter = model({ name: "counter", initial: { n: 0 }, actions: { up: action((s) => s.n < bound && { n: s.n + 1 }) }, properties: {} })`,
   )
 
-/** Loads the file in a process of its own, as a thread does that knows these texts; says what it has loaded, or why not. */
+/**
+ * Loads the file in a child process, as a search thread would with these digests. Returns the model's name or the
+ * error.
+ */
 const loaded = (texts: unknown): { readonly name?: string; readonly texts?: unknown; readonly reason?: string } => {
   const program = `
     import { loadedTexts } from "./model-check/cli/load/module-loader.ts"
@@ -33,7 +36,7 @@ const loaded = (texts: unknown): { readonly name?: string; readonly texts?: unkn
   )
 }
 
-it("does not help with a file that has changed since the check began", () => {
+it("rejects a file that has changed since the check started", () => {
   write(3)
   const { name, texts } = loaded([])
   expect(name).toBe("counter")

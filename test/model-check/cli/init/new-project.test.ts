@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
 import { beginProject } from "../../../../model-check/cli/init/new-project.ts"
 
-/** What it fails with. */
+/** The error message of `init`. */
 const refusal = (folder: string): Promise<string> =>
   Effect.runPromise(beginProject(folder).pipe(Effect.flip, Effect.map(({ message }) => message)))
 
@@ -17,7 +17,7 @@ describe("touchstone init", () => {
     expect(readdirSync(folder)).toEqual(["tsconfig.json"])
   })
 
-  it("leaves nothing behind where there is no npm", async () => {
+  it("removes its files if npm is missing", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
     vi.stubEnv("PATH", "")
     expect(await refusal(folder)).toBe("npm could not pack Touchstone for the new folder: spawn npm ENOENT")

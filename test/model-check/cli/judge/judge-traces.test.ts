@@ -18,8 +18,8 @@ const prepare = { action: "rmPrepare", parameters: { rm: "rm1" }, time: "12:00" 
 const early = [prepare, { action: "tmRcvPrepared" }, "", { action: "tmCommit" }]
 const judge = (...args: ReadonlyArray<string>) => touchstone("judge", ...args, "--as", "tla/two-phase/3-rms")
 
-describe("touchstone judge, of traces", () => {
-  it("ends with 0 for behaviours of the model, and says what none of them has shown", async () => {
+describe("touchstone judge on traces", () => {
+  it("exits with 0 for valid traces, and lists the actions that they never took", async () => {
     const [one, other] = [
       file("one.jsonl", prepare),
       file("other.jsonl", { action: "tmAbort" }, { action: "rmRcvAbort" }),
@@ -30,7 +30,7 @@ describe("touchstone judge, of traces", () => {
     expect(stdout).toContain("\n\nNever seen: tmRcvPrepared, tmCommit, rmChooseToAbort, rmRcvCommit\n")
   })
 
-  it("ends with 1 for one that is none, and says what there could have been", async () => {
+  it("exits with 1 for an invalid trace, and lists the allowed steps", async () => {
     const { status, stdout } = await judge(file("early.jsonl", ...early), "--set", "rms=2")
     expect(status).toBe(1)
     expect(stdout).toContain([
@@ -49,7 +49,7 @@ describe("touchstone judge, of traces", () => {
     expect((await judge(file("others.jsonl", ...early), "--set", "rms=2", ...others)).status).toBe(1)
   })
 
-  it("merges the logs of machines, whose order is known by their messages", async () => {
+  it("merges per-machine logs in the causal order of their messages", async () => {
     const manager = [{ action: "tmRcvPrepared", receives: ["yes"] }, { state: { tmPrepared: ["rm1"] } }]
     const logs = [file("manager.jsonl", ...manager), file("resource.jsonl", { ...prepare, sends: ["yes"] })]
     expect((await judge(...logs, "--merge")).status).toBe(0)
@@ -59,7 +59,7 @@ describe("touchstone judge, of traces", () => {
     expect([status, stderr]).toEqual([2, `touchstone: ${never}:1:1: yes is received before it can have been sent\n`])
   })
 
-  it("prints JSON of the published schema, as it reads it", async ({ expect }) => {
+  it("reads and prints JSON that matches the published schemas", async ({ expect }) => {
     for (
       const [name, schema] of Object.entries({
         "trace-result": traceResultJsonSchema(),
@@ -80,7 +80,7 @@ describe("touchstone judge, of traces", () => {
     expect(line(prepare)).toBe(true)
   })
 
-  it("judges by the model that a file exports", async () => {
+  it("validates against a model exported by a file", async () => {
     const model = join(root, "test/model-check/fixtures/hello.ts/plainHello")
     const { status, stdout } = await touchstone("judge", file("hello.jsonl", { action: "a.call" }), "--as", model)
     expect([status, stdout]).toEqual([0, expect.stringContaining("is a behaviour of")])
@@ -90,7 +90,7 @@ describe("touchstone judge, of traces", () => {
     expect([thrown.status, thrown.stderr]).toEqual([2, expect.stringContaining("increment threw: two is too many")])
   })
 
-  it("ends with 2 where it does not know, or cannot read, and says why", async () => {
+  it("exits with 2 and gives the reason at a limit or on unreadable input", async () => {
     const far = file("far.jsonl", { state: { tmState: "committed", tmPrepared: [] } })
     const limited = await judge(far, "--unlogged", "50", "--set", "rms=9", "--max-seconds", "0.1")
     expect([limited.status, limited.stdout]).toEqual([2, expect.stringContaining("the time limit was reached")])
@@ -112,7 +112,7 @@ describe("touchstone judge, of traces", () => {
       "--consistency does not apply to --as tla/two-phase/3-rms, which checks a",
     ],
     [["register", "--merge"], "--merge does not apply to --as register, which checks a history"],
-  ])("says what is wrong with --as %j", async (args, message) => {
+  ])("reports a usage error for --as %j", async (args, message) => {
     const { status, stderr } = await touchstone("judge", "a.jsonl", "--as", ...args)
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)])
   })

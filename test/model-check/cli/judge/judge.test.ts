@@ -26,7 +26,7 @@ const read = (value: number) => [
 ]
 
 describe("touchstone judge", () => {
-  it("ends with 0 for a history that is consistent", async () => {
+  it("exits with 0 for a consistent history", async () => {
     const good = file("good.jsonl", ...write, ...read(1))
     const { status, stderr, stdout } = await touchstone("judge", good, "--as", "register")
     expect([status, stderr]).toEqual([0, ""])
@@ -59,7 +59,7 @@ describe("touchstone judge", () => {
       invoked: 1,
       outcome: { _tag: "Ok", at: 2 },
     }],
-  ])("takes a number for a process, as %s", async (as, ...lines) => {
+  ])("accepts numeric process IDs with --as %s", async (as, ...lines) => {
     const numbered = file("numbered.jsonl", ...lines.map((line) => JSON.stringify(line)))
     const { status, stdout } = await touchstone("judge", numbered, "--as", as)
     expect([status, stdout]).toEqual([
@@ -88,7 +88,7 @@ describe("touchstone judge", () => {
     expect(stderr).toContain("has no invocations, so its real-time order is unknown")
   })
 
-  it("judges an object for each key, where Jepsen's values are pairs", async () => {
+  it("checks each key of a Jepsen history separately with --independent", async () => {
     const edn = (type: string, f: string, value: string) => `{:process 0, :type :${type}, :f :${f}, :value ${value}}`
     const keyed = file(
       "keyed.edn",
@@ -97,14 +97,14 @@ describe("touchstone judge", () => {
     )
     const judged = ["judge", keyed, "--as", "register", "--independent"]
     expect((await touchstone(...judged, "--format", "jepsen")).stdout).toContain("is linearizable as a register")
-    // The name of the file says as much.
+    // The format is inferred from the extension.
     expect((await touchstone(...judged)).stdout).toContain("is linearizable as a register")
     expect((await touchstone(...judged, "--format", "json-lines")).stderr).toContain(
       "--independent with --format json-lines does not apply to",
     )
   })
 
-  it("ends with 1 for one that is not, says why, and draws it", async () => {
+  it("exits with 1 for an inconsistent history, explains it, and draws its timeline", async () => {
     const stale = file("stale.jsonl", "", ...write, ...read(0))
     const page = join(folder, "stale.html")
     const { status, stdout } = await touchstone(
@@ -148,14 +148,14 @@ describe("touchstone judge", () => {
     }])
   })
 
-  it("knows keywords of EDN in settings", async () => {
+  it("accepts EDN keywords in --set", async () => {
     const lines = ["{:process 0, :type :invoke, :f :read}", "{:process 0, :type :ok, :f :read, :value :a}"]
     const judged = ["judge", file("keyword.edn", ...lines), "--as", "register", "--format", "jepsen", "--set"]
     expect((await touchstone(...judged, "initial=:a")).status).toBe(0)
     expect((await touchstone(...judged, "initial=a")).status).toBe(1)
   })
 
-  it("judges many histories in one call, each on a line, and counts them", async ({ expect }) => {
+  it("checks several histories, printing one line each and the totals", async ({ expect }) => {
     const files = [
       file("m1.jsonl", ...write, ...read(1)),
       file("m2.jsonl", ...write, ...read(2)),
@@ -190,7 +190,7 @@ describe("touchstone judge", () => {
       .toContain("--html requires a single history, but 3 were given")
   })
 
-  it("judges transactions, as JSON and as Elle has them", async ({ expect }) => {
+  it("checks transactions in JSON and in Elle's format", async ({ expect }) => {
     const elle = file(
       "elle.edn",
       "{:process 0, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}",
@@ -230,13 +230,14 @@ describe("touchstone judge", () => {
     })
   })
 
-  it("ends with 2 where a limit is reached", async () => {
+  it("exits with 2 when a limit is reached", async () => {
     const many = Array.from(
       { length: 40 },
       (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Enqueue", value: value % 20 } }),
     )
     const told = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "EnqueueOk" } }))
-    // What is enqueued at once, each of it twice, can be dequeued in any order; that something was there is seen only in the end.
+    // Concurrent enqueues of duplicate values can be ordered arbitrarily, and only the final dequeue refutes each
+    // order.
     const hard = file(
       "hard.jsonl",
       ...many,
@@ -264,7 +265,7 @@ describe("touchstone judge", () => {
     ],
     [write, ["--as", "semaphore"], "--set for --as semaphore: Missing key at [\"permits\"]"],
     [write, ["--as", "register", "--html", "/nowhere/at-all.html"], "its folder /nowhere does not exist"],
-  ])("ends with 2 where it cannot be done, and says why: %#", async (lines, args, message) => {
+  ])("exits with 2 and explains invalid input: %#", async (lines, args, message) => {
     const bad = join(mkdtempSync(join(tmpdir(), "touchstone-")), "bad.jsonl")
     writeFileSync(bad, lines.map((line) => `${line}\n`).join(""))
     const { status, stderr, stdout } = await touchstone("judge", bad, ...args)
@@ -273,14 +274,14 @@ describe("touchstone judge", () => {
     expect(stderr).not.toContain("    at ")
   })
 
-  it("ends with 2 where nobody was answered, unless that is meant", async () => {
+  it("exits with 2 if no operation completed, unless --allow-empty is set", async () => {
     const open = file("open.jsonl", write[0] as string)
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
     expect([status, stderr]).toEqual([
       2,
       `touchstone: ${open}: the only recorded operation did not complete, so the check is vacuous; pass --allow-empty to accept it\n`,
     ])
-    // It can be read all the same.
+    // It does not count as unreadable.
     const both = await touchstone("judge", open, open, "--as", "register")
     expect([both.status, both.stdout]).toEqual([
       2,
@@ -297,7 +298,7 @@ describe("touchstone judge", () => {
     }
   })
 
-  it("ends with 2 where an answer names somebody whom nobody knows", async () => {
+  it("exits with 2 if a result names an unknown backend", async () => {
     const chosen = file(
       "chosen.jsonl",
       event("a", "Invoked", { operation: { _tag: "Choose" } }),
@@ -310,7 +311,7 @@ describe("touchstone judge", () => {
     ])
   })
 
-  it("ends with 2 for a file that is not there", async () => {
+  it("exits with 2 for a missing file", async () => {
     const { status, stderr } = await touchstone("judge", "nowhere.jsonl", "--as", "register")
     expect([status, stderr]).toEqual([2, "touchstone: nowhere.jsonl: no such file\n"])
   })

@@ -9,7 +9,7 @@ import { HistoryReader } from "../../../../model-check/oracle/index.ts"
 const textOf = (path: string) => Effect.runPromise(readText(path, { read: () => {}, end: () => "" }))
 
 describe("a recorded file", () => {
-  it("is refused at once where it is too large, and where it has no end", async () => {
+  it("is rejected early if it is too large or endless", async () => {
     const path = join(mkdtempSync(join(tmpdir(), "touchstone-")), "recorded")
     writeFileSync(path, "")
     truncateSync(path, 2 ** 31 + 1)

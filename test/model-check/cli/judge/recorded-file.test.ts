@@ -35,14 +35,14 @@ describe("the text of a file", () => {
     expect(await textOf(file(bytes))).toBe(text)
   })
 
-  it("is the same wherever it is cut into pieces", async () => {
+  it("does not depend on chunk boundaries", async () => {
     const line = "é日🚀\r\n".repeat(40_000)
     for (const before of ["", "a", "ab", "abc"]) {
       expect(await textOf(file(before + line))).toBe(before + line.replaceAll("\r", ""))
     }
   })
 
-  it("is refused in another encoding, with the line, unless most of it is skipped", async () => {
+  it("is rejected with a line number for invalid encoding, in strict mode only", async () => {
     const path = file(Buffer.from("{}\n{}\n{\"a\": \"\xE9\"}\n{}", "latin1"))
     await expect(textOf(path)).rejects.toThrow(`${path}:3:1: invalid UTF-8; save the file in that encoding`)
     expect(await textOf(path, false)).toContain("\uFFFD")

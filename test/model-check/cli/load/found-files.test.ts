@@ -25,7 +25,7 @@ const project = {
   ".cache/lease.js": model,
 }
 
-describe("files of models are found", () => {
+describe("model file discovery", () => {
   const before = process.cwd()
   beforeAll(() => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
@@ -40,31 +40,31 @@ describe("files of models are found", () => {
   const found = (...given: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
     Effect.runPromise(Effect.map(withFiles(suites, given), ({ targets }) => targets))
 
-  it("in a folder: those that import Touchstone, apart from tests, packages and what was built", async () => {
+  it("finds files that import Touchstone, skipping tests, packages and build output", async () => {
     expect(await found(".")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs", "./lease.ts"])
     expect(await found("./consensus/")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs"])
     expect(await found("dist")).toEqual(["dist/lease.js"])
   })
 
-  it("by a pattern", async () => {
+  it("expands glob patterns", async () => {
     expect(await found("**/*.{ts,mts}")).toEqual(["consensus/deep/paxos.mts", "lease.ts"])
   })
 
-  it("unless a suite has the name of the folder", async () => {
+  it("prefers a suite to a folder of the same name", async () => {
     expect(await found("consensus")).toEqual(["consensus"])
   })
 
-  it("and files that are named stay, but tests among others, as a shell names them", async () => {
+  it("keeps named files, but drops tests from a mixed list", async () => {
     expect(await found("lease.ts", "lease.test.ts", "server.ts")).toEqual(["lease.ts", "server.ts"])
     expect(await found("lease.test.ts")).toEqual(["lease.test.ts"])
     expect(await found("lease.ts/models[0]")).toEqual(["lease.ts/models[0]"])
   })
 
-  it("unless a folder has so many files that it is no project", () => {
+  it("rejects a folder with too many entries", () => {
     expect(() => filesIn(".", 5)).toThrow("there are more than 5 files and folders; name a smaller folder")
   })
 
-  it("or it is said that there are none", async () => {
+  it("fails if no model file matches", async () => {
     await expect(found("server*")).rejects.toThrow(
       "server*: found no file that imports Touchstone and exports a model or suite (test files are skipped)",
     )

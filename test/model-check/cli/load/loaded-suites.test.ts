@@ -7,8 +7,8 @@ import { slow } from "../../../slow.ts"
 const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
   (await Effect.runPromise(suitesFor(targets))).map(({ name }) => name)
 
-describe("the suites that are loaded", () => {
-  slow("are few, and the one that is asked for is among them, by whichever name", async () => {
+describe("suite loading", () => {
+  slow("loads the requested suite by name or alias, and few others", async () => {
     for (const { aliases, configurations, name } of suites) {
       for (const asked of [name, ...aliases]) {
         expect(await namesFor(asked)).toContain(name)
@@ -18,7 +18,7 @@ describe("the suites that are loaded", () => {
     }
   })
 
-  it("are none for a file, and all where nothing is named, or nothing that there is", async () => {
+  it("loads no suite for a file, and all suites for a missing or unknown target", async () => {
     const all = suites.map(({ name }) => name)
     expect(await namesFor("./lease.ts", "models/lock.mts/lock")).toEqual([])
     expect(await namesFor()).toEqual(all)

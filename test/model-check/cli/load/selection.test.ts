@@ -74,8 +74,8 @@ const refused = (names: ReadonlyArray<string>, settings: { readonly [name: strin
   )
 const fixture = "test/model-check/fixtures/models.ts"
 
-describe("a request", () => {
-  it("leaves out what takes long, unless it is named, or all is asked for, or there is nothing else", async () => {
+describe("a selection", () => {
+  it("skips long-running configurations unless they are named, --all is set, or nothing else is selected", async () => {
     const one = (size: number) => build({ size })
     const long = suite({
       name: "patience",
@@ -103,7 +103,7 @@ describe("a request", () => {
     expect(await selection(["patience"], true)).toEqual([["quick", "slow"], []])
   })
 
-  it("means everything when it names nothing", async () => {
+  it("includes all suites by default", async () => {
     expect((await chosen([])).map(({ configuration }) => configuration)).toEqual(["small", "large", "sabotage", "half"])
   })
 
@@ -124,7 +124,7 @@ describe("a request", () => {
     )
   })
 
-  it("is refused when it names nothing that exists", async () => {
+  it("rejects unknown targets", async () => {
     expect(await refused(["test/model-check/fixtures/small"])).toMatch(
       /; did you mean test\/model-check\/fixtures\/small\.ts\?$/,
     )
@@ -138,14 +138,14 @@ describe("a request", () => {
 })
 
 describe("a constant that is set", () => {
-  it("takes the counts away, and runs what has become the same once", async () => {
+  it("drops the expected counts and merges configurations that become identical", async () => {
     expect(await chosen(["sizes"], { size: "5" })).toEqual([
       { configuration: "small", constants: { size: 5 }, expected: { verdict: "holds" } },
       { configuration: "sabotage", constants: { size: 5 }, expected: { verdict: "violated", property: "p" } },
     ])
   })
 
-  it("leaves the configuration that has it anyway, with its counts", async () => {
+  it("keeps the configuration that already has the value, with its counts", async () => {
     expect(await chosen(["sizes"], { size: "9" })).toEqual([
       { configuration: "large", constants: { size: 9 }, expected: { verdict: "holds", distinct: 2 } },
       { configuration: "sabotage", constants: { size: 9 }, expected: { verdict: "violated", property: "p" } },
@@ -165,7 +165,7 @@ describe("a constant that is set", () => {
     }
   })
 
-  it("is refused when no chosen configuration has it", async () => {
+  it("is rejected if no selected configuration has it", async () => {
     expect(await refused(["sizes"], { rate: "1" })).toBe("unknown constant rate; expected one of: size")
     expect(await refused([fixture], { rate: "1" })).toBe("unknown constant rate; none is defined")
     expect(await refused([], { constructor: "1" })).toBe(
@@ -173,7 +173,7 @@ describe("a constant that is set", () => {
     )
   })
 
-  it("may make a model that cannot be built", async () => {
+  it("reports an error if the model then fails to build", async () => {
     expect(await refused(["sizes/small"], { size: "101" })).toBe(
       "sizes/small: failed to build the model: nobody needs more than 100\n" +
         "  thrown in test/model-check/cli/load/selection.test.ts:10:25",

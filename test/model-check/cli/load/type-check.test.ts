@@ -8,7 +8,7 @@ import { pathsOf } from "../../../../model-check/cli/load/type-settings.ts"
 
 const modules = new URL("../../../../node_modules", import.meta.url).pathname
 
-/** A folder with these files, and with a compiler if there is to be one. */
+/** Creates a folder with these files and, optionally, a compiler. */
 const project = (files: { readonly [name: string]: string }, compiler?: string): string => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-types-"))
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
@@ -19,7 +19,7 @@ const project = (files: { readonly [name: string]: string }, compiler?: string):
   return folder
 }
 
-/** What is said of files, and what the compiler says on standard error. */
+/** Type-checks the targets, and returns the compiler's output followed by the error message. */
 const said = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> => {
   const error = vi.spyOn(console, "error").mockImplementation(() => {})
   const message = await Effect.runPromise(
@@ -33,7 +33,7 @@ const said = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<st
 const config = JSON.stringify({ compilerOptions: { types: [], lib: ["es5"], strict: true }, files: ["model.ts"] })
 
 describe("--typecheck", () => {
-  it("says what the project's own compiler finds wrong", async () => {
+  it("prints the errors of the project's own compiler", async () => {
     const compiler = "@typescript/native"
     const right = project({ "tsconfig.json": config, "model.ts": "export const n: number = 1\n" }, compiler)
     expect(await said(join(right, "model.ts/model"))).toEqual([""])
@@ -46,11 +46,11 @@ describe("--typecheck", () => {
     ])
   })
 
-  it("follows a tsconfig.json that only refers to others, and the paths in these", async () => {
+  it("follows project references and their paths", async () => {
     const files = {
       "tsconfig.json":
         `{ "files": [], "references": [{ "path": "./tsconfig.node.json" }, { "path": "./tsconfig.app.json" }] }`,
-      // Whoever refers back is not followed for ever.
+      // A reference cycle must not cause infinite recursion.
       "tsconfig.node.json": `{ "files": ["other.ts"], "references": [{ "path": "." }] }`,
       "tsconfig.app.json": JSON.stringify({
         compilerOptions: { composite: true, types: [], lib: ["es5"], paths: { "@lib/*": ["./*"] } },
@@ -68,7 +68,7 @@ describe("--typecheck", () => {
     ])
   })
 
-  it("says what is missing", async () => {
+  it("reports a missing model file, compiler or tsconfig.json", async () => {
     const file = { "model.ts": "" }
     expect(await said("two-phase")).toEqual([
       "--typecheck requires a model file to type-check; name one",

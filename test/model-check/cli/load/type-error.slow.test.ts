@@ -14,7 +14,7 @@ const { action } = variables({
 })
 `
 
-/** What the command says of a piece of code, once it is asked, and the place of which it says so. */
+/** Returns a thunk for the condensed errors of a snippet, each prefixed with the source text at its location. */
 const told = (code: string) => {
   const text = prelude + code
   const opened = open(text)
@@ -31,7 +31,7 @@ const told = (code: string) => {
   }
 }
 
-describe("what the compiler says of an action behind a guard", () => {
+describe("a type error in a guarded action", () => {
   it.each([
     [
       "of a variable",
@@ -69,7 +69,7 @@ describe("what the compiler says of an action behind a guard", () => {
       "outdatd: false } }) | there is no outdatd; did you mean outdated?",
     ],
   ].map(([what = "", code = "", expected]) => ({ what, expected, said: told(code) })))(
-    "is said in one line, at the name: $what",
+    "is condensed to one line at the position $what",
     ({ expected, said }) => {
       expect(said()).toEqual([expected, "other.ts(1,1): error TS1: another"])
     },
@@ -77,7 +77,7 @@ describe("what the compiler says of an action behind a guard", () => {
 
   const two = told(`action((s) => s.outdated && { outdatd: true, phas: "end" })`)
 
-  it("is said once for each name", () => {
+  it("is reported once per name", () => {
     expect(two()).toEqual([
       `outdatd: true, phas: "end" }) | there is no outdatd; did you mean outdated?`,
       `phas: "end" }) | there is no phas; did you mean phase?`,

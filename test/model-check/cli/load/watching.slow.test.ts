@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { start, touchstone } from "../../touchstone.ts"
 
-it("checks again when a file changes that a model imports, and says what became different", async () => {
+it("reruns when an imported file changes, and reports the differences", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
   const [limit, file] = [join(folder, "limit.ts"), join(folder, "counter.ts")]
   writeFileSync(limit, "export const limit: number = 5\n")
@@ -50,7 +50,7 @@ it("checks again when a file changes that a model imports, and says what became 
   expect(await run).toMatchObject({ status: 1 })
 }, 300_000)
 
-it("refuses to wait where there is nothing of the user's own", async () => {
+it("rejects --watch without a user file", async () => {
   const { status, stderr } = await touchstone("check", "consensus", "--watch")
   expect(status).toBe(2)
   expect(stderr).toBe("touchstone: --watch requires a model file to watch; name one\n")
