@@ -29,13 +29,13 @@ import type { CrashInStep, SystemSteps } from "./step.ts"
 import { TimeActions } from "./time.ts"
 import { channelsOf } from "./variables.ts"
 
-/** All ways to divide the names in two, given by the side on which the first is not. */
+/** All bipartitions of the names, each represented by the side without the first name. */
 const sides = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   names.slice(1)
     .reduce<ReadonlyArray<ReadonlyArray<string>>>((all, name) => all.flatMap((side) => [side, [...side, name]]), [[]])
     .filter((side) => side.length > 0)
 
-/** What goes wrong by itself; what ends in `AndCrash` or `AndStop` goes wrong in the middle of a step. */
+/** The faults that are steps of their own. Actions ending in `AndCrash` or `AndStop` are faults within a step. */
 const FAULTS: ReadonlySet<string> = new Set([
   "lose",
   "loseUnsent",
@@ -65,7 +65,7 @@ const OWED: { readonly [action: string]: Fairness } = {
   healLink: "weak",
 }
 
-/** An action of a system, with what is promised of it. Of how much time passes, nothing is. */
+/** Marks an action as a fault or as fair. `tick` is fair as a whole, so no particular clock rate is assumed. */
 const promised = (name: string, action: Action<any>): Action<any> => {
   if (FAULTS.has(name)) return fault(action)
   const strength = OWED[name]
@@ -77,7 +77,7 @@ export class SystemActions {
   readonly #blueprint: Blueprint
   readonly #steps: SystemSteps
   readonly #time: TimeActions
-  /** The processes that a budget may keep from going on. */
+  /** The processes that may stop because they exhaust a budget. */
   readonly #exhaustible: ReadonlyArray<string>
 
   constructor(blueprint: Blueprint, steps: SystemSteps) {
@@ -134,7 +134,7 @@ export class SystemActions {
     )
   }
 
-  /** An action by which one of `processes` reacts; and where it may crash while it does, one for each way to crash. */
+  /** The action in which one of `processes` handles an event, plus a variant for each kind of mid-step crash. */
   #reactions<const P extends Parameters>(
     { action }: Language<any>,
     name: string,
@@ -143,7 +143,10 @@ export class SystemActions {
     processes = this.#blueprint.names,
   ): Actions<any> {
     const { definition: { recording }, faults, processes: known } = this.#blueprint
-    /** Whether a process crashes so, and that may make a difference: of one that stops, only if somebody takes note of what it says. */
+    /**
+     * Whether this mid-step crash is possible and observable. A crash-stop is observable only through replies or a
+     * history.
+     */
     const may = (crash: CrashInStep) =>
       faults.some(({ kind, of }) =>
         kind === crash && processes.some((process) =>
@@ -191,7 +194,7 @@ export class SystemActions {
     const parameters: Parameters = unordered
       ? { envelope: each("network") }
       : { channel: channelsOf(this.#blueprint.names) }
-    /** The envelope that an action is about: in an ordered network the first of a channel. */
+    /** The message that an action affects. In an ordered network, it is the head of the channel. */
     const envelopeAt = (s: AnyState, { channel, envelope }: any): Travelling | undefined => {
       if (unordered) return envelope as Travelling
       const [first] = s.channels[channelName(channel)]
@@ -252,7 +255,7 @@ export class SystemActions {
   #faultActions({ action }: Language<any>): Actions<any> {
     const of = (kind: Fault) => this.#blueprint.faults.find((fault) => fault.kind === kind)?.of
     const [crashing, stopping, losing, pausing] = [of("crashRecovery"), of("crashStop"), of("replacement"), of("pause")]
-    /** The fault hits a process that is up. */
+    /** The action that injects a fault into a process that is up. */
     const hit = (kind: Fault, processes: ReadonlyArray<string>, then: (s: AnyState, process: string) => Update) =>
       action({ process: processes }, (s: AnyState, { process }) => {
         const spent = this.#steps.isUp(s, process) && this.#steps.spend(s, kind, process)
@@ -290,9 +293,11 @@ export class SystemActions {
   }
 
   /**
-   * What a process had sent when it crashed may not have left its machine: any of it, or in an ordered network what was sent
-   * last. Where a message may be lost in any case, without holding up another, that says the same; and so it does where it stays on its
-   * way when it arrives: there it need not arrive once its sender has crashed. With a connection goes all that has not arrived.
+   * Loses messages that had not left a crashed sender: any subset, or a suffix of an ordered channel.
+   *
+   * The action is omitted where it is redundant. In an unordered network, unbounded loss covers it, and under unbounded
+   * duplication a crashed sender's messages need not be delivered. A broken connection already drops everything in
+   * flight.
    */
   #loseUnsentActions({ action, each }: Language<any>): Actions<any> {
     const { network } = this.#blueprint.definition
@@ -322,7 +327,7 @@ export class SystemActions {
     }
   }
 
-  /** What a process had written without forcing it when it crashed may not be on its disk. */
+  /** Loses unforced writes of a crashed process that had not reached its disk. */
   #loseUnforcedActions({ action, each }: Language<any>): Actions<any> {
     if (!this.#steps.mayLoseWrites) return {}
     return {

@@ -10,8 +10,8 @@
  * delivery, so processes that retry forever without a response are deadlocked. Equal messages between the same two
  * processes are merged, as in the variable `network`.
  *
- * As a result some copies are *untracked*: they were sent, but their delivery looks like a duplicate. `fairness.ts`
- * lets them be delivered even after faults have ended.
+ * As a result some copies are *untracked*: they were sent, but their delivery looks like a duplicate.
+ * `compile/fairness.ts` lets them be delivered even after faults have ended.
  *
  * @module
  */
@@ -41,11 +41,11 @@ export const askForEnd = (properties: Properties): boolean =>
 
 const sentIn = (update: Update): ReadonlyArray<Envelope> => update["network"]?.add ?? []
 
-/** What it takes to know what a message would do now. */
+/** The part of `SystemSteps` needed to predict the effect of a delivery. */
 interface Steps {
-  /** What the receiver of a message does with it, if it can arrive now; `state` is the receiver's, if it is not the one that it has. */
+  /** The receiver's reaction to a message, if it is deliverable now. `state` overrides the receiver's current state. */
   readonly arrival: (s: AnyState, envelope: Envelope, state?: unknown) => Next<any> | Ignored | undefined
-  /** What changes where a process reacts, apart from what is remembered here. */
+  /** The update for a reaction, excluding the tracking of undelivered messages. */
   readonly reacting: (
     s: AnyState,
     name: string,
@@ -112,12 +112,15 @@ export class Arrivals {
     })
   }
 
-  /** Whether a step changes anything besides what is remembered here. */
+  /** Whether an update changes anything other than the set of undelivered messages. */
   #changes(s: AnyState, update: Update): boolean {
     return changes(s, { ...update, [YET_TO_ARRIVE]: {} })
   }
 
-  /** Whether a message changes anything if it arrives now, or leads to another one that does. One that has to wait may. */
+  /**
+   * Whether delivering a message now changes the state, directly or through the messages that it triggers. A blocked or
+   * deferred message is assumed to.
+   */
   #matters(s: AnyState, envelope: Envelope, before: ReadonlyArray<Envelope>): boolean {
     if (before.some((other) => encode(other) === encode(envelope))) return false
     const { from, message, to } = envelope

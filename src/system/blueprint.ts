@@ -127,7 +127,7 @@ export interface Blueprint {
   readonly warnings: Set<string>
 }
 
-/** What is known of a system before its processes are asked. */
+/** The part of a blueprint that is known before any handler is probed. */
 type Planned = Pick<Blueprint, "definition" | "names" | "processes" | "faults" | "detector" | "clock">
 
 /** All combinations of arguments. */
@@ -140,7 +140,7 @@ export const bindings = (parameters: Parameters, of: string): ReadonlyArray<{ re
     [{}],
   )
 
-/** {@link react}, where what a handler throws is a fault of the process. */
+/** Like {@link react}, but reports an exception from a handler as `NotTotal`. */
 const reactionOf = (
   name: string,
   process: AnyProcess,
@@ -159,8 +159,8 @@ const reactionOf = (
 }
 
 /**
- * The events that can happen to a process in the state in which it starts, whatever else there is. What comes later, the search will ask: in a state
- * in which it can be asked.
+ * The events that can certainly occur in a process's start state. The search tests all others, in the states where they
+ * are actually possible.
  */
 const firstEvents = (
   { clock, definition: { network }, detector, faults, names, processes }: Planned,
@@ -172,7 +172,7 @@ const firstEvents = (
   const inputs = Object.entries(process.inputs).flatMap(([input, { parameters }]) =>
     bindings(parameters, `${name}.${input}`).map((args): Event => ({ _tag: "Input", input, args }))
   )
-  // A clock or a detector may let something else happen before.
+  // With a clock or a detector, a timer may be unable to fire in the start state.
   const timers = clock !== undefined || detector !== undefined
     ? []
     : [...effectsOf(processes, name, process.start.commands).timers].filter(([, after]) => after !== null)
@@ -191,7 +191,7 @@ const firstEvents = (
   ]
 }
 
-/** Asks a process about the first events: a mistake there is found before anything is explored. */
+/** Runs a process's handlers on its first events, to report mistakes before the search starts. */
 const probe = (plan: Planned, name: string, process: AnyProcess): void => {
   const { clock, processes } = plan
   checkState(name, process, undefined, undefined, process.start.state)

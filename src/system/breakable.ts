@@ -87,7 +87,7 @@ export const refuseUnknownEnds = ({ breakable = {} }: Restricted, known: Readonl
 export const mayBreak = ({ breakable }: Restricted, fault: LinkFault, from: string, to: string): boolean => {
   const isListed = (one: string, other: string) =>
     breakable?.[fault]?.some(([first, second]) => first.includes(one) && second.includes(other)) ?? true
-  // Nothing stops a message to oneself.
+  // A process's link to itself never breaks.
   return from !== to && (isListed(from, to) || (fault === "disconnects" && isListed(to, from)))
 }
 

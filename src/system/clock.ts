@@ -102,7 +102,7 @@ export const clock = (definition: Clock): PlannedClock => {
   return {
     horizon,
     skew,
-    // A clock that may stand still would let no time-out end.
+    // A rate of 0 would let a clock stop, so that its timers never fire.
     rate: ticks("the rate of a clock", rate ?? { min: 1, max: 1 }, { min: 1, max: 1 }),
     late,
     jumps,

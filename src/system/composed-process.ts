@@ -43,7 +43,7 @@ import { inTurn as each } from "./role.ts"
  */
 export type ProcessRoles = { readonly [role: string]: AnyProcess }
 
-/** What each role has, named after it. */
+/** The names in `Of`, each prefixed with its role. */
 type NamedAfter<R extends ProcessRoles, Of extends { readonly [role in keyof R]: PropertyKey }> = {
   readonly [role in keyof R & string]: `${role}.${Of[role] & string}`
 }[keyof R & string]
@@ -117,16 +117,16 @@ export class SharedMessage extends Data.TaggedError("SharedMessage")<{
   }
 }
 
-/** How many inputs one step may lead to: more are a circle. */
+/** The maximum chain of wired inputs in one step. A longer one is reported as a cycle. */
 const MOST_INPUTS = 100
 
 const hears = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
 
-/** Whether a role hears from somebody from whom another does not. */
+/** Whether a role declares a peer from which the other role accepts no messages. */
 const hearsOthers = ({ peers }: AnyProcess, other: AnyProcess): boolean =>
   peers?.some((peer) => !hears(other, peer)) === true
 
-/** The roles that understand each message, by its tag. */
+/** The roles that handle each message, by tag. */
 const listeners = (roles: ReadonlyArray<readonly [string, AnyProcess]>): ReadonlyMap<string, ReadonlyArray<string>> => {
   const heard = new Map<string, Array<readonly [string, AnyProcess]>>()
   for (const [role, process] of roles) {
@@ -245,7 +245,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     for (const field of fields.get(role)!) if (!Object.hasOwn(stepped, field)) delete whole[`${role}.${field}`]
     return whole
   }
-  // The clock is read only if the role looks at it.
+  // `now` stays a getter, so that the clock enters the read set only if the role reads it.
   const contextOf = (role: string, context: Context | MessageContext): Context => ({
     ...("from" in context && { from: context.from }),
     get now() {
@@ -254,7 +254,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     ...(context.isDue !== undefined && { isDue: (timer) => context.isDue?.(`${role}.${timer}`) === true }),
   })
 
-  /** A step of the process in which a role reacts, with all that follows from what it replies. */
+  /** Runs one role's handler, and in the same step all inputs that its replies trigger through wires. */
   const reaction = (role: string, state: any, event: Event, context: Context, inputs = 0): Reaction<any> => {
     const step = react(role, of(role), own(role, state), event, contextOf(role, context))
     if (step._tag !== "Next") return step
@@ -293,7 +293,7 @@ export const composedProcess = <const R extends ProcessRoles>(
       }
     }
   }
-  /** The inputs that a reply is, and the roles to which they belong. */
+  /** The inputs that a reply triggers, with their roles. */
   const takers = (from: string, reply: unknown, state: unknown): ReadonlyArray<readonly [role: string, input: Event]> =>
     wired.flatMap(({ input, role, wire }) => {
       const args = Object.hasOwn(wire, from) ? wire[from]?.(reply, state) : undefined

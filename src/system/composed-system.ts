@@ -28,7 +28,9 @@ import { type System, system } from "./system.ts"
 
 const isWithin = (budget: Budget, of: Budget): boolean => of === "unbounded" || (budget !== "unbounded" && budget <= of)
 
-/** The links between the processes of a subsystem, by their inner names, that a fault of the whole may hit. */
+/**
+ * The links between the processes of a subsystem, by their inner names, that a fault of the composed system may hit.
+ */
 const exposedLinks = (
   { outerNames }: Subsystem,
   whole: AnyNetwork,
@@ -42,7 +44,7 @@ const exposedLinks = (
       )
     )
 
-/** Refuses a network, or a clock, that promises less than a subsystem was made for. */
+/** Rejects a network or a clock with weaker guarantees than a subsystem assumes. */
 const refuseWeaker = (
   subsystem: Subsystem,
   whole: { readonly network: AnyNetwork; readonly clock?: Clock | undefined },
@@ -81,7 +83,7 @@ const refuseWeaker = (
   }
 }
 
-/** What may befall the whole: a process is hit only where each budget that concerns it has something left. */
+/** Merges fault budgets, so that a fault hits a process only if every applicable budget allows it. */
 const together = (all: ReadonlyArray<PlannedFault>): Faults =>
   Object.fromEntries(FAULTS.flatMap((kind): ReadonlyArray<[string, FaultBudget]> => {
     const own = all.filter((fault) => fault.kind === kind)
@@ -107,7 +109,10 @@ const bounded = ({ each, groups, of, total }: PlannedFault): FaultBudget => ({ t
 /** From the weakest to the strongest. */
 const DETECTORS: ReadonlyArray<DetectorKind> = ["unreliable", "eventuallyPerfect", "perfect", "failStop"]
 
-/** The detector of the whole: its own, or that which its subsystems have in common, with all that it may suspect wrongly. */
+/**
+ * The composed system's detector: its own, or else the one that its subsystems share, with their wrong suspicions
+ * summed.
+ */
 const detecting = (
   own: DetectorKind | Detector | undefined,
   subsystems: ReadonlyArray<Subsystem>,
@@ -142,7 +147,7 @@ const detecting = (
   }
 }
 
-/** A process whose plain timeouts wait for nobody, so that the detector of another subsystem does not govern them. */
+/** Makes a process's plain timeouts monitor no process, so that another subsystem's detector does not govern them. */
 const withPlainTimeouts = (process: AnyProcess): AnyProcess => {
   const { awaits = {}, unwatched = [] } = process
   if (unwatched.length === 0) return process
@@ -152,7 +157,7 @@ const withPlainTimeouts = (process: AnyProcess): AnyProcess => {
   }
 }
 
-/** What the history notes: one system has one history. */
+/** The recording to inherit. At most one subsystem may have one, since a system has a single history. */
 const recordingOf = (subsystems: ReadonlyArray<Subsystem>): Recording | undefined => {
   const [first, second] = subsystems.filter(({ recording }) => recording !== undefined)
   if (first === undefined) return undefined

@@ -29,7 +29,7 @@ interface Declared {
 
 const cache = new WeakMap<AnyProcess, Declared>()
 
-/** The Schemas of a process are made ready once: it is asked in every step. */
+/** The validators of a process. They are cached, because every step uses them. */
 const declaredBy = (process: AnyProcess): Declared => {
   const known = cache.get(process)
   if (known !== undefined) return known

@@ -1,5 +1,5 @@
 /**
- * TCP-like connections: how they break, what is lost, and how their ends find out.
+ * TCP-like connections: how they break, what is lost, and how their ends detect it.
  *
  * Each pair of processes has one connection at a time. The variable `broken` holds the ends that have not yet noticed a
  * break. An end notices before it receives anything over the next connection, just as a socket reports end-of-file
@@ -11,10 +11,10 @@ import type { AnyState } from "../model/action.ts"
 import type { Update } from "../model/update.ts"
 import { type Channel, channelName, type Envelope } from "./network.ts"
 
-/** The end of a connection that belongs to one process, the other one being at the other end. */
+/** The end that `from` holds of its connection to `to`. */
 const endOf = (from: string, to: string): Channel => ({ _tag: "Channel", from, to })
 
-/** What was on its way between processes is gone. */
+/** Drops the in-flight messages of these channels. */
 const emptied = (...ends: ReadonlyArray<Channel>): Update => ({
   channels: Object.fromEntries(ends.map((end) => [channelName(end), []])),
 })
@@ -51,7 +51,7 @@ export const connected = (
   isThere: (process: string) => boolean,
   besides: Update,
 ): { readonly arriving: ReadonlyArray<Envelope>; readonly refused: ReadonlyArray<Channel> } => {
-  // A process that restarts is there for what it sends to itself.
+  // A restarting process is still down in `s`, but can send to itself.
   const isRefused = ({ from, to }: Envelope) => from !== to && !isThere(to)
   const refused = sent.filter(isRefused).map(({ from, to }) => endOf(from, to))
   const noticed: ReadonlyArray<Channel> = besides["broken"]?.remove ?? []

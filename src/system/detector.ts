@@ -16,8 +16,8 @@
  * paused process is a wrong suspicion. A process is suspected only while another monitors it, and not necessarily
  * promptly: a timer may always fire later.
  *
- * **Recovery.** The detector may miss a process that is down only briefly. Protocols that exclude a failed process for
- * good need a detector of what *has failed*, rather than of what is down: `recovered: "suspected"`. It infers past
+ * **Recovery.** The detector may miss a process that is down only briefly. Protocols that exclude a failed process
+ * permanently must detect that it *has failed*, not that it is down now: `recovered: "suspected"`. It infers past
  * failures from the budgets, so each process needs its own. Messages sent before the recovery may still be delivered.
  *
  * **Partitions.** A real detector uses messages and timeouts, so an unreachable process looks down. Every kind of
@@ -98,7 +98,7 @@ export const detector = (
         : `a detector that is ${kind} takes no wrongSuspicions; use eventuallyPerfect, or omit the option`,
     )
   }
-  // Without a bound it would be an unreliable one.
+  // The number must be finite, or the detector would be an unreliable one.
   budget("wrong suspicions", wrongSuspicions === undefined ? 0 : Number(wrongSuspicions))
   if (kind === "failStop" && network.order === "unordered" && network.duplication === "unbounded") {
     throw refuse(

@@ -1,6 +1,6 @@
 /**
  * Detects commands that a handler creates and does not return. `send(…)` as a statement compiles and does nothing, so
- * the check would be of another protocol than the one that was meant.
+ * a different protocol from the intended one would be checked.
  *
  * @module
  */

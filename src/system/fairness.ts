@@ -2,8 +2,8 @@
  * The fairness that a system compiles into. The list in `docs/liveness.md` is the definition, and this file implements
  * it: a system assumes everything on that list, and nothing else.
  *
- * The actions declare a first approximation (`OWED` in `actions.ts`). The rules here correct it wherever an assumption
- * is about a message or a timer rather than about an instance of an action. They add nothing to the state.
+ * The actions declare a first approximation (`ACTION_FAIRNESS` in `actions.ts`). The rules here correct it wherever an
+ * assumption is about a message or a timer rather than about an instance of an action. They add nothing to the state.
  *
  * @module
  */
@@ -20,17 +20,17 @@ import { type Channel, channelName, type Envelope } from "./network.ts"
 import type { AnyProcess } from "./process.ts"
 import type { SystemSteps } from "./step.ts"
 
-/** Owed and needed where only the time beyond the horizon could tell what happens. No step at the horizon keeps it. */
+/** The obligation of states and steps that depend on time beyond the horizon. No step at the horizon discharges it. */
 const TIME_PASSES: Obligation = { action: "tick", parameters: {}, strength: "strong" }
 
-/** A message is delivered at some age, not at every age. */
+/** The obligation to deliver a message. It omits the age, since delivery at any age discharges it. */
 const delivery = ({ from, message, to }: Envelope): Obligation => ({
   action: "deliver",
   parameters: { envelope: { _tag: "Envelope", from, to, message } },
   strength: "strong",
 })
 
-/** A copy of a message is sent that the variable `yet to arrive` does not track. */
+/** The condition that a copy of a message is sent without being tracked in the variable `yet to arrive`. */
 const untrackedCopy = (envelope: Envelope): Obligation => ({ ...delivery(envelope), action: "send" })
 
 /** The assumption behind each fair action of a system. */
@@ -54,9 +54,9 @@ class SystemFairness {
   readonly #pausing: ReadonlyArray<string>
   /** Whether infinitely many messages can disappear. If not, a channel that keeps moving delivers each of them. */
   readonly #losesForever: boolean
-  /** Whether an untracked copy must be told from a duplicate, because duplicates end with the other faults. */
+  /** Whether untracked copies must be distinguished from duplicates, which stop when the other faults do. */
   readonly #tellsCopies: boolean
-  /** Whether a message that is too young to be delivered may never become older. */
+  /** Whether a message may never reach its minimum delay. */
   readonly #mayStayYoung: boolean
 
   constructor(plan: Blueprint, steps: SystemSteps, compiled: Actions<any>, model: Model<any>) {
@@ -70,7 +70,7 @@ class SystemFairness {
     this.#losesForever = network.loss === "unbounded" || network.disconnects === "unbounded" ||
       faults.some(({ kind, total }) => total === "unbounded" && (kind === "crashRecovery" || kind === "replacement"))
     this.#tellsCopies = steps.arrivals !== undefined && model.assumes !== undefined
-    // A variant may have guarded `deliver`, and then nothing tells whether the message could ever be delivered.
+    // A variant may have guarded `deliver`; then it is unknown whether the message could ever be delivered.
     this.#mayStayYoung = (network.delay?.min ?? 0) > 0 && (this.#losesForever || this.#horizon !== undefined) &&
       model.actions["deliver"] === compiled["deliver"]
   }
@@ -124,8 +124,9 @@ class SystemFairness {
   }
 
   /**
-   * A timer fires, whenever it is due. That is strong fairness, since pauses and timing assumptions disable it only for
-   * a while. But a detector may miss a process that is down only briefly, however often, so there it is weak.
+   * The obligation that a timer fires, regardless of its deadline. It is strong, since pauses and timing assumptions
+   * disable a timer only temporarily. For a detector's timer it is weak, since the detector may miss any number of
+   * brief outages.
    */
   #firing(timer: Timer): Obligation {
     const isWeak = !this.#plan.isPatient && this.#steps.watchedBy(timer) !== undefined

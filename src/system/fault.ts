@@ -108,7 +108,7 @@ export interface PlannedFault extends Required<Omit<FaultBudget, "atOnce">> {
   readonly kind: Fault
 }
 
-/** Refuses a group that bounds nothing: a bound that cannot be reached says something else than was meant. */
+/** Rejects an `atOnce` that exceeds the size of its group: a limit that cannot be reached is probably a mistake. */
 const refuseIdle = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): void => {
   budget(`atOnce of ${kind}`, group.atOnce)
   const concerned = group.of.filter((name) => of.includes(name))

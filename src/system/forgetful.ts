@@ -3,7 +3,7 @@
  *
  * A process that has forgotten an instance cannot tell it from one that it has never seen, so it must handle late
  * messages identically in both cases. {@link forgetful} makes that part of the process, where the model checker sees
- * it. The runtime then only omits from memory and from the log what carries no information.
+ * it. The runtime then merely omits blank instances from memory and from the log.
  *
  * @module
  */

@@ -7,8 +7,8 @@
  * stores no more than its paper says.
  *
  * A ghost survives crashes, and changes only in steps of its process. It sees the reaction, not its outcome: if the
- * process crashes in the middle of a step, the ghost sees all commands although none is executed. For what was really
- * sent and replied, use the system's variables or its history.
+ * process crashes in the middle of a step, the ghost sees all commands although none is executed. For the actual
+ * messages and replies, use the system's variables or its history.
  *
  * @module
  */

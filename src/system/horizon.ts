@@ -37,7 +37,7 @@ interface Possible {
 export class Horizon {
   readonly #plan: Blueprint
   readonly #steps: SystemSteps
-  /** Whether a reaction changes later, by everything that its handler is given. */
+  /** Caches whether a reaction changes at later times, keyed by all the inputs of its handler. */
   readonly #sampled = new Map<string, boolean>()
 
   constructor(plan: Blueprint, steps: SystemSteps) {

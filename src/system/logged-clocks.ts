@@ -19,10 +19,10 @@ import type { PlannedClock, Timer } from "./clock.ts"
 import type { PlannedFault } from "./fault.ts"
 import { SystemSteps } from "./step.ts"
 
-/** Where it may happen, a process may not be there; and it happens to nobody. */
+/** A replacement fault that hits no process. It only enables the status `wiped`, which here means "not started". */
 const REPLACEMENT: PlannedFault = { kind: "replacement", total: 0, each: 0, of: [], groups: [] }
 
-/** Before any process has begun. */
+/** The values of the variables before any process has started. */
 const NOTHING_YET: { readonly [variable: string]: unknown } = {
   status: () => "wiped",
   network: [],
@@ -32,10 +32,10 @@ const NOTHING_YET: { readonly [variable: string]: unknown } = {
   history: emptyHistory,
 }
 
-/** What happens to no process at a time of its own. */
+/** The actions that advance clocks. The logged readings replace them. */
 const TIME: ReadonlySet<string> = new Set(["tick", "drift"])
 
-/** Per action, whose it is; of those that are not here, it is the argument `process`. */
+/** Finds the process that takes each action. For other actions it is the argument `process`. */
 const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
   deliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
   redeliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
@@ -68,7 +68,7 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   return {
     ...plan,
     definition: { ...definition, network: { ...definition.network, delay: undefined } },
-    // The global clock stands still, so what a local one shows is how far it is from there.
+    // The global clock stays at 0, so a local clock's offset is its reading.
     clock: { ...clock, horizon: 0 },
     drifts: true,
     faults: faults.some(({ kind }) => kind === "replacement") ? faults : [...faults, REPLACEMENT],
@@ -106,7 +106,10 @@ export const logged = (
     },
     isStart: (action) => ["begin", "restart", "replace"].includes(action),
   }
-  /** A timer that should have fired before the clock of its process showed this. A clock may show no time between two ticks of the global one. */
+  /**
+   * A timer that should have fired before the local time `now`. A local clock may skip readings, since it advances by
+   * up to `rate.max` per global tick.
+   */
   const missed = (timers: ReadonlyArray<Timer>, now: number): Timer | undefined =>
     timers.find(({ at }) => now >= (at as number) + late + rate.max)
   const timely = (name: string, action: Action<any>): Action<any> => ({

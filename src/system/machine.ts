@@ -308,7 +308,7 @@ export type MachineState<C> = Constructor<C> extends (state: infer S, ...command
  */
 export type MachineCommand<C> = Constructor<C> extends (...args: any) => Next<any, infer X> ? X : never
 
-/** What is written to a log can be encoded. */
+/** Rejects a persistent field whose initial value cannot be encoded for a log. */
 const refuseUnencodable = (
   kind: "durable" | "unforced",
   fields: Fields,
@@ -325,7 +325,7 @@ const refuseUnencodable = (
   }
 }
 
-/** A field is of one kind. */
+/** Rejects a field that is declared as more than one of durable, unforced and volatile. */
 const refuseTwice = (kinds: { readonly [kind: string]: Fields }): void => {
   const all = Object.entries(kinds)
   for (const [index, [kind, fields]] of all.entries()) {
@@ -337,7 +337,7 @@ const refuseTwice = (kinds: { readonly [kind: string]: Fields }): void => {
   }
 }
 
-/** A timer that is declared has a handler, and only such a timer has. */
+/** Requires the timer handlers to match the declared timers exactly. */
 const refuseOtherTimers = (declared: ReadonlyArray<string>, handlers: object): void => {
   const unhandled = declared.find((timer) => !Object.hasOwn(handlers, timer))
   if (unhandled !== undefined) {
@@ -353,7 +353,7 @@ const refuseOtherTimers = (declared: ReadonlyArray<string>, handlers: object): v
   }
 }
 
-/** Only what is declared can be looked at. */
+/** Rejects an observed field that is not declared. */
 const refuseUndeclared = (declared: ReadonlyArray<string>, observed: ReadonlyArray<string>): void => {
   const undeclared = observed.find((field) => !declared.includes(field))
   if (undeclared !== undefined) {

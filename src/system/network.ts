@@ -60,7 +60,7 @@ export interface ConnectionFaults extends ConnectivityFaults {
 }
 
 /**
- * What happens to a message that its receiver ignores: it is `dropped`, or `kept` in flight as if it were deferred.
+ * The handling of a message that its receiver ignores: it is `dropped`, or `kept` in flight as if it were deferred.
  *
  * @category Networks
  */

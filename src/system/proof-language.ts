@@ -1,7 +1,7 @@
 /**
  * The language of proofs: a system whose sizes and constants are unknown, and statements about it.
  *
- * A definition is evaluated in two ways. With concrete sizes it is an ordinary system (`proof-instance.ts`); the prover
+ * A definition is evaluated in two ways. With concrete sizes it is an ordinary system (`instance.ts`); the prover
  * evaluates the same code on symbolic values.
  *
  * @module

@@ -8,7 +8,7 @@
 /** The numbers of proofs with one module and name. */
 interface Counts {
   made: number
-  /** Those that were made while the module's top level ran, over all its loads. */
+  /** The number created while the module's top level ran, over all its loads. */
   madeAtLoad: number
 }
 

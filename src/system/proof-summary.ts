@@ -7,7 +7,7 @@ import type { ProofInstance } from "./proof-instance.ts"
 import type { Statement } from "./proof-language.ts"
 
 /**
- * What a proof establishes, in words.
+ * A prose description of a proof's statements and scope.
  *
  * @category Defining proofs
  */

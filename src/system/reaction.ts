@@ -9,7 +9,7 @@ import { checkState } from "./conformance.ts"
 import { watching } from "./discarded-commands.ts"
 import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
 
-/** What is given by a name, of which there may be any: `constructor`, say, which every object inherits. */
+/** Looks up an own property only, since a name such as `constructor` is inherited by every object. */
 const given = <A>(by: { readonly [name: string]: A }, name: string): A | undefined =>
   Object.hasOwn(by, name) ? by[name] : undefined
 

@@ -41,7 +41,7 @@ export const inTurn = (handlers: ReadonlyArray<Handler>): Handler => (state, ...
     ignore,
   )
 
-/** What all handle by its name. */
+/** Merges handler tables. Handlers of the same event run in order. */
 const together = (all: ReadonlyArray<Handlers>): Handlers =>
   Object.fromEntries(
     [...groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]

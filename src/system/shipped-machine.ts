@@ -1,7 +1,6 @@
 /**
- * The `machine` of the shipped protocols. Users cannot change these, so no check blames them for one: a suite need not
- * exercise its handlers, and no report warns of its commands. For a protocol of your own, import `machine` from
- * `touchstone`.
+ * The `machine` of the shipped protocols. Users cannot change these, so a suite need not exercise their handlers, and
+ * no report warns about their discarded commands. For a protocol of your own, import `machine` from `touchstone`.
  *
  * @module
  */

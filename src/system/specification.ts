@@ -13,7 +13,7 @@ import type { Model, Property, Refines } from "../model/model.ts"
 import type { SystemDefinition } from "./blueprint.ts"
 import { system } from "./system.ts"
 
-/** The specification of which a property states the refinement. By identity: a modified copy states something else. */
+/** Maps a refinement property to its specification. Keyed by identity, since a modified copy states something else. */
 const refined = new WeakMap<Property, Specification<any, any>>()
 
 /** Records that a property implies the refinement of a specification. Only a theorem justifies that, so it is not exported to users. */

@@ -45,7 +45,7 @@ export class SystemSteps {
   readonly #mayBeDown: ReadonlySet<string>
   readonly #isConnected: boolean
   readonly #channels: ReadonlyArray<Channel>
-  /** Those of whose writes a crash may lose some. */
+  /** The processes that can lose unforced writes in a crash. */
   readonly #mayLoseWrites: ReadonlySet<string>
   readonly #mayStop: ReadonlySet<string>
   /** Tracks undelivered messages, if the model needs that. */
@@ -89,7 +89,7 @@ export class SystemSteps {
     return this.isUp(s, process) && this.now(s, process) >= (at as number) + late
   }
 
-  /** Whether a timer is set on a process whose time has come, however long it may wait yet until it fires. */
+  /** Whether a timer is set and has reached its deadline, even if it may still fire later. */
   #isDue(s: AnyState, process: string, timer: string): boolean {
     return s.timers.where({ process, timer }).some(({ at }: Timer) => at !== null && this.now(s, process) >= at)
   }
@@ -102,7 +102,7 @@ export class SystemSteps {
   arrival(s: AnyState, { from, message, to }: Envelope, state?: unknown): Next<any> | Ignored | undefined {
     const { ignored } = this.#blueprint.definition.network
     if (!this.isUp(s, to) || this.isCut(s, { from, to })) return undefined
-    // Of two connections, an end first notices that the former is closed.
+    // An end must notice that the old connection is closed before it receives over the new one.
     if (this.#isConnected && isBroken(s, to, from)) return undefined
     const reaction = this.react(s, to, { _tag: "Message", message }, from, state)
     if (reaction._tag === "Deferred") return undefined
@@ -120,7 +120,7 @@ export class SystemSteps {
       : this.#channels.flatMap((channel) => this.#nextIn(s, channel))
   }
 
-  /** The same, from one process to another. */
+  /** Like `next`, for one channel. */
   #nextIn(s: AnyState, channel: Channel): ReadonlyArray<Travelling> {
     const { network } = this.#blueprint.definition
     if (network.order === "unordered") {
@@ -137,7 +137,7 @@ export class SystemSteps {
     return links !== 0 && s.cutLinks.includes(channelName({ from, to }))
   }
 
-  /** Whether anything is on its way from one process to another. */
+  /** Whether a message is in flight from one process to another. */
   #isOnItsWay(s: AnyState, from: string, to: string): boolean {
     return this.#blueprint.definition.network.order === "unordered"
       ? s.network.some({ _tag: "Envelope", from, to })
@@ -145,7 +145,8 @@ export class SystemSteps {
   }
 
   /**
-   * Whether a timer may fire, and at what cost. In a patient system, firing while a message is deliverable is a fault.
+   * The update for letting a timer fire, or false if it may not. Under eventual synchrony, firing while a message is
+   * deliverable is a fault.
    */
   fires(s: AnyState, timer: Timer): Update | false {
     const suspected = this.#suspects(s, timer)
@@ -171,9 +172,9 @@ export class SystemSteps {
   }
 
   /**
-   * If a timer is named after a process that is watched, the detector must suspect that process.
+   * A timer that monitors a process may fire only if the detector can suspect that process.
    *
-   * @returns what that spends, or false.
+   * @returns the update that accounts for a wrong suspicion, if any; or false if the timer may not fire.
    */
   #suspects(s: AnyState, timer: Timer): Update | false {
     const { detector } = this.#blueprint
@@ -189,14 +190,14 @@ export class SystemSteps {
     return spent && { ...spent, [FAULT]: true }
   }
 
-  /** Whether a process has ever crashed, by what is left of the faults from which it comes back. */
+  /** Whether a process has ever crashed, as inferred from its remaining fault budgets. */
   #hasFailed(s: AnyState, process: string): boolean {
     return this.#blueprint.faults.some(({ each, kind, of }) =>
       kind !== "pause" && of.includes(process) && each !== "unbounded" && s.leftOf[kind][process] < each
     )
   }
 
-  /** Whether a fault has hit as many processes as it may at once, in a group of this process. */
+  /** Whether a fault has reached its concurrency limit in a group that contains this process. */
   #isFull(s: AnyState, { groups, kind }: PlannedFault, process: string): boolean {
     return groups.some(({ atOnce, of, total }) =>
       of.includes(process) &&
@@ -224,12 +225,12 @@ export class SystemSteps {
 
   react(s: AnyState, name: string, event: Event, from?: string, state = s.state[name]): Reaction<any> {
     const { clock } = this.#blueprint
-    // The clock is read only if the process looks at it.
+    // Lazy, so that the clock enters the read set only if the handler reads it.
     const now = () => clock?.horizon === undefined ? refuseTime(name, event, clock) : this.now(s, name)
     return this.#react(s, name, event, from, state, now)
   }
 
-  /** How a process would react to an event if `now` told the time. */
+  /** The reaction of a process to an event, with `now` as its clock. */
   reactAt(s: AnyState, name: string, event: Event, from: string | undefined, now: () => number): Reaction<any> {
     return this.#react(s, name, event, from, s.state[name], now)
   }
@@ -308,8 +309,8 @@ export class SystemSteps {
   }
 
   /**
-   * Whether a crash before anything is sent may differ from one afterwards. Where the process stops forever, what is not sent is as if it had not
-   * left the machine; but nothing takes back what was replied, or what a history has noted.
+   * Whether crashing before the commands run can differ from crashing after them. For a crash-stop, `loseUnsent`
+   * already covers messages, so only replies and recorded operations make a difference.
    */
   #isTorn(name: string, { commands }: Next<any>, crash: CrashInStep): boolean {
     if (crash === "crashRecovery" || commands.length === 0) return commands.length > 0
@@ -317,7 +318,7 @@ export class SystemSteps {
     return seen.some((observation) => observation._tag === "Replied" || this.#isNoted(observation))
   }
 
-  /** A process goes on in a state, and its commands are carried out. */
+  /** The update that sets a process's next state and executes its commands. */
   #goesOn(
     s: AnyState,
     name: string,
@@ -345,7 +346,7 @@ export class SystemSteps {
     return merged(update, this.arrivals?.after(s, name, update) ?? {})
   }
 
-  /** A process has another local state. */
+  /** The update that sets a process's local state, with its observed fields and its unforced writes. */
   #becomes(s: AnyState, name: string, state: any): Update {
     const before = s.state[name]
     const process = this.#blueprint.processes.get(name) as AnyProcess
@@ -358,7 +359,7 @@ export class SystemSteps {
     }
   }
 
-  /** No crash can lose any more what a process has written until now. */
+  /** Marks all of a process's writes so far as persisted. */
   #settled(s: AnyState, process: string): Update {
     return this.#mayLoseWrites.has(process) ? { unforced: { remove: s.unforced.where({ process }) } } : {}
   }
@@ -373,7 +374,7 @@ export class SystemSteps {
     return { ...this.#becomes(s, process, { ...s.state[process], ...before }), ...this.#settled(s, process) }
   }
 
-  /** The ghosts of a process see its step. */
+  /** Updates the ghosts of a process for its step. */
   #ghosts(s: AnyState, process: string, event: Event, reaction: Next<any>): Update {
     const own = this.#blueprint.ghosts.get(process) as ReadonlyArray<OwnGhost>
     return Object.fromEntries(own.flatMap(({ name, next }) => {
@@ -430,10 +431,10 @@ export class SystemSteps {
     return { channels: { [name]: s.channels[name].slice(1) } }
   }
 
-  /** Messages are on their way. `besides` is what else happens to the channels and their ends. */
+  /** Puts messages in flight. `baseUpdate` has the step's other changes to channels and connections. */
   #send(s: AnyState, besides: Update, all: ReadonlyArray<Envelope>): Update {
     const { network } = this.#blueprint.definition
-    // What goes to who has stopped forever nobody will ever receive. Over a connection, its sender may learn of that.
+    // Drop messages to stopped processes. Connections handle this below, since the sender may notice the failure.
     const sent = this.#isConnected ? all : all.filter(({ to }) => !this.#mayStop.has(to) || s.status[to] !== "stopped")
     if (sent.length === 0) return {}
     if (network.order === "unordered") return { network: { add: sent.map((envelope) => posted(network, envelope)) } }
@@ -454,7 +455,7 @@ export class SystemSteps {
     const update = { add: [] as Array<Timer>, remove: [] as Array<Timer> }
     for (const [timer, after] of timers) {
       const timed = this.#blueprint.clock !== undefined
-      // Without a clock there is one timer of a name, so it need not be looked for.
+      // Without a clock a timer has no deadline, so it can be replaced without reading the set of timers.
       if (timed) update.remove.push(...s.timers.where({ process, timer }))
       else if (after === null) update.remove.push(Timer.make({ process, timer, at: null }))
       if (after !== null) {
@@ -466,7 +467,7 @@ export class SystemSteps {
 
   #history(s: AnyState, seen: ReadonlyArray<Observation>): Update {
     const { recording } = this.#blueprint.definition
-    // The history is read only if there is something to note.
+    // Read the history only if there is something to record.
     return recording !== undefined && seen.some((observation) => this.#isNoted(observation))
       ? { history: noted(recording, s.history, seen) }
       : {}

@@ -29,7 +29,7 @@ type ProcessOf<L extends Processes, N extends string> = L[number] extends infer 
   ? E extends Named<infer M, infer P> ? N extends M ? P : never : never
   : never
 
-/** The processes, with their names in the whole. */
+/** The processes, under their prefixed names. */
 type NamedAfter<L extends Processes, N extends string> = L[number] extends infer E
   ? E extends Named<infer M, infer P> ? Named<`${N}.${M}`, P> : never
   : never
@@ -143,7 +143,7 @@ export const subsystem = <const N extends string, const L extends Processes, con
   }
 }
 
-/** What processes are called inside a subsystem, and in the whole. */
+/** Maps outer process names to inner ones (`inside`), and back (`outside`). */
 interface Names {
   readonly inside: ReadonlyMap<string, string>
   readonly outside: ReadonlyMap<string, string>
@@ -152,7 +152,7 @@ interface Names {
 const renamed = (command: Command, names: ReadonlyMap<string, string>): Command =>
   command._tag === "Send" ? { ...command, to: names.get(command.to) ?? command.to } : command
 
-/** A process of a subsystem, as the whole sees it: it sends to, hears from and waits for processes of the whole. */
+/** Wraps a subsystem's process so that it uses outer names for receivers, senders and monitored processes. */
 const inWhole = (
   process: AnyProcess,
   name: string,
@@ -207,7 +207,7 @@ const inWhole = (
   }
 }
 
-/** A ghost that sees the steps of a process as they are inside. */
+/** Wraps a ghost so that it observes steps with inner names. */
 const seenInside = (ghost: Ghost<any, any>, inside: Names["inside"]): Ghost<any, any> => ({
   ...ghost,
   next: (value, { before, event, reaction }: GhostStep<any>) =>
@@ -218,7 +218,7 @@ const seenInside = (ghost: Ghost<any, any>, inside: Names["inside"]): Ghost<any,
     }),
 })
 
-/** An observation as it is inside; nothing, if it is of somebody else. */
+/** Translates an observation to inner names; undefined if it involves a process outside the subsystem. */
 const observedInside = (seen: Observation, inside: Names["inside"]): Observation | undefined => {
   const own = (name: string) => inside.get(name) as string
   switch (seen._tag) {
@@ -234,7 +234,7 @@ const observedInside = (seen: Observation, inside: Names["inside"]): Observation
   }
 }
 
-/** A recording that notes what happens inside. */
+/** Wraps a recording so that it sees only the subsystem's observations, with inner names. */
 const notedInside = ({ invocation, response }: Recording, { inside, outside }: Names): Recording => {
   const noting =
     <A extends { readonly client: string }>(note: (seen: Observation) => A | undefined) =>

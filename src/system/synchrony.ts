@@ -2,7 +2,7 @@
  * Liveness assumptions: faults eventually stop, and the network is eventually synchronous.
  *
  * An unbounded fault can recur at the worst moment forever, so most protocols make progress only if faults stop for
- * long enough. Nothing is assumed about when that happens, or about what went wrong before.
+ * long enough. Nothing is assumed about when that happens, or about the faults before it.
  *
  * @module
  */

@@ -49,8 +49,9 @@
  * duplication, an unsent message is equivalent to one that is never delivered, and messages of a crashed sender need
  * not be. In an ordered network an undelivered message would block the channel, so `loseUnsent` is needed.
  *
- * **Faults are optional,** so a state that only a fault can leave is a deadlock: see `arrival.ts` for duplicates, and
- * `FAULTS` in `actions.ts` for the rest. A state in which something is due after the clock's horizon is not a deadlock.
+ * **Faults are optional,** so a state that only a fault can leave is a deadlock: see `environment/delivery-tracking.ts`
+ * for duplicates, and `FAULTS` in `compile/actions.ts` for the rest. A state in which something is due after the
+ * clock's horizon is not a deadlock.
  *
  * @module
  */
@@ -98,29 +99,29 @@ type ObservedFields<L extends Processes> = L[number] extends infer E
   ? E extends Named<string, infer P> ? ObservedOf<P> & string : never
   : never
 
-/** What somebody may have replied to the environment. */
+/** The reply types of all processes. */
 type Replies<L extends Processes> = L[number] extends infer E
   ? E extends Named<infer N, infer P> ? [ReplyOf<P>] extends [never] ? never : Reply<N, ReplyOf<P>> : never
   : never
 
-/** The timers that somebody may have set. */
+/** The timer types of all processes. */
 type Timers<L extends Processes> = L[number] extends infer E
   ? E extends Named<infer N, infer P> ? [TimerOf<P>] extends [never] ? never : Timer<N, TimerOf<P>> : never
   : never
 
-/** The writes of somebody that a crash may lose. */
+/** The types of the unforced writes of all processes. */
 type Writes<L extends Processes> = L[number] extends infer E
   ? E extends Named<infer N, infer P>
     ? [keyof UnforcedOf<P>] extends [never] ? never : Unforced<N, FieldValues<UnforcedOf<P>>>
   : never
   : never
 
-/** All states in one: what a ghost reads of a state, somebody must have. */
+/** The intersection of all process states. A ghost may read only fields that some process has. */
 type Everybody<L extends Processes> = (
   L[number]["process"] extends infer P ? P extends AnyProcess ? (state: StateOf<P>) => void : never : never
 ) extends (state: infer S) => void ? S : never
 
-/** A direction between processes, by {@link channelName}. */
+/** The name of a channel: see {@link channelName}. */
 type ChannelName<L extends Processes> = `${ProcessNames<L>} → ${ProcessNames<L>}`
 
 type Messages<L extends Processes> = MessageOf<L[number]["process"]>
@@ -148,9 +149,10 @@ export type CommonVariables<L extends Processes> = {
   readonly leftOf: RecordOf<Fault, RecordOf<ProcessNames<L>, Schema.Schema<Budget>>>
 }
 
-// These are no interfaces, for which there is no index signature: then a model of a system would be no `Model<V>` to who infers `V`.
+// These must be type aliases. An interface has no implicit index signature, so `V` could not be inferred for a
+// `Model<V>`.
 
-/** Messages on their way, where their order is not kept. */
+/** The in-flight messages of an unordered network. */
 type UnorderedVariables<L extends Processes, N extends AnyNetwork> = {
   readonly network: BagOf<
     [N["delay"]] extends [undefined] ? Envelope<Messages<L>, ProcessNames<L>>
@@ -158,7 +160,7 @@ type UnorderedVariables<L extends Processes, N extends AnyNetwork> = {
   >
 }
 
-/** Messages on their way, where their order is kept, by {@link channelName}. */
+/** The in-flight messages of an ordered network, by {@link channelName}. */
 type FifoVariables<L extends Processes, N extends AnyNetwork> = {
   readonly channels: RecordOf<
     ChannelName<L>,
@@ -166,17 +168,17 @@ type FifoVariables<L extends Processes, N extends AnyNetwork> = {
   >
 }
 
-/** Connections that have broken, as long as one of their ends has not noticed: from that end to the other. */
+/** The ends of broken connections that have not noticed yet. `from` is the process at that end. */
 type ConnectionVariables<L extends Processes> = {
   readonly broken: SetOf<Channel<ProcessNames<L>>>
 }
 
-/** The writes that a crash may lose, where a process has fields that are not forced. */
+/** The writes that a crash may lose, if any process has unforced fields. */
 type UnforcedVariables<L extends Processes> = {
   readonly unforced: SetOf<Writes<L>>
 }
 
-/** The global clock, and how far the local ones are from it: where they can be read. */
+/** The global clock and the offsets of the local clocks, if the clock has a horizon. */
 type ClockVariables<L extends Processes> = {
   readonly clock: Schema.Int
   readonly offset: RecordOf<ProcessNames<L>, Schema.Int>
@@ -263,7 +265,7 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const actions = system.all(languageOf<any>(variables))
   const obsolete = obsolescenceOf(plan, actions)
   return {
-    // Which variables there are depends on what may happen, which the types do not tell apart.
+    // The set of variables depends on the fault model, which the types do not capture.
     language: languageOf(variables as V),
     initial: initialOf(plan, variables) as Initial<V>,
     actions,
@@ -336,7 +338,7 @@ export const system = <
     for (const command of discardedOnStart) plan.warnings.add(warnOfDiscarded(name, undefined, command))
   }
   const alike = alikeIn(plan)
-  /** Those that are made when they are needed. */
+  /** The variants for eventual synchrony and for delivery tracking, compiled on demand. */
   const others = new Map<string, typeof compiled>()
   const compiledFor = (
     needed: Pick<Blueprint, "isPatient" | "remembersArrivals" | "remembersIgnored">,

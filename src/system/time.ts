@@ -13,7 +13,7 @@ import type { PlannedClock, Timer } from "./clock.ts"
 import { ageOf, older } from "./in-flight.ts"
 import type { SystemSteps } from "./step.ts"
 
-/** How many ticks of its own clock pass for each process. */
+/** The number of local ticks that pass for each process. */
 type Elapsed = { readonly [process: string]: number }
 
 /** Builds the actions that advance time in one system. */
@@ -31,7 +31,8 @@ export class TimeActions {
     if (clock === undefined) return {}
     const { jumps, rate: { max, min }, skew } = clock
     const evenly: Elapsed = Object.fromEntries(names.map((name) => [name, min]))
-    // Time treats all processes alike. Only a receiver's handler, which may defer an overdue message, can tell them apart.
+    // Time is symmetric in the processes. Only a receiver's handler, which may defer an overdue message, can
+    // distinguish them.
     const tick = equivariantGiven(
       (s) => this.#isAnyMessageOverdue(s),
       (s: AnyState, { by = evenly }: { readonly by?: Elapsed } = {}) =>
@@ -61,8 +62,8 @@ export class TimeActions {
   }
 
   /**
-   * Whether any time may pass: nothing has to happen now, neither that a timer fires nor that a message arrives. What cannot
-   * arrive, whatever the reason, is not waited for: else there would be no more time.
+   * Whether time may advance: the horizon is not reached, and no timer or deliverable message is overdue. Undeliverable
+   * messages do not count, or they would stop time forever.
    */
   #maySome(s: AnyState, { horizon }: PlannedClock): boolean {
     if (horizon !== undefined && s.clock >= horizon) return false
@@ -90,14 +91,14 @@ export class TimeActions {
       ))
   }
 
-  /** What a tick of the global clock changes. */
+  /** The update for one tick of the global clock. */
   #after(s: AnyState, clock: PlannedClock, elapsed: Elapsed): Update {
     return { ...this.#clocks(s, clock, elapsed), ...older(this.#blueprint.definition.network, s) }
   }
 
   #clocks(s: AnyState, { horizon, late }: PlannedClock, elapsed: Elapsed): Update {
     if (horizon === undefined) {
-      // Not -late, which of 0 is -0, another value than 0.
+      // `-late` would be -0 if `late` is 0.
       const least = 0 - late
       const sooner = (timer: Timer): Timer => ({
         ...timer,

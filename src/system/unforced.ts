@@ -69,7 +69,7 @@ export const written = (
   if (forced(before) !== forced(after)) return { unforced: { remove: earlier } }
   const [was, is] = [unforced(before), unforced(after)]
   if (was === is) return {}
-  // Whether what is lost again leads to what there is already, nobody can tell.
+  // A rollback to the current value is unobservable, so drop such entries.
   const same = earlier.filter((write) => unforced(write.before) === is)
   return {
     unforced: { add: [{ _tag: "Unforced", process: name, before: pick(process, before) }], remove: same },

@@ -8,7 +8,9 @@ import { Schema, SchemaAST } from "effect"
 import { isPlain } from "../model/plain.ts"
 import { quickCheck } from "../model/quick-check.ts"
 
-/** Whether `after` satisfies a Schema, given that `before` does. False also if that cannot be told from the changes. */
+/**
+ * Whether `after` satisfies a Schema, given that `before` does. False also if that cannot be decided from the changes.
+ */
 export type ValidChange = (before: unknown, after: unknown) => boolean
 
 const derivedFields = new WeakMap<object, PropertyKey>()

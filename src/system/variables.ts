@@ -63,7 +63,7 @@ const observedOf = ({ definition }: Blueprint): { readonly [field: string]: Stru
 export const channelsOf = (names: ReadonlyArray<string>): ReadonlyArray<Channel> =>
   names.flatMap((from) => names.map((to): Channel => ({ _tag: "Channel", from, to })))
 
-/** Of each budget, what is left of it at first. */
+/** The initial value of each budget. */
 const budgetsOf = (
   { clock, definition: { network }, detector, faults }: Blueprint,
 ): { readonly [budget in BudgetName]: Budget } => {
@@ -84,7 +84,7 @@ const budgetsOf = (
   }
 }
 
-/** Of each fault, what is left of it at first for each process. */
+/** The initial per-process budget of each fault. */
 const budgetsOfEach = (
   { faults, names }: Blueprint,
 ): { readonly [kind in Fault]: { readonly [process: string]: Budget } } => {
@@ -100,7 +100,7 @@ const budgetsOfEach = (
   }
 }
 
-/** What may be left of a budget. One that is spent from the start, or never ends, is a constant. */
+/** The domain of a remaining budget. For a budget of 0 or `unbounded`, it is a constant. */
 const counter = (most: Budget) => most === "unbounded" ? Schema.Literal(most) : Schema.Literals(range(0, most))
 
 const counters = (budgets: { readonly [name: string]: Budget }) =>

@@ -1,4 +1,4 @@
-/** How many processes a fault may have befallen at the same time. */
+/** Limits on the number of processes that a fault affects concurrently. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
@@ -18,7 +18,7 @@ import { distinct, seen, steps } from "../explored.ts"
 const Note = Schema.TaggedStruct("Note", {})
 const { input, next, process, reply } = machine({ messages: Note, replies: Schema.Int })
 const idle = process({ initial: {} })
-/** It answers whenever it is asked, so it may crash in the middle of that. */
+/** Replies to every input, so it can crash mid-step. */
 const busy = process({ initial: {}, inputs: { ask: input((state) => next(state, reply(1))) } })
 
 const of = (member: typeof idle | typeof busy) => (faults: Faults): Model<any> =>
@@ -30,32 +30,32 @@ const of = (member: typeof idle | typeof busy) => (faults: Faults): Model<any> =
   }).model()
 const three = of(idle)
 
-/** Who is not up, in every state. */
+/** The sets of processes that are not up, over all reachable states. */
 const away = (model: Model<any>): ReadonlyArray<string> =>
   seen(model, ({ status }) => Object.keys(status).filter((name) => status[name] !== "up").join(""))
 
-describe("a fault befalls at most so many processes at once", () => {
-  it.each(["crashRecovery", "replacement", "pause", "crashStop"] as const)("%s", (fault) => {
+describe("atOnce", () => {
+  it.each(["crashRecovery", "replacement", "pause", "crashStop"] as const)("limits the processes concurrently affected by %s", (fault) => {
     const model = (atOnce: number) => three({ [fault]: { total: "unbounded", atOnce } })
     expect(away(model(0))).toEqual([""])
     expect(away(model(1))).toEqual(["", "a", "b", "c"])
     expect(away(model(2))).toEqual(["", "a", "ab", "ac", "b", "bc", "c"])
     expect(away(model(3))).toEqual(away(three({ [fault]: "unbounded" })))
-    // The sizes of the subsets: 1, 1 + 3, 1 + 3 + 3, 8.
+    // The number of subsets of up to 0, 1, 2 and 3 processes: 1, 1 + 3, 1 + 3 + 3, 8.
     expect([0, 1, 2, 3].map((atOnce) => distinct(model(atOnce)))).toEqual([1, 4, 7, 8])
   })
 
-  it("whether it comes alone or in the middle of a step", () => {
+  it("also limits mid-step crashes", () => {
     const model = of(busy)({ crashRecovery: { total: "unbounded", atOnce: 1 } })
     expect(steps(model)).toContain("a.askAndCrash")
     expect(away(model)).toEqual(["", "a", "b", "c"])
   })
 
-  it("among those that it concerns", () => {
+  it("applies to the processes listed in `of`", () => {
     expect(away(three({ pause: { total: "unbounded", of: ["a", "b"], atOnce: 1 } }))).toEqual(["", "a", "b"])
   })
 
-  it("and counts no other fault", () => {
+  it("counts each fault separately", () => {
     const model = three({
       crashRecovery: { total: "unbounded", of: ["a", "b"], atOnce: 1 },
       pause: { total: "unbounded", of: ["c"], atOnce: 1 },
@@ -63,7 +63,7 @@ describe("a fault befalls at most so many processes at once", () => {
     expect(away(model)).toEqual(["", "a", "ac", "b", "bc", "c"])
   })
 
-  it("in a group; who is in none is not counted, who is in several is counted in each", () => {
+  it("counts a process in each of its groups, and does not limit one without a group", () => {
     const model = (...groups: ReadonlyArray<{ of: ReadonlyArray<string>; atOnce: number }>) =>
       three({ crashRecovery: { total: "unbounded", groups } })
     expect(away(model({ of: ["a", "b"], atOnce: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
@@ -71,7 +71,7 @@ describe("a fault befalls at most so many processes at once", () => {
     expect(away(model({ of: ["a", "b"], atOnce: 0 }))).toEqual(["", "c"])
   })
 
-  it("in all and in a group", () => {
+  it("combines system-wide and group limits", () => {
     const groups = [{ of: ["a", "b"], atOnce: 1 }]
     expect(away(three({ crashRecovery: { total: "unbounded", atOnce: 2, groups } }))).toEqual([
       "",
@@ -85,17 +85,17 @@ describe("a fault befalls at most so many processes at once", () => {
   })
 })
 
-describe("refused is", () => {
+describe("a fault budget rejects", () => {
   const names = ["a", "b", "c"]
 
-  it.each([-1, 0.5, Number.NaN, Infinity])("a number that is no natural one: %s", (atOnce) => {
+  it.each([-1, 0.5, Number.NaN, Infinity])("an atOnce of %s", (atOnce) => {
     expect(() => plan({ pause: { total: 1, atOnce } }, names)).toThrow(InvalidBudget)
     expect(() => three({ crashStop: { total: 1, groups: [{ of: ["a"], atOnce }] } })).toThrow(
       /budget for atOnce of crashStop is/,
     )
   })
 
-  it("more at once than there are", () => {
+  it("an atOnce above the number of affected processes", () => {
     expect(() => three({ crashRecovery: { total: 1, atOnce: 4 } })).toThrow(
       new InvalidDefinition({
         reason: "atOnce is 4, but crashRecovery applies only to: a, b, c; use at most 3",
@@ -110,14 +110,14 @@ describe("refused is", () => {
     expect(() => three({ pause: { total: 0, atOnce: 4 } })).toThrow(InvalidDefinition)
   })
 
-  it("a process that does not exist", () => {
+  it("an unknown process", () => {
     const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], atOnce: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
     expect(unknown).toThrow("the faults of the system: unknown process d; expected one of: a, b, c")
     expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/unknown process d/)
   })
 
-  it("what is misspelt", () => {
+  it("a misspelt key", () => {
     expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
     const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; atOnce: number }
     expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/unknown key most in a group of pause/)

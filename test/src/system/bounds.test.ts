@@ -5,7 +5,7 @@ import { type Clock, ignore, machine, type Model, named, system, unordered } fro
 
 const Message = Schema.TaggedUnion({ Ask: {}, Answer: {} })
 
-/** A client that asks a server over a lossy network, so many times. */
+/** A server, and a client that sends it up to `most` requests. */
 const asking = ({ isTold = true, most = Infinity }: { readonly isTold?: boolean; readonly most?: number } = {}) => {
   const { next, process, send, setTimer } = machine({
     volatile: { asked: Schema.Literals([1, 2]), answered: Schema.Boolean },
@@ -43,25 +43,25 @@ const leftOpen = (bound: string) => [
   `answered is undecided: ${bound} cuts off a behaviour that could still satisfy it`,
 ]
 
-describe("a behaviour that only a bound of the model ends leaves open what it has not done, and the bound is named", () => {
+describe("a behaviour cut off by a bound", () => {
   const lossy = unordered({ loss: "unbounded", duplication: "unbounded" })
 
-  it("which is the budget of a process that says so", () => {
+  it("leaves liveness undecided if a process reports that its budget is exhausted", () => {
     const limited = (isTold: boolean) => {
       const { eventually, model } = system({ name: "asking", processes: asking({ isTold, most: 2 }), network: lossy })
       return found(model({ answered: eventually((s) => s.answered.client) }))
     }
     expect(limited(true)).toEqual(leftOpen("the budget of client"))
-    // Who gives up for good breaks the promise.
+    // Without `exhausted`, giving up violates the property.
     expect(limited(false)).toEqual(["violated"])
   })
 
-  it("which is no way out of a deadlock", () => {
+  it("is still a deadlock if the bound is a process's budget", () => {
     const { deadlockFree, model } = system({ name: "asking", processes: asking({ most: 2 }), network: lossy })
     expect(found(model({ answered: deadlockFree((s) => s.answered.client) }))).toEqual(["violated"])
   })
 
-  it("which is the horizon of the clock, also while messages go round and no time passes", () => {
+  it("leaves liveness undecided at the clock's horizon, even while messages circulate", () => {
     const timed = (clock: Clock, isBusy: boolean) => {
       const talking = machine({ messages: Message })
       const talk = (to: string, begins: boolean) =>
@@ -94,7 +94,7 @@ describe("a behaviour that only a bound of the model ends leaves open what it ha
     expect(timed({ horizon: 2 }, true)).toEqual(leftOpen("the horizon of the clock"))
   })
 
-  it("which is the constraint", () => {
+  it("leaves liveness undecided at the state constraint", () => {
     const { eventually, model } = system({ name: "asking", processes: asking(), network: unordered() })
     const few = model({ answered: eventually((s) => s.answered.client) }, (s) => s.network.size < 2)
     expect(found(few)).toEqual(leftOpen("the constraint"))

@@ -43,8 +43,8 @@ const once = (...of: NonNullable<LinkBudget["of"]>): LinkBudget => ({ total: 1, 
 const breaking = (...of: NonNullable<LinkBudget["of"]>) => star(connections({ disconnects: once(...of) }))
 const stepsOf = (model: Model<any>, action: string) => steps(model).filter((step) => step.startsWith(`${action}(`))
 
-describe("a fault of some links", () => {
-  it("cuts only those, in the given direction", () => {
+describe("a fault restricted to some links", () => {
+  it("cuts only those links, in the given direction", () => {
     for (const network of [unordered, fifo, connections]) {
       expect(stepsOf(star(network({ links: once([["c1", "c2"], "db"], ["db", "c3"]) })).model(), "cutLink"))
         .toEqual(["cutLink(c1 → db)", "cutLink(c2 → db)", "cutLink(db → c3)"])

@@ -15,7 +15,7 @@ import { distinct, seen, steps } from "../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
 
-/** Notes when its timer, set for 2 ticks, fires, on its own clock. */
+/** Sets a timer for 2 ticks, and records the local time at which it fires. */
 const sleep = machine({ volatile: { woke: Schema.NullOr(Schema.Int) }, messages: Note, timers: ["wake"] })
 const sleeper = sleep.process({
   initial: { woke: null },
@@ -42,7 +42,7 @@ describe("a clock", () => {
     expect(steps(ticking)).toEqual(["tick"])
   })
 
-  it("does not pass the moment when a timer is due, nor does the timer fire before", () => {
+  it("fires a timer exactly when it is due", () => {
     expect(seen(sleeping({ horizon: 4 }), look)).toEqual([
       "0: asleep",
       "1: asleep",
@@ -53,7 +53,7 @@ describe("a clock", () => {
     ])
   })
 
-  it("goes on while the process is paused, so that it wakes late", () => {
+  it("advances while a process is paused, so its timer fires late", () => {
     expect(seen(sleeping({ horizon: 4 }, { pause: 1 }), look)).toEqual([
       "0: asleep",
       "1: asleep",
@@ -69,7 +69,7 @@ describe("a clock", () => {
     ])
   })
 
-  it("does not wait for who has crashed", () => {
+  it("does not wait for the timers of a crashed process", () => {
     const times = (faults: Faults) => seen(sleeping({ horizon: 4 }, faults), look)
     expect(times({ crashStop: 1 })).toContain("4: asleep")
     expect(times({ crashRecovery: 1 })).toContain("4: asleep")
@@ -102,10 +102,10 @@ describe("a clock", () => {
     expect(seen(sleeping({ horizon: 2, skew: 1, jumps: { total: 1, by: [1] } }), look)).toContain("2: 3")
   })
 
-  it("jumps by what it may, so many times", () => {
+  it("jumps by the given amounts, within its budget", () => {
     const jumping = sleeping({ horizon: 2, jumps: { total: 1, by: [5, -3] } })
     expect(seen(jumping, (s) => `${s.offset.p} ${s.left.jumps}`)).toEqual(["-3 0", "0 1", "5 0"])
-    // Far ahead, it wakes at once; far behind, not before the horizon.
+    // After a forward jump the timer fires immediately; after a backward one, not before the horizon.
     expect(seen(jumping, look)).toEqual([
       "0: 5",
       "0: asleep",
@@ -137,7 +137,7 @@ describe("a timer", () => {
     timers: { t: (state) => next({ ...state, fired: state.fired + 1 }) },
   })
 
-  it("that is set anew replaces the one of its name", () => {
+  it("replaces a pending timer of the same name", () => {
     const model = system({
       name: "renewing",
       processes: [named("p", renewing)],
@@ -148,7 +148,7 @@ describe("a timer", () => {
     expect(timers).toEqual(["0: 1", "1: ", "1: 1", "1: 2", "2: ", "2: 2", "2: 3", "3: ", "3: 3", "3: 4"])
   })
 
-  it("may fire whenever it is set, where there is no clock", () => {
+  it("may fire at any time in a system without a clock", () => {
     const model = system({ name: "renewing", processes: [named("p", renewing)], network: unordered() }).model()
     expect(seen(model, (s) => `${s.state.p.renewed} ${s.state.p.fired} ${s.timers.length}`)).toEqual([
       "false 0 1",
@@ -161,7 +161,7 @@ describe("a timer", () => {
   })
 })
 
-describe("who looks at its clock before its timers fire", () => {
+describe("isDue", () => {
   const Seen = Schema.Literals(["nothing", "not due", "due"])
   const watch = machine({ volatile: { seen: Seen }, messages: Note, timers: ["end"] })
   const watching = watch.process({
@@ -182,13 +182,13 @@ describe("who looks at its clock before its timers fire", () => {
       (s) => `${s.state.p.seen}, ${s.timers.length === 0 ? "fired" : s.status.p}`,
     ))
 
-  it.each([[{}], [{ late: 1 }], [{ horizon: 2 }]])("sees that one is due, until it has fired: %j", (clock) => {
+  it.each([[{}], [{ late: 1 }], [{ horizon: 2 }]])("is true from a timer's deadline until it fires: %j", (clock) => {
     expect(looks(clock)).toContain("due, up")
     expect(looks(clock)).toContain("not due, up")
     expect(looks(clock)).toContain("not due, fired")
   })
 
-  it("sees none that is due where there is no clock", () => {
+  it("is always false without a clock", () => {
     expect([...looks()].filter((look) => look.startsWith("due"))).toEqual([])
   })
 })
@@ -203,7 +203,7 @@ describe("a rate", () => {
   const running = (clock: Clock, faults: Faults = {}) =>
     system({ name: "running", processes: [named("p", long)], network: unordered(), faults, clock }).model()
 
-  it("lets a local clock go on by so many ticks each time, and never back", () => {
+  it("advances a local clock by min to max ticks per global tick", () => {
     const model = running({ horizon: 2, rate: { min: 1, max: 3 } })
     expect(steps(model).filter((step) => step.startsWith("tick"))).toEqual([
       "tick(by: {p: 1})",
@@ -223,7 +223,7 @@ describe("a rate", () => {
     ])
   })
 
-  it("that is always the same is no choice", () => {
+  it("gives tick no parameter if min equals max", () => {
     const model = running({ horizon: 3, rate: { min: 2, max: 2 } })
     expect(steps(model).filter((step) => step.startsWith("tick"))).toEqual(["tick"])
     expect(seen(model, look)).toEqual(["0: asleep", "1: asleep", "2: 4", "2: asleep", "3: 4"])
@@ -240,7 +240,7 @@ describe("a rate", () => {
 })
 
 describe("a timer that may be late", () => {
-  it("fires when it is due or so many ticks later, and time waits for it then", () => {
+  it("fires at most `late` ticks after its deadline", () => {
     expect(seen(sleeping({ horizon: 5, late: 2 }), look)).toEqual([
       "0: asleep",
       "1: asleep",
@@ -259,7 +259,7 @@ describe("a timer that may be late", () => {
     ])
   })
 
-  it("is late by ticks of the clock of its process", () => {
+  it("measures its lateness in local ticks", () => {
     const woken = seen(sleeping({ horizon: 3, late: 2, rate: { min: 2, max: 2 } }), look)
     expect(woken).toEqual(["0: asleep", "1: 2", "1: asleep", "2: 2", "2: 4", "2: asleep", "3: 2", "3: 4"])
   })
@@ -283,26 +283,26 @@ describe("time without a horizon", () => {
     }).model()
   const due = (s: any): string => s.timers.map(({ at, process }: any) => `${process} in ${at}`).toSorted().join(", ")
 
-  it("has finitely many states: of timers, how long until they are due", () => {
+  it("has finitely many states, since timers store their remaining ticks", () => {
     const model = blinking({})
     expect(steps(model)).toEqual(["tick", "timeout(p.turn@0)", "timeout(q.turn@0)"])
-    // All is as before after 12 ticks. At 2 of them both are due, in 4 states; at 6 one is, in 2 states; at the others none.
+    // The period is 12 ticks: 2 with both timers due (4 states each), 6 with one due (2 states each), and 4 with none.
     expect(distinct(model)).toBe(2 * 4 + 6 * 2 + 4)
   })
 
-  it("has clocks that nobody can read", () => {
+  it("cannot be read by processes", () => {
     expect(Object.keys(blinking({}).variables)).not.toContain("clock")
     expect(() => distinct(sleeping({}))).toThrow(/the clock has no horizon; add one/)
   })
 
-  it("counts a timer that is overdue by as much as it may be late, however long its process was paused", () => {
+  it("caps how overdue a paused process's timer is at `late`", () => {
     expect(seen(blinking({ late: 1 }, { pause: { total: 1, of: ["p"] } }), due).filter((due) => due.includes("p in -")))
       .toEqual(["p in -1, q in -1", "p in -1, q in 0", "p in -1, q in 1", "p in -1, q in 2"])
   })
 })
 
-describe("a clock cannot be", () => {
-  it.each([-1, 0.5, Number.NaN, Infinity])("of %s ticks", (ticks) => {
+describe("a clock rejects", () => {
+  it.each([-1, 0.5, Number.NaN, Infinity])("%s as a number of ticks", (ticks) => {
     expect(() => clock({ horizon: ticks })).toThrow(
       /the horizon of a clock is .*; expected a whole number of ticks, 0 or/,
     )

@@ -27,12 +27,12 @@ import {
 import { models, replay } from "../../replay.ts"
 import { capturedWarnings } from "../../warnings.ts"
 
-/** What is larger takes too long. */
+/** Larger systems take too long to check. */
 const MOST_STATES = 500
 
 type Behaviour = SystemDescription["behaviours"][number]
 
-/** What a process does, with other commands: those of which the function makes nothing are left out. */
+/** Maps the commands of a behaviour, and drops those that map to undefined. */
 const commanding = (behaviour: Behaviour, change: (command: any) => object | undefined): Behaviour =>
   JSON.parse(
     JSON.stringify(behaviour, (key, value) =>
@@ -41,7 +41,7 @@ const commanding = (behaviour: Behaviour, change: (command: any) => object | und
         : value),
   )
 
-/** Nobody sends to himself, which a role cannot. */
+/** Redirects or drops messages to oneself, which a role cannot send. */
 const toOthers = (description: SystemDescription): SystemDescription => ({
   ...description,
   behaviours: description.behaviours.map((behaviour, self, { length }) =>
@@ -55,7 +55,7 @@ const toOthers = (description: SystemDescription): SystemDescription => ({
 })
 
 describe("a system that is the only subsystem of another", () => {
-  it("has the same states, steps and verdicts, by other names", () => {
+  it("has the same states, steps and verdicts, up to renaming", () => {
     fc.assert(
       fc.property(systemDescription, (description) => {
         const { definition } = systemOf(description)
@@ -74,7 +74,7 @@ describe("a system that is the only subsystem of another", () => {
     )
   })
 
-  it("has them too where each of its processes is a role that somebody plays", () => {
+  it("has the same states and steps if outer processes play all its processes", () => {
     fc.assert(
       fc.property(systemDescription, (described) => {
         const description = { ...described, recorded: null, ghosts: {} }
@@ -100,11 +100,11 @@ describe("a system that is the only subsystem of another", () => {
   })
 })
 
-/** Two processes: a role that hears from itself alone is not told apart from another one. */
+/** Exactly two processes: roles that receive only from their own process would have ambiguous messages. */
 const pairOf = ({ behaviours: [one, other = one] }: SystemDescription) => [one, other] as ReadonlyArray<Behaviour>
 
-describe("two subsystems that have nothing to do with each other", () => {
-  /** Nothing that they would share: budgets of the network, a time, a detector, what was replied. */
+describe("two independent subsystems", () => {
+  /** Systems without anything that subsystems would share: network budgets, clock, detector or replies. */
   const independent = systemDescription.map((description): SystemDescription => ({
     ...toOthers({
       ...description,
@@ -124,7 +124,7 @@ describe("two subsystems that have nothing to do with each other", () => {
     return { depth, distinct }
   }
 
-  it("have as many states as the one has times the other, each with faults of its own", () => {
+  it("have the product of their state spaces, each with its own faults", () => {
     fc.assert(
       fc.property(independent, independent, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
@@ -144,7 +144,7 @@ describe("two subsystems that have nothing to do with each other", () => {
     )
   })
 
-  it("have as many where one process plays a role in each, and is spared by faults", () => {
+  it("have the product of their state spaces if one fault-free process plays a role in each", () => {
     const spared = independent.map((description): SystemDescription => ({
       ...description,
       faults: { crashStop: 0, crashRecovery: 0, replacement: 0, pause: 0 },
@@ -172,7 +172,10 @@ describe("two subsystems that have nothing to do with each other", () => {
 
 describe("a process whose roles have wires between them", () => {
   type Role = "a" | "b"
-  /** The same process, written by hand: when the one says that it is done, the other goes on, which may tell the first a number. */
+  /**
+   * A direct implementation of the wired process. The reply "done" of `a` triggers `b.go`, and a numeric reply of `b`
+   * triggers `a.put`.
+   */
   const byHand = (roles: { readonly [role in Role]: AnyProcess }): AnyProcess => {
     const step = (state: any, role: Role, reaction: Reaction<any>): Reaction<any> => {
       if (reaction._tag !== "Next") return reaction
@@ -232,7 +235,7 @@ describe("a process whose roles have wires between them", () => {
     }
   }
 
-  it("does what the same process does that is written by hand", () => {
+  it("behaves like a direct implementation", () => {
     // The handwritten process discards the replies that it passes on.
     capturedWarnings()
     const chatty = systemDescription.map((description): SystemDescription => ({
@@ -241,7 +244,7 @@ describe("a process whose roles have wires between them", () => {
         behaviours: pairOf(description).map((behaviour) => ({
           ...behaviour,
           onClosed: undefined,
-          // What is told at the start has no wire.
+          // Replies on start cannot be wired.
           starts: { ...behaviour.starts, commands: behaviour.starts.commands.filter(({ kind }) => kind === "set") },
         })),
       }),
@@ -315,7 +318,7 @@ describe("a process that plays several roles", () => {
   const told = (message: typeof Told.Type, from = "ann", state = clerk.start.state) =>
     react("clerk", clerk, state, { _tag: "Message", message }, { now: 0, from })
 
-  it("does in one step what follows in other roles from what one replies", () => {
+  it("runs the inputs that a reply triggers in the same step", () => {
     expect(told({ _tag: "Order", price: 2 })).toEqual({
       _tag: "Next",
       state: { "taker.taken": 1, "payer.charged": 2 },
@@ -326,7 +329,7 @@ describe("a process that plays several roles", () => {
     })
   })
 
-  it("drops a reply that is an input which a role ignores, and tells the environment what is none", () => {
+  it("drops a reply whose wired input is ignored, and passes an unwired reply to the environment", () => {
     const spent = { "taker.taken": 0, "payer.charged": 3 }
     expect(told({ _tag: "Order", price: 2 }, "ann", spent)).toEqual({
       _tag: "Next",
@@ -336,7 +339,7 @@ describe("a process that plays several roles", () => {
     expect(told({ _tag: "Order", price: 0 })).toMatchObject({ commands: [{ _tag: "SendReply", value: { price: 0 } }] })
   })
 
-  it("names fields, timers and inputs after the roles, and leaves the environment the inputs without a wire", () => {
+  it("prefixes fields, timers and inputs with the role name, and exposes only unwired inputs", () => {
     expect(clerk.start).toEqual({
       _tag: "Next",
       state: { "taker.taken": 0, "payer.charged": 0 },
@@ -354,7 +357,7 @@ describe("a process that plays several roles", () => {
       .toMatchObject({ state: { "taker.taken": -1 } })
   })
 
-  it("hears only in those roles that have the sender as a peer", () => {
+  it("routes a message to the role that has the sender as a peer", () => {
     expect(told({ _tag: "Paid" }, "bank")).toMatchObject({ commands: [{ _tag: "SendReply", value: "paid" }] })
     expect(() => told({ _tag: "Paid" }, "ann")).toThrow(
       "the process ann sends Paid to a process in which only the role payer handles it, and only from other peers",
@@ -365,7 +368,7 @@ describe("a process that plays several roles", () => {
     )
   })
 
-  it("refuses wires that lead nowhere, come from nobody, run in a circle or begin before all is there", () => {
+  it("rejects wires with unknown ends, wrong arguments, cycles or replies on start", () => {
     const wired = (wires: object) => () => composedProcess({ taker, payer }, wires as {})
     expect(wired({ "payr.charge": {} })).toThrow(
       "a wire leads to payr.charge, but there is no role payr; expected one of: taker, payer",
@@ -416,7 +419,7 @@ describe("a subsystem", () => {
   const whole = (other: object, subsystems = [subsystem("x", definition)]) => () =>
     composedSystem({ name: "whole", subsystems, network: unordered(), ...other })
 
-  it("has processes that know each other by the names that they have inside, and are heard by nobody else", () => {
+  it("translates inner process names, and rejects messages from outside", () => {
     const { processes: [a] } = subsystem("x", definition)
     expect(a?.name).toBe("x.a")
     expect(a?.process.start.commands[0]).toEqual({ _tag: "Send", to: "x.b", message: { _tag: "Ping" } })
@@ -425,12 +428,12 @@ describe("a subsystem", () => {
     )
   })
 
-  it("is refused where somebody plays a process that is not there, or two", () => {
+  it("rejects a player for an unknown process, and one player for two processes", () => {
     expect(() => subsystem("x", definition, { c: "clerk" })).toThrow("the players of x: unknown process c")
     expect(() => subsystem("x", definition, { a: "clerk", b: "clerk" })).toThrow("clerk plays two processes of x")
   })
 
-  it("is refused by a whole that promises less than it was made for", () => {
+  it("cannot be embedded in a system with weaker guarantees than it assumes", () => {
     const made = (other: object) => [subsystem("x", system({ ...given, ...other }).definition)] as any
     expect(whole({ network: unordered({ loss: 1 }) })).toThrow(
       "the subsystem x assumes a network with loss: 0, but the composed system's has 1; use the same in both",
@@ -459,7 +462,7 @@ describe("a subsystem", () => {
       )
   })
 
-  it("keeps its own budgets of faults, and those of the whole bound them too", () => {
+  it("is limited by its own fault budgets and by those of the composed system", () => {
     const frail = system({ ...given, faults: { crashStop: 1 } }).definition
     const subsystems = [subsystem("x", frail), subsystem("y", frail)]
     const most = (faults: object) => {

@@ -1,4 +1,4 @@
-/** Connections: in order until they break, and then all that is on its way is gone. */
+/** Connections deliver in order until they break, which drops everything in flight. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
@@ -26,7 +26,7 @@ const { input, next, process, send } = machine({ volatile: { got: Schema.String 
 type Behaviour = Parameters<typeof process>[0]
 
 const item = (n: number) => send("b", Item.make({ n }))
-/** Sends these at the start, and one when it is asked to, up to 3. */
+/** Sends these items on start. */
 const sender = (items: ReadonlyArray<number>, behaviour: Partial<Behaviour> = {}) =>
   process({ initial: { got: "" }, start: (state) => next(state, items.map(item)), ...behaviour })
 const receiver = (behaviour: Partial<Behaviour> = {}) =>
@@ -54,13 +54,13 @@ const toB = (s: any): string => s.channels["a → b"].map(({ n }: any) => n).joi
 const open = (s: any): string => s.broken.map(({ from, to }: any) => `${from}${to}`).toSorted().join(" ")
 
 describe("a connection", () => {
-  it("keeps the order, and loses and duplicates nothing, as fifo", () => {
+  it("delivers reliably and in order, like fifo", () => {
     const got = (network: Network) => seen(two(network, {}, sender([1, 2])), (s) => `${s.state.b.got} ${toB(s)}`)
     expect(got(connections())).toEqual(got(fifo()))
     expect(steps(two(connections(), {}, sender([1, 2])))).toEqual(["deliver(a → b)"])
   })
 
-  it.each(["crashStop", "crashRecovery", "replacement"] as const)("is gone when an end crashes: %s", (fault) => {
+  it.each(["crashStop", "crashRecovery", "replacement"] as const)("drops its messages when an end crashes: %s", (fault) => {
     for (const faults of [a(fault), b(fault)]) {
       const model = two(connections(), faults, sender([1, 2]))
       const isGone = ({ status }: any) => status.a !== "up" || status.b !== "up"
@@ -69,20 +69,20 @@ describe("a connection", () => {
     }
   })
 
-  it("stays while an end is paused", () => {
+  it("stays open while an end is paused", () => {
     const model = two(connections(), b("pause"), sender([1, 2]))
     expect(seen(model, (s) => s.status.b === "paused" ? toB(s) : "")).toEqual(["", "12", "2"])
     expect(seen(model, open)).toEqual([""])
   })
 
-  it("delivers across no crash, as fifo does", () => {
+  it("delivers nothing across a crash, unlike fifo", () => {
     const got = (network: Network) =>
       seen(two(network, b("crashRecovery"), sender([1, 2])), (s) => s.left.crashRecovery === 0 ? s.state.b.got : "")
     expect(got(fifo())).toEqual(["", "1", "12", "2"])
     expect(got(connections())).toEqual([""])
   })
 
-  it("breaks with a budget, and all that is on its way either way is gone", () => {
+  it("breaks within its budget, and drops the messages in flight", () => {
     const model = two(connections({ disconnects: 1 }), {}, sender([1, 2]))
     expect(seen(model, (s) => s.left.disconnects === 0 ? `${toB(s)}|${s.state.b.got}|${open(s)}` : "")).toEqual([
       "",
@@ -91,64 +91,64 @@ describe("a connection", () => {
     expect(steps(model)).toContain("disconnect(ends: [a, b])")
   })
 
-  it("does not break between those who are not there", () => {
+  it("cannot be disconnected while an end is down", () => {
     const model = two(connections({ disconnects: 1 }), b("crashRecovery"), sender([1]))
     expect(enabledWhere(model, ({ status }) => status.b === "down")).toEqual(["closed", "restart"])
   })
 })
 
-describe("an end that is left", () => {
-  it("loses what it sends until it has noticed, and not afterwards", () => {
+describe("the surviving end of a broken connection", () => {
+  it("loses the messages that it sends until it notices the break", () => {
     const model = two(connections({ disconnects: 1 }), {}, sender([], asks(1)))
     const sent = (s: any) =>
       s.left.disconnects === 0 && s.state.a.got === "asked" && s.state.b.got === "" && open(s) === ""
     expect(seen(model, (s) => sent(s) ? toB(s) : "none")).toEqual(["", "1", "none"])
   })
 
-  it("notices before it hears over the next connection", () => {
+  it("notices the break before it receives over the next connection", () => {
     const model = two(connections({ disconnects: 1 }), {}, sender([], asks(1)))
     const waits = (s: any) => toB(s) === "1" && open(s) === "ba"
     expect(enabledWhere(model, waits)).toEqual(["closed"])
   })
 
-  it("reacts by closed, to whom it has lost", () => {
+  it("runs `closed` with the name of the peer", () => {
     const model = two(connections(), b("crashRecovery"), sender([1], notices))
     expect(seen(model, (s) => s.state.a.got)).toEqual(["", "-b"])
-    // Who crashes has forgotten its connections, so it notices nothing.
+    // A crashed process has forgotten its connections, so it notices nothing.
     expect(seen(model, (s) => open(s))).toEqual(["", "ab"])
     expect(steps(model)).toContain("closed(a → b)")
   })
 
-  it("may ignore it, and may have no handler: then it has noticed all the same", () => {
+  it("notices the break even if `closed` is missing or ignores it", () => {
     for (const closed of [{}, { closed: () => ignore }]) {
       const model = two(connections({ disconnects: 1 }), {}, sender([1], closed))
       expect(seen(model, (s) => `${s.left.disconnects} ${open(s)}`)).toEqual(["0 ", "0 ab", "0 ab ba", "0 ba", "1 "])
     }
   })
 
-  it("may send what was lost once more, over the next connection", () => {
+  it("may resend lost messages over the next connection", () => {
     const again = { closed: (state: any) => state.got === "" ? next({ got: "again" }, item(1), item(2)) : ignore }
     const model = two(connections({ disconnects: 1 }), {}, sender([1, 2], again))
     expect(seen(model, (s) => s.state.b.got)).toEqual(["", "1", "11", "112", "12", "121"])
   })
 
-  it("learns that nobody is there when it sends, again and again", () => {
+  it("gets another `closed` each time it sends to a peer that is down", () => {
     const retries = { closed: (state: any) => next(state, item(1)) }
     const model = two(connections(), b("crashRecovery"), sender([1], retries))
-    // While b is down, what is sent is gone and the end is broken again; when it is up, it arrives.
+    // While b is down, each send is lost and breaks the end again. Once b is up, the message arrives.
     expect(enabledWhere(model, (s) => s.status.b === "down")).toEqual(["closed", "restart"])
     expect(seen(model, (s) => s.status.b === "down" ? `${toB(s)}${open(s)}` : "")).toEqual(["", "ab"])
     expect(seen(model, (s) => s.left.crashRecovery === 0 ? s.state.b.got : "")).toContain("1")
   })
 
-  it("may crash in the middle of what it does about it", () => {
+  it("may crash in the middle of its `closed` handler", () => {
     const faults: Faults = { crashRecovery: { total: 1, of: ["a"] } }
     const model = two(connections({ disconnects: 1 }), faults, sender([], { closed: (state) => next(state, item(1)) }))
     expect(steps(model)).toContain("closedAndCrash(a → b)")
     expect(steps(two(connections({ disconnects: 1 }), faults, sender([])))).not.toContain("closedAndCrash(a → b)")
   })
 
-  it("is told nothing if it has crashed as well, and loses nothing when it restarts", () => {
+  it("forgets the break if it crashes too, and can send when it restarts", () => {
     const restarts = { restart: (state: any) => next(state, item(1)) }
     const both: Faults = { crashRecovery: { total: 2, each: 1 } }
     const model = two(connections(), both, sender([], restarts))
@@ -156,7 +156,7 @@ describe("an end that is left", () => {
     expect(seen(model, (s) => again(s) && open(s) === "" ? `${toB(s)}${s.state.b.got}` : "-")).toContain("1")
   })
 
-  it("sends to itself whatever happens, also when it restarts", () => {
+  it("can always send to itself, even while restarting", () => {
     const alone = process({
       initial: { got: "" },
       restart: (state) => next(state, send("a", Item.make({ n: 7 }))),
@@ -171,7 +171,7 @@ describe("an end that is left", () => {
     expect(seen(model, (s) => s.state.a.got)).toEqual(["", "7"])
   })
 
-  it("is drawn where it notices", () => {
+  it("gets a note in the sequence diagram when it notices the break", () => {
     const model = two(connections(), b("crashRecovery"), sender([1], notices))
     const never: Property = {
       kind: "always",
@@ -187,7 +187,7 @@ describe("an end that is left", () => {
   })
 })
 
-describe("a log that is sent entry by entry, and kept on a disk,", () => {
+describe("log shipping to a backup that crashes", () => {
   const Entry = Schema.TaggedStruct("Entry", { n: Schema.Int })
   const primaries = machine({ volatile: { sent: Schema.Int }, messages: Entry })
   const primary = primaries.process({
@@ -219,14 +219,14 @@ describe("a log that is sent entry by entry, and kept on a disk,", () => {
     return [prefix?.verdict, prefix?.trace && prefix.trace.steps.length - 1]
   }
 
-  it("has no gap on fifo, and has one over connections", () => {
+  it("leaves no gap over fifo, but can leave one over connections", () => {
     expect(found(fifo())).toEqual(["holds", undefined])
     // The first entry is sent, the backup crashes and restarts, the primary notices, the second is sent and arrives.
     expect(found(connections())).toEqual(["violated", 6])
   })
 })
 
-it("closes without a word to a process whose peer the other end is not", () => {
+it("does not run `closed` if the other end is not a declared peer", () => {
   const hearing = (peers: ReadonlyArray<string>) => {
     const { next, process } = machine({ volatile: { heard: Schema.Boolean }, messages: Schema.Never, peers })
     const model = system({
@@ -243,20 +243,20 @@ it("closes without a word to a process whose peer the other end is not", () => {
   expect(hearing(["c"])).toEqual(["false"])
 })
 
-describe("refused is", () => {
+describe("validation rejects", () => {
   it.each([-1, 1.5, Number.NaN, "one"])("a budget of %s disconnects", (disconnects: any) => {
     expect(() => connections({ disconnects })).toThrow(InvalidBudget)
     expect(() => connections({ disconnects })).toThrow(/budget for disconnects is/)
   })
 
-  it("what no connection does, and what only a connection does", () => {
+  it("loss and duplication on connections, and disconnects on fifo", () => {
     expect(() => connections({ loss: 1 } as {})).toThrow(InvalidDefinition)
     expect(() => connections({ loss: 1 } as {})).toThrow(/unknown key loss in a network/)
     expect(() => connections({ duplication: 1 } as {})).toThrow(/unknown key duplication/)
     expect(() => fifo({ disconnects: 1 } as {})).toThrow(/unknown key disconnects/)
   })
 
-  it("to defer, and to throw, when a connection is closed", () => {
+  it("a `closed` handler that defers or throws", () => {
     const model = (closed: () => never | typeof defer) => () =>
       two(connections({ disconnects: 1 }), {}, sender([], { closed }))
     expect(model(() => defer)).toThrow(/only messages can be deferred/)

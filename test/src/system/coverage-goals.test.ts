@@ -6,7 +6,7 @@ import { ignore, machine, named, system, unordered } from "../../../src/index.ts
 const Run = Schema.TaggedStruct("Run", {})
 const Stop = Schema.TaggedStruct("Stop", {})
 
-/** Runs when it is told to, and hears of nothing else. */
+/** A worker that only handles `Run` and `Stop`. */
 const machineOfWorker = machine({ volatile: { runs: Schema.Boolean }, messages: Schema.Union([Run, Stop]) })
 const worker = machineOfWorker.process({
   initial: { runs: false },
@@ -38,7 +38,7 @@ const vacuous = (processes: Parameters<typeof system>[0]["processes"]) =>
     ?.map(({ kind, name, reason }) => [kind, name, reason].join(": "))
 
 describe("the milestones of a system", () => {
-  it("are what handlers, timers, inputs and processes never did", () => {
+  it("report the handlers, timers, inputs and processes that were never exercised", () => {
     expect(vacuous([named("d", dispatcher("w1")), named("w1", worker), named("w2", worker)])).toEqual([
       "action: d.recall: it was never enabled",
       "milestone: Stop is sent: no process ever sent it",
@@ -52,7 +52,7 @@ describe("the milestones of a system", () => {
     ])
   })
 
-  it("count what is sent at the start as sent", () => {
+  it("count messages sent on start", () => {
     const { next, process, send } = machine({ messages: Run })
     const eager = process({
       initial: {},

@@ -1,4 +1,4 @@
-/** Delays with bounds: when a message may arrive, and when time waits until it has. */
+/** Bounded delays: when a message may be delivered, and when it blocks the clock. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
@@ -20,7 +20,7 @@ import { enabledWhere, seen } from "../explored.ts"
 
 const Ping = Schema.TaggedStruct("Ping", {})
 
-/** The sender has a clock in its state, which ends at 4: what a timer counts that it sets each tick. */
+/** The sender counts ticks up to 4 in its state, with a timer that fires on each tick. */
 const sending = machine({ volatile: { time: Schema.Int }, messages: Ping, timers: ["second"] })
 const sender = sending.process({
   initial: { time: 0 },
@@ -48,12 +48,12 @@ const sent = (network: AnyNetwork, { faults = {}, receiver: to = takes }: {
     clock: {},
   }).model()
 
-/** What the sender's clock shows where the message has not arrived. */
+/** The sender's tick counts at which the message can be in flight. */
 const onItsWayAt = (model: Model<any>): ReadonlyArray<string> => {
   const isOnItsWay = (s: any) => s.network === undefined ? s.channels["a → b"].length > 0 : s.network.length > 0
   return seen(model, (s) => isOnItsWay(s) ? s.state.a.time : "").filter((time) => time !== "")
 }
-/** What it shows when the message can arrive. */
+/** The sender's tick counts at which the message can be delivered. */
 const arrivesAt = (model: Model<any>): ReadonlyArray<number> =>
   [0, 1, 2, 3, 4].filter((time) =>
     enabledWhere(model, (s) => s.state.a.time === time && s.timers.length > 0)
@@ -69,20 +69,20 @@ describe.each(
     ["connections", (options: typeof upToTwo) => connections(options)],
   ] as const,
 )("a message over %s", (_, network) => {
-  it("arrives after so many ticks at least and at most", () => {
+  it("is delivered between the minimum and the maximum delay", () => {
     const model = sent(network(upToTwo))
     expect(arrivesAt(model)).toEqual([0, 1, 2])
-    // At 0 and 1 while the tick has passed, and the sender has not noticed.
+    // The sender's count lags by one between a tick and its timeout, so delivery is possible at count 0.
     expect(onItsWayAt(model)).toEqual(["0", "1", "2"])
     expect(enabledWhere(model, (s) => s.state.a.time === 0 && s.timers[0]?.at === 1)).toEqual(["tick"])
   })
 
-  it("keeps its age while it is on its way", () => {
+  it("ages while it is in flight", () => {
     const ages = seen(sent(network(upToTwo)), (s) => (s.network ?? s.channels["a → b"]).map(({ age }: any) => age))
     expect(ages).toEqual(["", "0", "1", "2"])
   })
 
-  it("is not waited for by time while its receiver is paused or down, and is gone if that has stopped", () => {
+  it("does not block the clock while its receiver is paused or down, and is dropped if the receiver stops", () => {
     for (const fault of ["pause", "crashRecovery", "crashStop"] as const) {
       const model = sent(network(upToTwo), { faults: { [fault]: { total: 1, of: ["b"] } } })
       const late = fault === "crashStop" || (fault !== "pause" && network(upToTwo).order === "connections")
@@ -92,7 +92,7 @@ describe.each(
     }
   })
 
-  it("is as old as it may be, and no older", () => {
+  it("stops ageing at the maximum delay", () => {
     const model = sent(network(upToTwo), { faults: { pause: { total: 1, of: ["b"] } } })
     expect(seen(model, (s) => (s.network ?? s.channels["a → b"]).map(({ age }: any) => age))).toEqual([
       "",
@@ -102,27 +102,27 @@ describe.each(
     ])
   })
 
-  it("is not waited for while a link is cut", () => {
+  it("does not block the clock while its link is cut", () => {
     expect(onItsWayAt(sent({ ...network(upToTwo), links: 1 }))).toEqual(["0", "1", "2", "3", "4"])
     expect(onItsWayAt(sent({ ...network(upToTwo), partitions: 1 }))).toEqual(["0", "1", "2", "3", "4"])
   })
 
-  it("is not waited for while its receiver defers it", () => {
+  it("does not block the clock while its receiver defers it", () => {
     expect(onItsWayAt(sent(network(upToTwo), { receiver: receiver(() => defer) }))).toEqual(["0", "1", "2", "3", "4"])
   })
 
-  it("is waited for where it is ignored, and dropped", () => {
+  it("meets the maximum delay even if it is ignored and dropped", () => {
     expect(onItsWayAt(sent(network(upToTwo), { receiver: receiver(() => ignore) }))).toEqual(["0", "1", "2"])
   })
 })
 
 describe("a message", () => {
-  it("is not waited for where it is ignored, and kept", () => {
+  it("does not block the clock if it is ignored and kept", () => {
     const model = sent(unordered({ ...upToTwo, ignored: "kept" }), { receiver: receiver(() => ignore) })
     expect(onItsWayAt(model)).toEqual(["0", "1", "2", "3", "4"])
   })
 
-  it("that is duplicated arrives in time, too", () => {
+  it("meets the maximum delay with its duplicates too", () => {
     expect(onItsWayAt(sent(unordered({ ...upToTwo, duplication: 2 })))).toEqual([
       "0",
       "1",
@@ -130,8 +130,8 @@ describe("a message", () => {
     ])
   })
 
-  it("is not waited for where the receiver has not noticed that its connection is closed", () => {
-    // Broken at the start, when the sender has noticed and sends once more.
+  it("does not block the clock until its receiver has noticed the closed connection", () => {
+    // This sender sends only after it has noticed a broken connection.
     const again = sending.process({
       initial: { time: 0 },
       start: (state) => sending.next(state, sending.setTimer("second", 1)),
@@ -155,8 +155,8 @@ describe("a message", () => {
   })
 })
 
-describe("a delay cannot be", () => {
-  it.each([0, -1, 0.5, Number.NaN, Infinity])("of %s ticks", (max) => {
+describe("a delay is rejected", () => {
+  it.each([0, -1, 0.5, Number.NaN, Infinity])("with a maximum of %s ticks", (max) => {
     for (const network of [unordered, fifo, connections]) {
       expect(() => network({ delay: { min: 0, max } })).toThrow(InvalidDefinition)
       expect(() => network({ delay: { min: 0, max } })).toThrow(
@@ -165,19 +165,19 @@ describe("a delay cannot be", () => {
     }
   })
 
-  it("longer at least than at most", () => {
+  it("if its minimum is invalid or exceeds its maximum", () => {
     expect(() => unordered({ delay: { min: 3, max: 2 } })).toThrow(
       "the min of the delay of messages is 3, but its max is 2; the max must be at least 3",
     )
     expect(() => unordered({ delay: { min: Number.NaN, max: 2 } })).toThrow("the min of the delay of messages is NaN")
   })
 
-  it("where duplication has no bound", () => {
+  it("with unbounded duplication", () => {
     expect(() => unordered({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message stays in flight forever/)
     expect(() => fifo({ ...upToTwo, duplication: "unbounded" })).toThrow(/a message stays in flight forever/)
   })
 
-  it("where there is no clock", () => {
+  it("without a clock", () => {
     const untimed = () => system({ name: "none", processes: [named("b", takes)], network: unordered(upToTwo) })
     expect(untimed).toThrow("the network has a delay, but the system has no clock")
   })

@@ -24,7 +24,7 @@ import { enabledWhere, seen } from "../explored.ts"
 
 const Item = Schema.TaggedStruct("Item", {})
 const primaries = machine({ volatile: { sent: Schema.Boolean }, messages: Item })
-/** Sends one item, sometime. */
+/** Sends one item, at an arbitrary time. */
 const primary = primaries.process({
   initial: { sent: false },
   inputs: {
@@ -62,12 +62,12 @@ const pair = (
   }).model() as Model<any>
 
 const wrongly = (n: number): Detector => ({ kind: "eventuallyPerfect", wrongSuspicions: n })
-/** What is true of the others when the backup begins to lead. */
+/** The projections of the states in which the backup leads. */
 const leadsWhen = (model: Model<any>, look: (s: any) => string): ReadonlyArray<string> =>
   seen(model, (s) => s.state.b.leads ? look(s) : "-").filter((text) => text !== "-")
 const status = (s: any): string => s.status.a
 
-/** Of the backup's timers the one is left that waits for the primary. */
+/** Whether the backup's plain timer has fired, so that only the one monitoring the primary can remain. */
 const onlyA = (s: any): boolean => !s.timers.some(({ timer }: any) => timer === "other")
 
 describe("a timer that is named after a process", () => {
@@ -96,21 +96,21 @@ describe("a timer that is named after a process", () => {
     expect(enabledWhere(pair("perfect", { faults }), others)).not.toContain("timeout")
   })
 
-  it.each([unordered(), fifo()])("fires for failStop only if nothing is still on its way from there: %j", (network) => {
+  it.each([unordered(), fifo()])("fires under failStop only if no message from that process is in flight: %j", (network) => {
     const flying = (s: any) => s.state.a.sent && !s.state.b.got && (s.network ?? s.channels["a → b"]).length > 0
     const look = (s: any) => flying(s) ? "flying" : "nothing"
     expect(leadsWhen(pair("perfect", { network }), look)).toEqual(["flying", "nothing"])
     expect(leadsWhen(pair("failStop", { network }), look)).toEqual(["nothing"])
   })
 
-  it("fires over connections whenever the other end is gone, with all that it had sent", () => {
+  it("fires over connections once the peer has stopped, since its messages are dropped", () => {
     const network = connections()
     const look = (s: any) => `${s.status.a} ${s.channels["a → b"].length}`
     expect(leadsWhen(pair("perfect", { network }), look)).toEqual(["stopped 0"])
     expect(leadsWhen(pair("failStop", { network }), look)).toEqual(["stopped 0"])
   })
 
-  it("fires wrongly so many times and no more, and a right suspicion costs nothing", () => {
+  it("spends the budget only on wrong suspicions, and never exceeds it", () => {
     const look = (s: any) => `${s.status.a} ${s.left.wrongSuspicions}`
     expect(leadsWhen(pair(wrongly(1)), look)).toEqual(["stopped 0", "stopped 1", "up 0"])
     const other = backups.process({
@@ -132,7 +132,7 @@ describe("a timer that is named after a process", () => {
     expect(enabledWhere(model, (s) => s.left.wrongSuspicions === 0)).not.toContain("timeout")
   })
 
-  it("fires if that process cannot be heard, though it is up", () => {
+  it("fires if that process is up but unreachable", () => {
     const look = (s: any) => `${s.status.a} ${JSON.stringify(s.cut)} ${s.cutLinks}`
     const faults = {}
     expect(leadsWhen(pair("perfect", { faults, network: unordered({ partitions: 1 }) }), look)).toEqual([
@@ -141,13 +141,13 @@ describe("a timer that is named after a process", () => {
     ])
     const links = pair("perfect", { faults, network: unordered({ links: 1 }) })
     expect(enabledWhere(links, (s) => s.cutLinks.includes("a → b") && s.timers.length === 2)).toContain("timeout")
-    // It is heard, though it hears nothing. The timer that waits for nobody is the one that fires.
+    // Only the link to `a` is cut, so `b` still receives from it and cannot suspect it.
     const deaf = (s: any) => s.cutLinks.includes("b → a") && !s.timers.some?.(({ timer }: any) => timer === "other")
     expect(enabledWhere(links, (s) => deaf(s) && !s.state.b.leads)).not.toContain("timeout")
   })
 
   it.each(["perfect", "failStop", "eventuallyPerfect"] as const)(
-    "fires also if that process has been down, where who has recovered is suspected: %s",
+    "fires after that process has recovered, if recovered processes stay suspected: %s",
     (kind) => {
       const detector: Detector = {
         kind,
@@ -159,7 +159,7 @@ describe("a timer that is named after a process", () => {
         const leads = (s: any) => `${s.status.a} ${s.left[fault]}`
         const down = fault === "replacement" ? "wiped" : "down"
         expect(leadsWhen(pair(detector, { faults }), leads)).toEqual([`${down} 0`, "paused 0", "up 0"].toSorted())
-        // What it sent before may still arrive.
+        // Messages from before its crash may still be delivered.
         const enabled = (s: any) => s.status.a === "up" && s.left[fault] === 0 && s.state.a.sent && !s.state.b.leads
         expect(enabledWhere(pair(detector, { faults }), enabled)).toContain("timeout")
         expect(enabledWhere(pair(detector, { faults }), (s) => s.left[fault] === 1 && onlyA(s))).not.toContain(
@@ -169,7 +169,7 @@ describe("a timer that is named after a process", () => {
     },
   )
 
-  it("is like any other if nobody of that name is watched", () => {
+  it("is a plain timer if no process of that name is monitored", () => {
     const other = (s: any) => s.timers.some(({ timer }: any) => timer === "other") ? "set" : "fired"
     expect(seen(pair("perfect", { faults: {} }), other)).toEqual(["fired", "set"])
     const watched: Detector = { kind: "perfect", of: ["a"] }
@@ -178,7 +178,7 @@ describe("a timer that is named after a process", () => {
 })
 
 describe("three-phase commit", () => {
-  /** The shortest way to two decisions, if there is one. */
+  /** The length of the shortest trace to conflicting decisions, or "holds". */
   const disagreement = (detector: Given, crashStop = 1) => {
     const commit = threePhaseCommit({
       participants: 2,
@@ -193,7 +193,7 @@ describe("three-phase commit", () => {
     return result?.verdict === "holds" ? "holds" : (result?.trace?.steps.length ?? 0) - 1
   }
 
-  it("needs what no asynchronous network gives: a detector that is never wrong", () => {
+  it("needs a perfect failure detector", () => {
     expect(disagreement("failStop")).toBe("holds")
     expect(disagreement("perfect")).toBe("holds")
     expect(disagreement(wrongly(0))).toBe("holds")
@@ -206,14 +206,14 @@ describe("three-phase commit", () => {
   })
 })
 
-describe("refused is", () => {
-  it("a detector over a process that does not exist", () => {
+describe("a system rejects", () => {
+  it("a detector for an unknown process", () => {
     const unknown = () => pair({ kind: "perfect", of: ["c"] })
     expect(unknown).toThrow(UnknownProcess)
     expect(unknown).toThrow("the detector: unknown process c; expected one of: a, b")
   })
 
-  it("a detector over a process for which nobody waits", () => {
+  it("a detector for a process that no timer monitors", () => {
     expect(() => pair({ kind: "perfect", of: ["b"] })).toThrow(
       new InvalidDefinition({
         reason: "the detector monitors b, but no other process has a timer of that name",
@@ -223,7 +223,7 @@ describe("refused is", () => {
       .toThrow(/monitors a, but no other process has a timer of that name/)
   })
 
-  it("a kind that does not exist, and what belongs to another one", () => {
+  it("an unknown kind of detector, and options that do not fit the kind", () => {
     expect(() => pair("omniscient" as DetectorKind)).toThrow(
       /unknown detector "omniscient"; expected one of: failStop, perfect, eventuallyPerfect, unreliable/,
     )
@@ -232,7 +232,7 @@ describe("refused is", () => {
     expect(() => pair({ kind: "perfect", wrong: 1 } as {} as Detector)).toThrow(/unknown key wrong in a detector/)
   })
 
-  it("one that suspects who has recovered, and cannot know who has, or need not", () => {
+  it("a `recovered` option that is invalid, has no effect, or lacks per-process budgets", () => {
     const suspecting = (kind: DetectorKind, faults: Faults) => () => pair({ kind, recovered: "suspected" }, { faults })
     expect(suspecting("perfect", { crashRecovery: 1 })).toThrow(
       new InvalidDefinition({
@@ -251,7 +251,7 @@ describe("refused is", () => {
     expect(() => pair({ kind: "eventuallyPerfect", wrongSuspicions })).toThrow(InvalidBudget)
   })
 
-  it("a detector besides a clock, and one that would never suspect", () => {
+  it("a detector together with a clock, and one that would never suspect", () => {
     const clocked = () =>
       system({
         name: "clocked",

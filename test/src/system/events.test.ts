@@ -1,4 +1,4 @@
-/** The tables of the guide to systems (docs/systems.md), a row a test. */
+/** One test for each row of the tables in the guide to systems (docs/systems.md). */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { showAction } from "../../../model-check/report/value.ts"
@@ -28,7 +28,7 @@ type Behaviour = Parameters<typeof process<"kept" | "lost">>[0]
 const note = (n: number) => ({ _tag: "Note" as const, n })
 const initial = { kept: 0, lost: 0 }
 
-/** A process that takes whatever comes, once. */
+/** A process that stores the number of each note in a durable and a volatile field. */
 const member = (behaviour: Partial<Behaviour> = {}) =>
   process<"kept" | "lost">({
     initial,
@@ -38,7 +38,7 @@ const member = (behaviour: Partial<Behaviour> = {}) =>
     ...behaviour,
   })
 
-/** What the environment may ask for once: to send, to answer, to set a timer. */
+/** A one-shot input that issues these commands. */
 const asked = (...commands: ReadonlyArray<Parameters<typeof next>[1]>) => ({
   ask: input((state) => state.kept === 0 ? next({ kept: 1, lost: 1 }, ...commands as []) : ignore),
 })
@@ -84,14 +84,14 @@ const everything = {
   invocation: (seen: Observation) => ({ client: "c", operation: seen._tag }),
   response: () => undefined,
 }
-/** What a history has noted, in order. */
+/** The observations that the history has recorded, in order. */
 const noted = (s: any): ReadonlyArray<string> => {
   const { abandoned = [], pending } = s.history.c ?? { pending: null }
   return [...abandoned, ...(pending === null ? [] : [pending])].map(({ operation }: any) => operation)
 }
 
 describe("a reaction", () => {
-  it("next uses up the message, whatever it changes, and is seen by a history", () => {
+  it("of `next` consumes the message and is recorded, even if the state is unchanged", () => {
     for (const network of [unordered(), fifo()]) {
       const model = modelOf({ network, recording: everything }, sends(1), { receive: { Note: (state) => next(state) } })
       const { can, s } = after(model, network.order === "fifo" ? inOrder("deliver") : of("deliver"))
@@ -99,13 +99,13 @@ describe("a reaction", () => {
     }
   })
 
-  it("carries out commands in their order, and a history notes the event first", () => {
+  it("is recorded as its event, followed by its commands in order", () => {
     const ask = asked(reply(1), send("q", note(1)), reply(2))
     expect(noted(after(modelOf({ recording: everything }, { inputs: ask }), "p.ask").s))
       .toEqual(["Chosen", "Replied", "Sent", "Replied"])
   })
 
-  it("ignore drops the message on every network, and a history sees nothing", () => {
+  it("of `ignore` drops the message without recording it", () => {
     for (const network of [unordered(), fifo()]) {
       const model = modelOf({ network, recording: everything }, sends(1), { receive: { Note: () => ignore } })
       const { can, s } = after(model, network.order === "fifo" ? inOrder("deliver") : of("deliver"))
@@ -113,7 +113,7 @@ describe("a reaction", () => {
     }
   })
 
-  it("ignore uses up a timer, forbids an input, and leaves a restart that", () => {
+  it("of `ignore` consumes a timer, disables an input, and still completes a restart", () => {
     const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } } }, {
       start: (state) => next(state, setTimer("t")),
       timers: { t: () => ignore },
@@ -128,7 +128,7 @@ describe("a reaction", () => {
     })
   })
 
-  it("defer lets a message wait, and holds up its channel", () => {
+  it("of `defer` leaves the message in flight, and blocks its channel", () => {
     const waiting: Partial<Behaviour> = {
       receive: { Note: (state, { n }) => n > 1 || state.kept > 1 ? next({ ...state, kept: n }) : defer },
     }
@@ -141,13 +141,13 @@ describe("a reaction", () => {
     ["a timer", { start: (state) => next(state, setTimer("t")), timers: { t: () => defer } }],
     ["an input", { inputs: { wait: input(() => defer) } }],
     ["a restart", { restart: () => defer }],
-  ])("defer is an error of %s", (_, behaviour) => {
+  ])("of `defer` is an error for %s", (_, behaviour) => {
     expect(() => after(modelOf({ faults: { crashRecovery: 1 } }, behaviour), "crash(process: p)")).toThrow(
       /only messages can be deferred/,
     )
   })
 
-  it("ignore keeps a message by name", () => {
+  it("of `ignore` leaves the message in flight if the network keeps ignored messages", () => {
     const model = modelOf({ network: unordered({ ignored: "kept", duplication: 1 }) }, sends(1), {
       receive: { Note: () => ignore },
     })
@@ -156,7 +156,7 @@ describe("a reaction", () => {
 })
 
 describe("a message", () => {
-  it("is delivered if the receiver is up and not cut off; in fifo in order", () => {
+  it("is delivered if its receiver is up and reachable, and in order over fifo", () => {
     const options = { faults: { pause: { total: 1, of: ["q"] } }, network: unordered({ partitions: 1 }) }
     const model = modelOf(options, sends(1, 2))
     expect(after(model).can).toEqual(["cut(side: [q])", of("deliver", 1), of("deliver", 2), "pause(process: q)"])
@@ -166,20 +166,20 @@ describe("a message", () => {
     expect(after(modelOf({ network: fifo() }, sends(1, 2)), inOrder("deliver")).s.state.q.kept).toBe(1)
   })
 
-  it("stays where duplication has no bound, and is not delivered there if it is ignored", () => {
+  it("stays in flight under unbounded duplication, and has no delivery step if it is ignored", () => {
     const network = unordered({ duplication: "unbounded" })
     expect(flying(after(modelOf({ network }, sends(1)), of("deliver"), of("deliver")).s)).toEqual([1])
     expect(after(modelOf({ network }, sends(1), { receive: { Note: () => ignore } })).can).toEqual([])
   })
 
-  it("is delivered again while duplication is left; in fifo directly after the first", () => {
+  it("is redelivered within the duplication budget, staying at the head of a fifo channel", () => {
     const twice = after(modelOf({ network: fifo({ duplication: 1 }) }, sends(1, 2)), inOrder("redeliver"))
     expect([channel(twice.s), twice.can, twice.s.left.duplication]).toEqual([[1, 2], [inOrder("deliver")], 0])
     const ignoring = { receive: { Note: () => ignore } }
     expect(after(modelOf({ network: unordered({ duplication: 1 }) }, sends(1), ignoring)).can).toEqual([of("deliver")])
   })
 
-  it("is lost whoever is up and whatever is cut; in fifo the first", () => {
+  it("can be lost from the head of a fifo channel during crashes and partitions", () => {
     const faults = { crashRecovery: { total: 1, of: ["q"] } }
     const lost = after(
       modelOf({ network: fifo({ loss: 1, partitions: 1 }), faults }, sends(1, 2)),
@@ -190,13 +190,13 @@ describe("a message", () => {
     expect([channel(lost.s), lost.s.left.loss, lost.can]).toEqual([[2], 0, ["heal", "restart(process: q)"]])
   })
 
-  it("to a process that crashed waits", () => {
+  it("stays in flight while its receiver is down", () => {
     const faults = { crashRecovery: { total: 1, of: ["q"] } }
     const down = after(modelOf({ network: fifo(), faults }, sends(1)), "crash(process: q)")
     expect([channel(down.s), down.can]).toEqual([[1], ["restart(process: q)"]])
   })
 
-  it("may not have left a sender that crashed: any, in fifo any end of a channel, until it restarts", () => {
+  it("can be lost unsent until its crashed sender restarts, from the tail of a fifo channel", () => {
     const faults = { crashRecovery: { total: 1, of: ["p"] } }
     const restarted = { ...sends(1, 2), restart: (state: typeof initial) => next(state) }
     const any = after(modelOf({ faults }, restarted), "crash(process: p)")
@@ -219,7 +219,7 @@ describe("a message", () => {
     }
   })
 
-  it("to itself travels over the network, and no cut stops it", () => {
+  it("to oneself uses the network, but is not blocked by partitions", () => {
     const alone = modelOf({ network: unordered({ partitions: 1 }) }, {}, sends(1))
     expect(after(alone, "cut(side: [q])").can).toContain("deliver(q → q: Note{n: 1})")
   })
@@ -228,7 +228,7 @@ describe("a message", () => {
 describe("a process", () => {
   const starts: Partial<Behaviour> = { start: () => next({ kept: 0, lost: 5 }, setTimer("t"), reply(7)) }
 
-  it("that crashes keeps what is durable; the rest is what it was after the start, and its timers are gone", () => {
+  it("keeps its durable fields in a crash, resets its volatile ones, and loses its timers", () => {
     const faults = { crashRecovery: { total: 2, each: 1 } }
     const model = modelOf({ faults }, { ...starts, inputs: asked(reply(1)), restart: (state) => next(state, reply(8)) })
     const { can, s } = after(model, "p.ask", "crash(process: p)")
@@ -241,13 +241,13 @@ describe("a process", () => {
       leftOf: { crashRecovery: { p: 0, q: 1 } },
     })
     expect(can).toEqual(["crash(process: q)", "restart(process: p)"])
-    // What it answers at the restart is not lost by that step.
+    // The restart step does not lose its reply.
     const up = after(model, "p.ask", "crash(process: p)", "restart(process: p)")
     expect(up.s.replies.map(({ value }: any) => value)).toContain(8)
     expect(up.can).toEqual(["crash(process: q)"])
   })
 
-  it("may crash in the middle of a step that has commands: it is written, and nothing is sent, set or replied", () => {
+  it("may crash mid-step, after writing its state and before executing any command", () => {
     const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } }, recording: everything }, {
       inputs: asked(send("q", note(1)), setTimer("t"), reply(1)),
     })
@@ -265,7 +265,7 @@ describe("a process", () => {
     expect(after(modelOf({ faults: { crashRecovery: 1 } }, { inputs: asked() })).can).not.toContain("p.askAndCrash")
   })
 
-  it("may crash in the middle of a timeout, and of a message that stays for its duplicate", () => {
+  it("may crash in the middle of a timeout or a redelivery", () => {
     const faults = { crashRecovery: { total: 1, of: ["q"] } }
     const replies: Partial<Behaviour> = {
       start: (state) => next(state, setTimer("t")),
@@ -285,7 +285,7 @@ describe("a process", () => {
     expect(flying(after(model, of("deliverAndCrash")).s)).toEqual([])
   })
 
-  it("may stop in the middle of a step, where that can be told from stopping afterwards", () => {
+  it("may stop mid-step only if that differs from stopping afterwards", () => {
     const faults = { crashStop: { total: 1, of: ["p"] } }
     const inputs = asked(send("q", note(1)), setTimer("t"), reply(1))
     const model = modelOf({ faults, recording: everything }, { inputs })
@@ -300,13 +300,13 @@ describe("a process", () => {
       left: { crashStop: 0 },
     })
     expect(noted(s)).toEqual(["Chosen"])
-    // What is sent may be lost when it has stopped; but a history has noted it.
+    // `loseUnsent` covers a send, unless a history records it.
     const sending = (more: object) => after(modelOf({ faults, ...more }, { inputs: asked(send("q", note(1))) })).can
     expect(sending({ recording: everything })).toContain("p.askAndStop")
     expect(sending({})).not.toContain("p.askAndStop")
   })
 
-  it("that has stopped is sent nothing any more, and what was on its way to it is gone", () => {
+  it("has its in-flight and future messages dropped once it has stopped", () => {
     const faults = { crashStop: { total: 1, of: ["q"] } }
     const inputs = asked(send("q", note(3)))
     const sent = ({ s }: { readonly s: any }) => s.network === undefined ? channel(s) : flying(s)
@@ -318,14 +318,14 @@ describe("a process", () => {
     }
   })
 
-  it("that is down or wiped will receive what is on its way to it", () => {
+  it("keeps its incoming messages in flight while it is down or wiped", () => {
     for (const [fault, event] of [["crashRecovery", "crash"], ["replacement", "wipe"]] as const) {
       const model = modelOf({ faults: { [fault]: { total: 1, of: ["q"] } } }, sends(1))
       expect(flying(after(model, `${event}(process: q)`).s)).toEqual([1])
     }
   })
 
-  it("that stops is stopped forever, and keeps its state, the volatile part too; one that is down cannot stop", () => {
+  it("stops permanently with its whole state intact, and cannot stop while it is down", () => {
     const model = modelOf({ faults: { crashStop: { total: 2, of: ["p"] }, crashRecovery: { total: 1, of: ["p"] } } }, {
       ...starts,
       inputs: asked(),
@@ -335,7 +335,7 @@ describe("a process", () => {
     expect(after(model, "crash(process: p)").can).toEqual(["restart(process: p)"])
   })
 
-  it("that is paused reacts to nothing, keeps its timers, and can neither crash nor stop", () => {
+  it("handles no event while paused, keeps its timers, and can neither crash nor stop", () => {
     const once = { total: 1, of: ["p"] }
     const model = modelOf({ faults: { pause: once, crashStop: once, crashRecovery: once } }, {
       ...starts,
@@ -347,7 +347,7 @@ describe("a process", () => {
   })
 })
 
-describe("a process that writes without forcing", () => {
+describe("a process with unforced fields", () => {
   const { input, next, process } = machine({
     durable: { closed: Schema.Boolean },
     unforced: { n: Schema.Int },
@@ -369,7 +369,7 @@ describe("a process that writes without forcing", () => {
   }).model() as Model<any>
   const lost = (n: number) => `loseUnforced(p was {n: ${n}})`
 
-  it("may have lost any end of what it wrote since it forced something, when it is down", () => {
+  it("may lose any suffix of its unforced writes while it is down", () => {
     expect(after(model, "p.write", "p.write").can).toEqual(["crash(process: p)", "p.close"])
     const down = after(model, "p.write", "p.write", "crash(process: p)")
     expect(down.can).toEqual([lost(0), lost(1), "restart(process: p)"])
@@ -378,20 +378,20 @@ describe("a process that writes without forcing", () => {
     expect(back.can).toEqual(["restart(process: p)"])
   })
 
-  it("has lost nothing when it is up again, and nothing of what it forced", () => {
+  it("cannot lose writes that precede a restart or a forced write", () => {
     expect(after(model, "p.write", "crash(process: p)", "restart(process: p)").s.unforced).toEqual([])
     expect(after(model, "p.write", "p.close", "crash(process: p)").can).toEqual(["restart(process: p)"])
     expect(after(model, "p.close", "p.write", "crash(process: p)").can).toEqual([lost(0), "restart(process: p)"])
   })
 
-  it("has a variable for it", () => {
+  it("has its pending writes in the variable `unforced`", () => {
     expect("unforced" in model.variables).toBe(true)
     expect(after(model, "p.write").s.unforced).toEqual([{ _tag: "Unforced", process: "p", before: { n: 0 } }])
   })
 })
 
 describe("the network", () => {
-  it("is cut in every way, one side without the first process, and heals", () => {
+  it("has one partition for each side without the first process, and heals", () => {
     const three = system({
       name: "three",
       processes: [named("p", member()), named("q", member()), named("r", member())],
@@ -404,7 +404,7 @@ describe("the network", () => {
 })
 
 describe("a timer", () => {
-  it("is what the last command for it says", () => {
+  it("follows the last command for it in a step", () => {
     const last = (...commands: ReadonlyArray<Parameters<typeof next>[1]>) =>
       after(modelOf({ clock: { horizon: 3 } }, { start: (state) => next(state, ...commands as []) })).s.timers
     expect(last(setTimer("t", 1), cancelTimer("t"), setTimer("t", 2))).toEqual([
@@ -413,7 +413,7 @@ describe("a timer", () => {
     expect(last(setTimer("t", 1), cancelTimer("t"))).toEqual([])
   })
 
-  it("fires at any time without a clock, and when it is due with one, beyond which time does not tick", () => {
+  it("fires at any time without a clock, and exactly at its deadline with one", () => {
     const sets: Partial<Behaviour> = { start: (state) => next(state, setTimer("t", 1)) }
     expect(after(modelOf({}, sets)).can).toEqual(["timeout(p.t)"])
     const timed = modelOf({ clock: { horizon: 2 } }, sets)
@@ -437,7 +437,7 @@ describe("a local clock", () => {
     expect(after(model, drift("p", -1)).can).toEqual([drift("p", 1), drift("q", -1), drift("q", 1)])
   })
 
-  it("drifts forwards past no timer that is due while its process is up", () => {
+  it("does not drift past a due timer while its process is up", () => {
     const sets: Partial<Behaviour> = { start: (state) => next(state, setTimer("t", 1)) }
     const options = { clock: { horizon: 1, skew: 1 }, faults: { pause: { total: 1, of: ["p"] } } }
     const due = after(modelOf(options, sets), "tick").can
@@ -446,12 +446,12 @@ describe("a local clock", () => {
     expect(after(modelOf(options, sets), "tick", "pause(process: p)").can).toContain(drift("p", 1))
   })
 
-  it("jumps by what is given, whatever the status of its process and whatever is due", () => {
+  it("jumps by the given amount, regardless of process status and due timers", () => {
     const sets: Partial<Behaviour> = { start: (state) => next(state, setTimer("t", 0)) }
     const clock = { horizon: 0, skew: 1, jumps: { total: 1, by: [3] } }
     const model = modelOf({ clock, faults: { crashStop: { total: 1, of: ["p"] } } }, sets)
     expect(after(model, jump("p", 3)).s).toMatchObject({ offset: { p: 3 }, left: { jumps: 0 } })
-    // It is outside the skew, and drifts only to where it is within.
+    // The offset exceeds the skew, and a drift must end within the skew, so `p` cannot drift.
     expect(after(model, jump("p", 3)).can).toEqual([
       drift("q", -1),
       drift("q", 1),
@@ -463,7 +463,7 @@ describe("a local clock", () => {
 })
 
 describe("the variables", () => {
-  it("are those of the table", () => {
+  it("match the guide's table", () => {
     const always = ["cut", "cutLinks", "kept", "left", "leftOf", "lost", "replies", "state", "status", "timers"]
     expect(Object.keys(modelOf({}).variables).toSorted()).toEqual([...always, "network"].toSorted())
     expect(Object.keys(modelOf({ network: fifo() }).variables).toSorted()).toEqual([...always, "channels"].toSorted())
@@ -471,7 +471,7 @@ describe("the variables", () => {
       .toEqual([...always, "network", "clock", "offset", "history"].toSorted())
   })
 
-  it("say what is left: 0 where it was never given, a number, or that there is no bound", () => {
+  it("hold each remaining budget as a number or `unbounded`, and 0 if undeclared", () => {
     const { s } = after(
       modelOf({
         network: unordered({ loss: 2, duplication: "unbounded" }),
@@ -501,7 +501,7 @@ describe("the variables", () => {
     })
   })
 
-  it("tell once what is answered twice", () => {
+  it("hold a repeated reply once in `replies`, but twice in the history", () => {
     const twice = modelOf({ recording: everything }, { inputs: asked(reply(1), reply(1)) })
     const { s } = after(twice, "p.ask")
     expect([s.replies, noted(s)]).toEqual([[{ _tag: "Reply", from: "p", value: 1 }], ["Chosen", "Replied", "Replied"]])

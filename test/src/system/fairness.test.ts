@@ -23,7 +23,9 @@ import {
   variant,
 } from "../../../src/index.ts"
 
-/** The verdict on the only property of a model. A lasso must also pass the replay, which judges fairness by itself. */
+/**
+ * The verdict on the only property of a model. A lasso must also pass the replay, which checks fairness independently.
+ */
 const verdictOf = (model: Model<any>) => {
   const [result] = Effect.runSync(check(model, { maxStates: 5_000 })).properties
   if (result?.trace !== undefined) expect(replay(model, result.trace).violation?.property).toBe(result.name)
@@ -203,7 +205,7 @@ describe("a timer", () => {
   const alarm: Definition = { start: (state) => next(state, setTimer("main", 2)), timers: { main: finish } }
 
   it.each([["without a clock", {}], ["with a clock", { clock: {} }]])(
-    "need not fire if it is set anew forever, %s",
+    "need not fire if it is reset forever, %s",
     (_, world) => {
       const debounce = finishing(
         { ...alarm, inputs: { key: input((state) => next(state, setTimer("main", 2))) } },
@@ -214,7 +216,7 @@ describe("a timer", () => {
     },
   )
 
-  it("is reported as reset in such a lasso", () => {
+  it("is reported as reset in a lasso that keeps postponing it", () => {
     const debounce = finishing({ ...alarm, inputs: { key: input((state) => next(state, setTimer("main"))) } })
     const [result] = Effect.runSync(check(debounce)).properties
     expect(result?.trace?.steps.map(({ action }) => action)).toEqual([null, "a.key"])
@@ -259,7 +261,7 @@ describe("a timer", () => {
   })
 })
 
-describe("pauses, however many", () => {
+describe("unbounded pauses", () => {
   it("only delay a due input", () => {
     expect(verdictOf(finishing({ inputs: { go: due(input(finish)) } }, {}, pausing))).toBe("holds")
   })
@@ -275,7 +277,7 @@ describe("pauses, however many", () => {
     expect(noticing({ closed: finish }, { network: connections() })).toBe("holds")
   })
 
-  it("only delay a right suspicion", () => {
+  it("only delay a correct suspicion", () => {
     const watching: Definition = { start: (state) => next(state, setTimer("b")), timers: { b: finish } }
     expect(noticing(watching, { detector: "perfect" })).toBe("holds")
   })
@@ -289,7 +291,7 @@ describe("a failure detector", () => {
     expect(verdictOf(finishing(watching))).toBe("holds")
   })
 
-  it("offers no way out of a deadlock by a wrong suspicion", () => {
+  it("does not resolve a deadlock by a wrong suspicion", () => {
     const { deadlockFree, model } = pair(watching, {}, { detector: "unreliable" })
     expect(verdictOf(model({ ends: deadlockFree((s) => s.state.a.done) }))).toBe("violated")
   })
@@ -350,16 +352,16 @@ describe("the horizon of a clock", () => {
     ]
   }
 
-  it("leaves open what a process that reads the clock does later", () => {
+  it("leaves liveness undecided if a handler would react differently later", () => {
     expect(verdicts(2, { look: due(look) })).toEqual(["incomplete", "incomplete"])
     expect(verdicts(5, { look: due(look) })).toEqual(["holds", "violated"])
   })
 
-  it("does not hide a lasso that needs no such step", () => {
+  it("does not hide a lasso that needs no time-dependent step", () => {
     expect(verdicts(2, { look })).toEqual(["violated", "incomplete"])
   })
 
-  it("leaves open the timer of a process that keeps pausing", () => {
+  it("leaves liveness undecided for a later timer of a process that keeps pausing", () => {
     const alarm: Definition = { start: (state) => next(state, setTimer("main", 3)), timers: { main: finish } }
     expect(verdictOf(finishing(alarm, {}, { ...pausing, clock: { horizon: 1 } }))).toBe("incomplete")
   })

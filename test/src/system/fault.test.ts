@@ -20,7 +20,7 @@ import { distinct, enabledWhere, seen, steps } from "../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
 
-/** Counts, durably and not, how often it was asked to; up to twice. */
+/** Counts up to two inputs, in a durable and in a volatile field. */
 const counts = machine({ durable: { written: Schema.Int }, volatile: { remembered: Schema.Int }, messages: Note })
 const counter = counts.process({
   initial: { written: 0, remembered: 0 },
@@ -34,15 +34,15 @@ const counter = counts.process({
 const counting = (faults: Faults) =>
   system({ name: "counting", processes: [named("p", counter)], network: unordered(), faults }).model()
 
-/** The model in which what a process had sent when it crashed always leaves it. */
+/** Disables `loseUnsent`, so that a crash never loses a sent message. */
 const withoutLoseUnsent = (model: Model<any>): Model<any> =>
   variant(model, `${model.name}, all sent`, ({ action }) => ({ actions: { loseUnsent: action(() => false) } }))
 
-/** Status, what was written and what is remembered. */
+/** The status, the durable count and the volatile count. */
 const look = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.remembered}`
 
 describe("a process that crashes", () => {
-  it("forever, does nothing more", () => {
+  it("takes no further step after a crash-stop", () => {
     expect(seen(counting({ crashStop: 1 }), look)).toEqual([
       "stopped 00",
       "stopped 11",
@@ -54,7 +54,7 @@ describe("a process that crashes", () => {
     expect(steps(counting({ crashStop: 1 }))).toEqual(["p.count", "stop(process: p)"])
   })
 
-  it("and recovers, keeps what is durable and loses what is volatile", () => {
+  it("recovers its durable state, and loses its volatile state", () => {
     expect(seen(counting({ crashRecovery: 1 }), look)).toEqual([
       "down 00",
       "down 10",
@@ -68,7 +68,7 @@ describe("a process that crashes", () => {
     ])
   })
 
-  it("and recovers, does nothing while it is down but restart", () => {
+  it("can only restart while it is down", () => {
     expect(enabledWhere(counting({ crashRecovery: "unbounded" }), (s) => s.status.p === "down")).toEqual(["restart"])
   })
 
@@ -99,7 +99,7 @@ describe("a process that crashes", () => {
     ])
   })
 
-  it("says what it does when it restarts", () => {
+  it("runs its `restart` handler on recovery", () => {
     const { next, process, reply } = machine({
       durable: { restarts: Schema.Int },
       messages: Note,
@@ -125,7 +125,7 @@ describe("a process that crashes", () => {
   })
 })
 
-describe("a process that says nothing of a restart", () => {
+describe("a process without a `restart` handler", () => {
   const { next, process, send, setTimer } = machine({
     durable: { starts: Schema.Int },
     unforced: { noted: Schema.Int },
@@ -149,7 +149,7 @@ describe("a process that says nothing of a restart", () => {
     }).model()
   const remarks = (model: Model<any>) => Effect.runSync(check(model)).remarks
 
-  it("does again what it does at the start: on what it finds on its disk, and with a memory as at first", () => {
+  it("reruns `start` on its persisted fields and its initial volatile fields", () => {
     const look = ({ state: { p }, status, timers }: any) =>
       `${status.p} ${p.starts} ${p.noted} ${p.here}${
         timers.some(({ process }: any) => process === "p") ? ", waits" : ""
@@ -164,7 +164,7 @@ describe("a process that says nothing of a restart", () => {
     ])
   })
 
-  it("is named in the report, and nobody else is", () => {
+  it("gets a remark in the report only if `start` ran again", () => {
     expect(remarks(starting())).toEqual(["p: `start` ran again after a crash, as there is no `restart`"])
     expect(remarks(starting({}, 0))).toBeUndefined()
     expect(remarks(starting({ restart: (state) => next(state) }))).toBeUndefined()
@@ -216,7 +216,7 @@ describe("a torn write", () => {
     faults: { crashRecovery: { total: 1, of: ["p"] } },
   }).model()
 
-  it("is written and nothing is sent; nothing is ever sent and not written", () => {
+  it("may persist the state without sending, but never sends without persisting", () => {
     const states = seen(torn, (s) => {
       const message = s.network.length > 0 ? "sent" : s.state.q.read ? "read" : "unsent"
       return `${s.state.p.written ? "written" : "unwritten"}, ${message}, ${s.status.p}`
@@ -241,7 +241,7 @@ describe("a torn write", () => {
     ])
   })
 
-  it("is not told apart from a crash afterwards where there is nothing to send", () => {
+  it("is not a separate step if there is nothing to send", () => {
     expect(steps(counting({ crashRecovery: 1 }))).toEqual(["crash(process: p)", "p.count", "restart(process: p)"])
   })
 })
@@ -254,7 +254,7 @@ describe("a crash in the middle of sending", () => {
     receive: { Item: ({ got }, { n }) => got.length < 3 ? receives.next({ got: [...got, n] }) : ignore },
   })
   const { next, process, send } = machine({ messages: Item })
-  /** Sends these items when it starts, and those when it restarts. */
+  /** Sends the items `first` on start, and `then` on restart. */
   const sender = (first: ReadonlyArray<readonly [to: string, n: number]>, then: typeof first = []) => {
     const sent = (all: typeof first) => all.map(([to, n]) => send(to, Item.make({ n })))
     return process({
@@ -274,7 +274,7 @@ describe("a crash in the middle of sending", () => {
   const stops: Faults = { crashStop: { total: 1, of: ["a"] } }
   const recovers: Faults = { crashRecovery: { total: 1, of: ["a"] } }
 
-  /** What the others have received in the states in which nothing can happen any more. */
+  /** The items that the receivers have in the terminal states. */
   const inTheEnd = (model: Model<any>, mayBeLast: (state: any) => boolean = () => true): ReadonlyArray<string> => {
     const { edges, states } = explore(model, 10_000)
     const left = new Set(edges.map(({ from }) => from))
@@ -290,30 +290,30 @@ describe("a crash in the middle of sending", () => {
     expect(inTheEnd(sending(network, {}, toAll))).toEqual(["123"])
   })
 
-  it("cuts off what was sent last, where the order is kept", () => {
+  it("loses a suffix of an ordered channel", () => {
     expect(inTheEnd(sending(fifo(), stops, thrice))).toEqual(["", "1", "12", "123"])
-    // Elsewhere any of it, and what arrives does so in any order: 1 + 3 + 3 · 2 + 3 · 2 · 1.
+    // An unordered network delivers any subset in any order: 1 + 3 + 3 · 2 + 3 · 2 · 1.
     expect(inTheEnd(sending(unordered(), stops, thrice))).toHaveLength(16)
   })
 
-  it("spends no loss", () => {
+  it("does not spend the loss budget", () => {
     const model = sending(unordered({ loss: 1 }), stops, toAll)
     expect(inTheEnd(model, ({ left }) => left.loss === 1)).toContain("")
   })
 
-  it.each([unordered(), fifo()])("is not found out after a restart: %j", (network) => {
+  it.each([unordered(), fifo()])("loses no message after the restart: %j", (network) => {
     const model = sending(network, recovers, toAll)
     expect(enabledWhere(model, ({ status }) => status.a === "up")).toEqual(["crash", "deliver"])
     expect(enabledWhere(model, ({ status }) => status.a === "down")).toEqual(["deliver", "loseUnsent", "restart"])
   })
 
-  it("may come while a process restarts", () => {
+  it("also affects messages sent on restart", () => {
     const model = sending(fifo(), { crashRecovery: { total: 2, of: ["a"] } }, sender([], [["b", 1], ["b", 2]]))
     const isOver = ({ channels, status }: any) => status.a === "down" && channels["a → b"].length === 0
     expect(seen(model, (s) => isOver(s) ? s.state.b.got.join("") : "")).toEqual(["", "1", "12"])
   })
 
-  it("happens to nobody who cannot crash", () => {
+  it("affects only senders that can crash", () => {
     const both = (network: Network, faults: Faults) =>
       system({
         name: "both",
@@ -338,13 +338,13 @@ describe("a crash in the middle of sending", () => {
     [fifo({ loss: "unbounded" }), true],
     [unordered({ duplication: "unbounded" }), false],
     [fifo({ duplication: "unbounded" }), true],
-  ])("is an action of its own where nothing else says the same: %j", (network, is) => {
+  ])("has the action loseUnsent unless another fault subsumes it: %j", (network, is) => {
     for (const faults of [stops, recovers]) {
       expect("loseUnsent" in sending(network, faults, toAll).actions).toBe(is)
     }
   })
 
-  it("would be missed in order, although a message may never be delivered: it would hold up those behind it", () => {
+  it("needs loseUnsent over fifo even with unbounded duplication, since an undelivered message blocks the channel", () => {
     const model = sending(fifo({ duplication: "unbounded" }), recovers, sender([["b", 1]], [["b", 2]]))
     const received = (model: Model<any>) => seen(model, (s) => s.state.b.got.join(""))
     expect(received(model)).toContain("2")
@@ -352,9 +352,9 @@ describe("a crash in the middle of sending", () => {
   })
 })
 
-describe("a broadcast that is to reach all who are correct or none of them", () => {
+describe("reliable broadcast", () => {
   const everybody = ["a", "b", "c"] as const
-  /** One process broadcasts when it starts; in an eager broadcast, whoever receives it first passes it on. */
+  /** One process broadcasts on start. In an eager broadcast, each process relays the message on first receipt. */
   const broadcasting = (isEager: boolean, crashStop: number) => {
     const { broadcast, next, process } = machine({ volatile: { delivered: Schema.Boolean }, messages: Note })
     const member = (self: string) => {
@@ -387,19 +387,19 @@ describe("a broadcast that is to reach all who are correct or none of them", () 
     return { verdict: agreement?.verdict, steps: agreement?.trace?.steps.slice(1).map(({ action }) => action) }
   }
 
-  it("fails when it is naive: who crashes may have reached some, and only a crash in the middle of sending shows it", () => {
+  it("violates agreement without relaying, but only if the sender crashes while sending", () => {
     expect(result(broadcasting(false, 1))).toEqual({ verdict: "violated", steps: ["deliver", "stop", "loseUnsent"] })
     expect(result(withoutLoseUnsent(broadcasting(false, 2))).verdict).toBe("holds")
   })
 
-  it("succeeds when it is eager: the reliable broadcast of Hadzilacos and Toueg", () => {
+  it("satisfies agreement with eager relaying (Hadzilacos and Toueg)", () => {
     expect(result(broadcasting(true, 1)).verdict).toBe("holds")
     expect(result(broadcasting(true, 2)).verdict).toBe("holds")
   })
 })
 
 describe("a process that pauses", () => {
-  it("goes on as if nothing had happened", () => {
+  it("resumes with its state unchanged", () => {
     expect(seen(counting({ pause: 1 }), look)).toEqual([
       "paused 00",
       "paused 11",
@@ -422,31 +422,31 @@ describe("a budget", () => {
       faults,
     }).model()
 
-  /** What there is to read of what is left, and of what has happened, in every state. */
+  /** The remaining budgets and the fault status in every state. */
   const left = (model: Model<any>): ReadonlyArray<any> =>
     explore(model, 10_000).states.map(({ cut, left, leftOf, status }) => ({ cut, left, leftOf, status }))
 
-  it("for the system: so many of the three processes stop", () => {
+  it("limits the total number of faults", () => {
     const stopped = [0, 1, 2, 3, 4].map((crashStop) => distinct(three({ crashStop })))
-    // The number of subsets with so many elements at most.
+    // The number of subsets with at most `crashStop` elements.
     expect(stopped).toEqual([1, 1 + 3, 1 + 3 + 3, 8, 8])
     expect(distinct(three({ crashStop: "unbounded" }))).toBe(8)
   })
 
-  it("for each process: no process pauses more often", () => {
-    // Each has paused never, is paused, or has paused once.
+  it("limits the faults of each process with `each`", () => {
+    // Each process has not paused yet, is paused, or has resumed.
     expect(distinct(three({ pause: { total: "unbounded", each: 1 } }))).toBe(27)
-    // Of 27, those in which no more than two have begun to pause: 1 + 3 · 2 + 3 · 4.
+    // The states among those 27 in which at most two processes have paused: 1 + 3 · 2 + 3 · 4.
     expect(distinct(three({ pause: { total: 2, each: 1 } }))).toBe(19)
     expect(distinct(three({ pause: { total: "unbounded" } }))).toBe(8)
   })
 
-  it("for some processes: the others are safe", () => {
+  it("spares the processes that are not listed in `of`", () => {
     expect(distinct(three({ crashStop: { total: 3, of: ["b"] } }))).toBe(2)
     expect(steps(three({ crashStop: { total: 3, of: ["b"] } }))).toEqual(["stop(process: b)"])
   })
 
-  it("of nothing is 0, in every state, and nothing happens", () => {
+  it("of 0 stays 0, and adds no action", () => {
     const model = three({ crashStop: 0, crashRecovery: { total: 1, each: 0 } })
     expect(Object.keys(model.actions)).toEqual(["deliver"])
     expect(distinct(model)).toBe(1)
@@ -471,7 +471,7 @@ describe("a budget", () => {
     }])
   })
 
-  it("without bound is never spent; one for some processes is 0 for the others", () => {
+  it("is never spent if unbounded, and is 0 for unlisted processes", () => {
     const model = three({ crashStop: { total: "unbounded", of: ["a"] }, pause: { total: "unbounded", each: 1 } })
     for (const { left: all, leftOf } of left(model)) {
       expect(all).toMatchObject({ crashStop: "unbounded", crashRecovery: 0, pause: "unbounded" })
@@ -480,14 +480,14 @@ describe("a budget", () => {
     expect(seen(model, (s) => s.leftOf.pause.a)).toEqual(["0", "1"])
   })
 
-  it("for the system alone has no bound for each process", () => {
+  it("is unbounded per process by default", () => {
     expect(seen(three({ crashStop: 1 }), (s) => `${s.left.crashStop} ${s.leftOf.crashStop.a}`)).toEqual([
       "0 unbounded",
       "1 unbounded",
     ])
   })
 
-  it.each([-1, 0.5, Number.NaN, Infinity, "two"])("is a natural number, not %s", (total: any) => {
+  it.each([-1, 0.5, Number.NaN, Infinity, "two"])("cannot be %s", (total: any) => {
     expect(() => plan({ crashStop: total }, ["a"])).toThrow(InvalidBudget)
     expect(() => plan({ pause: { total: 1, each: total } }, ["a"])).toThrow(/budget for pause of each process is/)
     expect(() => three({ crashRecovery: { total } })).toThrow(InvalidBudget)

@@ -1,9 +1,11 @@
 /**
- * Fischer's mutual exclusion, as a known answer: Lamport, *A Fast Mutual Exclusion Algorithm* (ACM TOCS 5(1), 1987), section 2,
- * says that it is Fischer's, and what it needs of time. Whoever finds the variable free writes its own name there, waits, and
- * enters if its name is still there. It is safe if and only if one waits for longer than anybody takes to write.
+ * A known-answer test: Fischer's mutual exclusion, with the timing requirement given by Lamport, *A Fast Mutual
+ * Exclusion Algorithm* (ACM TOCS 5(1), 1987), section 2. A thread that finds the variable free writes its own name,
+ * waits, and enters if the variable still holds its name. This is safe if and only if the wait is longer than the
+ * slowest write.
  *
- * Both threads share their memory, so they are one process. A write takes as long as its timer is late.
+ * The threads share memory, so they are modelled as one process. The lateness of a timer models the duration of a
+ * write.
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
@@ -59,7 +61,7 @@ const fischer = (write: number, wait: number) => {
 describe("Fischer's mutual exclusion", () => {
   const all = [0, 1, 2, 3, 4, 5]
   it.each(all.flatMap((write) => all.map((wait) => [write, wait] as const)))(
-    "where a write takes at most %i and the wait is %i",
+    "is safe if and only if the write time (%i) is less than the wait (%i)",
     (write, wait) => {
       const { properties } = Effect.runSync(check(fischer(write, wait), { keepGoing: true }))
       expect(properties.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([

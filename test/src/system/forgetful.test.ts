@@ -31,7 +31,7 @@ const on = (state: object, event: Event | string, own: AnyProcess = answering): 
   })
 const ask: Event = { _tag: "Message", message: { _tag: "Ask" } }
 
-it("a forgetful process opens once, forgets when it is done, and answers the same before and after", () => {
+it("a forgetful process opens once, forgets when done, and responds identically before and after", () => {
   const unopened = answering.start.state
   const opened = on(unopened, "open")
   expect(opened).toEqual(next({ isDone: false, tries: 3, life: "open" } as never, setTimer("retry")))
@@ -62,7 +62,7 @@ it.each<readonly [string, Parameters<typeof worker>[0]]>([
   expect(() => on(on(own.start.state, "open").state, ask, own)).not.toThrow()
 })
 
-it("its field and its inputs must be new", () => {
+it("forgetful rejects a process that already has its field or its inputs", () => {
   expect(() => forgetful(answering, { blank: answering.start.state, isDone: () => true })).toThrow("needs a field life")
   const own = process({ initial: blank, timers: { retry: (s) => next(s) }, inputs: { open: input((s) => next(s)) } })
   expect(() => forgetful(own, { blank, isDone: () => true })).toThrow("needs an input open")

@@ -29,7 +29,7 @@ const counting = machine({
 })
 type State = MachineState<typeof counting>
 
-/** Counts to 2 in memory, and says what it has counted. */
+/** Counts to 2 in a volatile field, and replies with the previous count. */
 const counter = counting.process({
   initial: { written: false, count: 0 },
   inputs: {
@@ -42,7 +42,7 @@ const counter = counting.process({
 const counted = (ghosts: Ghosts, faults: Faults = {}, p: AnyProcess = counter) =>
   system({ name: "counting", processes: [named("p", p), named("q", p)], network: unordered(), faults, ghosts })
 
-/** How high p has ever counted. */
+/** The highest count that p has reached. */
 const highest = ghost({
   of: ["p"],
   schema: Schema.Int,
@@ -53,7 +53,7 @@ const highest = ghost({
 const look = (s: any): string => `${s.state.p.count} of ${s.highest.p}, ${s.status.p}`
 
 describe("a ghost", () => {
-  it("is a variable of its own, of the processes that it is given", () => {
+  it("is a separate variable, with one value per listed process", () => {
     const { variables } = counted({ highest }).model()
     expect(Object.keys(variables)).toContain("highest")
     expect(Object.keys(variables["state"]?.fields as object)).toEqual(["p", "q"])
@@ -64,7 +64,7 @@ describe("a ghost", () => {
     ])
   })
 
-  it("changes nothing of what happens", () => {
+  it("does not affect the system's behaviour", () => {
     expect(distinct(counted({ highest }).model())).toBe(distinct(counted({}).model()))
   })
 
@@ -125,14 +125,14 @@ describe("a ghost", () => {
     expect(distinct(counted({ highest }, {}, curious).model())).toBe(1)
   })
 
-  it("has no place in what people run: a process is the same with it and without", () => {
+  it("leaves the process definition unchanged", () => {
     const { definition } = counted({ highest })
     expect(definition.processes[0].process).toBe(counter)
     expect(counter.start.state).toEqual({ written: false, count: 0 })
   })
 })
 
-describe("a ghost is refused", () => {
+describe("a ghost is rejected", () => {
   const changed = (change: Partial<Ghost<State, any>>): Ghosts => ({
     highest: { ...highest, ...change } as Ghost<State, any>,
   })
@@ -152,13 +152,13 @@ describe("a ghost is refused", () => {
     )
   })
 
-  it.each(["state", "history", "replies"])("with the name of a variable of every system: %s", (name) => {
+  it.each(["state", "history", "replies"])("with the name of a built-in variable: %s", (name) => {
     expect(refusal(() => counted({ [name]: highest }))).toBe(
       `the ghost ${name} has the name of a built-in variable of systems; rename it`,
     )
   })
 
-  it("of nobody, of somebody who does not exist, and of somebody twice", () => {
+  it("with no process, an unknown process or a duplicate one", () => {
     expect(refusal(() => counted(changed({ of: [] })))).toBe(
       "the ghost highest belongs to no process; list its processes in `of`",
     )
@@ -168,7 +168,7 @@ describe("a ghost is refused", () => {
     expect(refusal(() => counted(changed({ of: ["p", "p"] })))).toMatch(/p/)
   })
 
-  it("with a key that is unknown", () => {
+  it("with an unknown key", () => {
     expect(refusal(() => ghost({ ...highest, start: 0 } as never))).toBe(
       "unknown key start in a ghost; expected one of: of, schema, initial, next",
     )
@@ -184,7 +184,7 @@ describe("a ghost is refused", () => {
     throw new Error("it passes")
   }
 
-  it("that throws: the ghost, its process and the event are named, and the place", () => {
+  it("if it throws, with an error that names the ghost, process, event and location", () => {
     const { asked, at, cause } = caught(changed({
       next: () => {
         throw new Error("boo")
@@ -199,13 +199,13 @@ describe("a ghost is refused", () => {
     expect((cause as InvalidGhost).at).toBe(at)
   })
 
-  it("that gives what its Schema does not describe", () => {
+  it("if it returns a value outside its Schema", () => {
     const { cause } = caught(changed({ next: () => "high" }))
     expect(cause).toBeInstanceOf(InvalidGhost)
     expect((cause as InvalidGhost).message).toMatch(/returns a value outside its Schema: Expected number/)
   })
 
-  it("that changes what it is given", () => {
+  it("if it mutates its input", () => {
     const remembering = ghost({
       of: ["p"],
       schema: Schema.Array(Schema.Int),
@@ -218,7 +218,7 @@ describe("a ghost is refused", () => {
     expect((caught({ remembering }).cause as InvalidGhost).message).toMatch(/throws TypeError: .*not extensible/)
   })
 
-  it("that is at first what its Schema does not describe", () => {
+  it("if its initial value is outside its Schema", () => {
     expect(() => explore(counted(changed({ initial: "low" })).model(), 100)).toThrow(ValueOutsideDomain)
   })
 })

@@ -1,7 +1,7 @@
 /**
- * Heartbeats, as a known answer: sent every `period` ticks and on their way for at most `delay`, they never let a process that is
- * up be suspected if and only if one waits for longer than both together. The first of two may arrive at once and the second as
- * late as it may, and what happens in one tick happens in any order.
+ * A known-answer test. With heartbeats every `period` ticks and a delay of at most `delay`, a live process is never
+ * suspected if and only if the timeout exceeds `period + delay`. One heartbeat may arrive immediately and the next as
+ * late as possible, and the events of one tick happen in any order.
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
@@ -41,25 +41,25 @@ const heartbeats = (period: number, delay: number, timeOut: number, mayCrash = f
   })
   return model({
     nobodyUpIsSuspected: always((s) => !s.state.watcher.suspects || s.status.heart !== "up"),
-    // Time passes without end, and all that changes in it repeats, unless it has come to this.
+    // Timers keep changing the state forever, until the stopped process is suspected.
     whoIsDownIsSuspected: deadlockFree((s) => s.state.watcher.suspects && s.status.heart !== "up"),
   })
 }
 
 const verdict = (model: Model<any>): string => Effect.runSync(check(model)).verdict
 
-describe("whoever is up", () => {
+describe("a live process is never suspected if and only if timeout > period + delay", () => {
   const tried = [1, 2, 3].flatMap((period) =>
     [1, 2, 3].flatMap((delay) =>
       Array.from({ length: period + delay + 2 }, (_, wait) => [period, delay, wait + 1] as const)
     )
   )
 
-  it.each(tried)("with a period of %i, a delay of %i and a time-out of %i", (period, delay, timeOut) => {
+  it.each(tried)("period %i, delay %i, timeout %i", (period, delay, timeOut) => {
     expect(verdict(heartbeats(period, delay, timeOut))).toBe(timeOut > period + delay ? "holds" : "violated")
   })
 })
 
-it("whoever is down is suspected in the end, and nobody before", () => {
+it("a process is eventually suspected after it stops, and never before", () => {
   expect(verdict(heartbeats(2, 1, 4, true))).toBe("holds")
 })

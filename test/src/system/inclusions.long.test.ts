@@ -1,8 +1,8 @@
 /**
- * What a network or a fault allows includes what goes on without it. Shown step by step: whatever state the smaller system
- * reaches, seen as a state of the larger one, the larger can follow each step that the smaller can take there.
+ * A weaker network or an added fault only adds behaviours. The test is a step-by-step simulation: in each reachable
+ * state of the smaller system, the larger one can match every step.
  *
- * It is shown of the simulator; random-systems.test.ts shows that systems compile to the same.
+ * It runs on the reference simulator; random-systems.test.ts shows that compiled systems agree with that.
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -12,7 +12,7 @@ import { type Core, reach, simulator, text } from "../../system-simulator.ts"
 
 const MOST_STATES = 300
 
-/** Whether what is on its way in one state is on its way in another. */
+/** Whether every message in flight in one state is also in flight in the other. */
 const isWithin = (one: Core, other: Core): boolean =>
   one.flying.every((envelope) => other.flying.some((found) => text(found) === text(envelope)))
 
@@ -24,11 +24,11 @@ interface Pair {
 }
 
 /**
- * The steps of the smaller system that the larger one cannot follow, if the smaller has few enough states.
+ * The steps of the smaller system that the larger cannot match; undefined if the smaller has too many states.
  *
- * Where messages that were sent can be received forever (`unordered` with unbounded duplication), it follows by a step or by
- * none, and has at least as many messages on their way afterwards, and as many losses left. Neither takes a step away from
- * anybody. Else it follows by a step to the same state, and has spent none of the added budget.
+ * In an `unordered` network with unbounded duplication, the larger may match a step by stuttering, and may end up with
+ * more messages in flight and more loss budget; neither disables any step. Otherwise it must step to the same state
+ * without spending the added budget.
  */
 const unfollowed = ({ added = "", larger, smaller }: Pair): ReadonlyArray<string> | undefined => {
   const { definition } = systemOf(larger)
@@ -50,7 +50,7 @@ const unfollowed = ({ added = "", larger, smaller }: Pair): ReadonlyArray<string
     text(variables({
       ...state,
       ...(keepsCopies && { flying: [], left: { ...state.left, loss: 0 } }),
-      // Where nobody comes back from a crash, nobody keeps account of what it would lose.
+      // Without crash-recovery, unforced writes are not tracked.
       ...(added === "crashRecovery" && { unforced: {} }),
     }))
   return graph.states.flatMap((state, index) => {
@@ -83,7 +83,7 @@ const withFault = (
 
 type RandomClock = NonNullable<SystemDescription["clock"]>
 
-/** The exact clock of which only what is given is inexact. */
+/** Gives a description a clock that is exact except for the given options. */
 const withClock = (description: SystemDescription, clock: Partial<RandomClock>): SystemDescription => ({
   ...description,
   clock: {

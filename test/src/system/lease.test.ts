@@ -1,7 +1,7 @@
 /**
- * A lease, as a known answer: Gray and Cheriton, *Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
- * Consistency* (SOSP 1989), need bounds of the rates of clocks, and of the delay where a lease counts from when it arrives. What
- * the server must add is derived in docs/systems.md.
+ * A known-answer test. The leases of Gray and Cheriton, *Leases: An Efficient Fault-Tolerant Mechanism for Distributed
+ * File Cache Consistency* (SOSP 1989), need bounded clock rates, and a bounded delay if a lease starts when it arrives.
+ * The server's safety margin is derived in docs/systems.md.
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
@@ -65,8 +65,9 @@ const leases = (client_: number, server_: number, { delay, late, rate }: Bounds)
 }
 
 /**
- * How long the server must wait, on a clock that may be the fastest: until a client ends that was told as late as possible and has
- * the slowest clock, apart from what the next grant takes in any case. At that moment both could happen, hence one more.
+ * The time that the server must wait, on the fastest clock. It covers a client with the slowest clock whose grant took
+ * the maximum delay, minus the minimum delay of the next grant. One more tick breaks the tie between expiry and the
+ * next grant.
  */
 const margin = (term: number, { delay, late, rate }: Bounds): number =>
   rate.max * (delay.max - delay.min + Math.ceil((term + late) / rate.min)) + 1

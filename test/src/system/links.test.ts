@@ -1,4 +1,4 @@
-/** Links that are cut one by one. */
+/** Cuts of individual one-way links. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
@@ -16,7 +16,7 @@ import { distinct, enabledWhere, seen, steps } from "../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
 const { next, process, send } = machine({ volatile: { got: Schema.Int }, messages: Note })
-/** Tells somebody something at the start, and counts what it is told. */
+/** Sends a note to these processes on start, and counts the notes that it receives. */
 const member = (...to: ReadonlyArray<string>) =>
   process({
     initial: { got: 0 },
@@ -34,26 +34,26 @@ const three = (network: Network, a: ReadonlyArray<string> = [], b: ReadonlyArray
 const links = ["a → b", "a → c", "b → a", "b → c", "c → a", "c → b"]
 
 describe("a link", () => {
-  it("is cut in one direction, between any two, and heals", () => {
+  it("can be cut in one direction between any two processes, and heals", () => {
     const model = three(unordered({ links: 1 }))
     expect(steps(model)).toEqual([
       ...links.map((link) => `cutLink(${link})`),
       ...links.map((link) => `healLink(${link})`),
     ])
-    // Whole, one of six cut, whole again.
+    // The initial state, six single cuts, and the healed state.
     expect(distinct(model)).toBe(8)
     expect(seen(model, ({ cutLinks, left }) => `${cutLinks} ${left.links}`)).toEqual(
       [" 0", " 1", ...links.map((link) => `${link} 0`)].toSorted(),
     )
   })
 
-  it("is cut within the budget, several at once, in whatever order they were cut", () => {
-    // Of six: none with 2, 1 or 0 left; one with 1 or 0 left; two.
+  it("can be cut together with others within the budget, and the order of cuts is not stored", () => {
+    // No cut, with a budget of 2, 1 or 0 left; one of 6 cuts, with 1 or 0 left; one of 15 pairs.
     expect(distinct(three(unordered({ links: 2 })))).toBe(3 + 6 * 2 + 15)
     expect(distinct(three(unordered({ links: "unbounded" })))).toBe(2 ** 6)
   })
 
-  it.each([unordered({ links: 1 }), fifo({ links: 1 })])("holds up what is on it, and nothing else: %j", (network) => {
+  it.each([unordered({ links: 1 }), fifo({ links: 1 })])("blocks only its own messages while it is cut: %j", (network) => {
     const model = three(network, ["b", "c"], ["a"])
     const got = seen(
       model,
@@ -74,14 +74,14 @@ describe("a link", () => {
     ).toEqual(["healLink"])
   })
 
-  it("lets messages to oneself through, and what is lost may be lost on it", () => {
+  it("is never cut from a process to itself, and can lose messages while cut", () => {
     const model = three(unordered({ links: 1, loss: 1 }), ["a", "b"])
     expect(steps(model)).not.toContain("cutLink(a → a)")
     expect(enabledWhere(model, (s) => s.cutLinks.includes("a → b") && s.network.length === 1)).toContain("lose")
   })
 
-  it("makes a bridge that sees both sides, which no clean partition does", () => {
-    /** Who can talk to whom, both ways. */
+  it("can be cut to form a bridge topology, which a partition cannot", () => {
+    /** The pairs of processes that can communicate in both directions. */
     const sees = ({ cut, cutLinks }: any) =>
       [["a", "b"], ["b", "c"], ["a", "c"]].filter(([one, other]) =>
         ![`${one} → ${other}`, `${other} → ${one}`].some((link) => cutLinks.includes(link)) &&
@@ -91,23 +91,23 @@ describe("a link", () => {
     expect(seen(three(unordered({ partitions: "unbounded" })), sees)).toEqual(["ab", "ab bc ac", "ac", "bc"])
   })
 
-  it("is cut besides a partition", () => {
+  it("can be cut during a partition", () => {
     const model = three(unordered({ links: 1, partitions: 1 }), ["b"])
     expect(enabledWhere(model, (s) => s.cut !== null && s.cutLinks.length > 0)).toContain("healLink")
-    // Across either of them, nothing arrives.
+    // Either fault blocks delivery.
     const apart = (s: any) => s.cut?.includes("b") || s.cutLinks.includes("a → b")
     expect(enabledWhere(model, (s) => apart(s) && s.network.length === 1)).not.toContain("deliver")
     expect(enabledWhere(model, (s) => !apart(s) && s.network.length === 1)).toContain("deliver")
   })
 })
 
-describe("refused is", () => {
+describe("validation rejects", () => {
   it.each([-1, 1.5, Number.NaN, "one"])("a budget of %s links", (budget: any) => {
     expect(() => unordered({ links: budget })).toThrow(InvalidBudget)
     expect(() => fifo({ links: budget })).toThrow(/budget for links is/)
   })
 
-  it("a name that makes two links the same", () => {
+  it("process names that give two links the same name", () => {
     const named3 = ["a", "b → a", "a → b"].map((name) => named(name, member()))
     expect(() => system({ name: "odd", processes: named3, network: unordered({ links: 1 }) })).toThrow(
       InvalidDefinition,

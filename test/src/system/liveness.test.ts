@@ -18,7 +18,7 @@ const asking = machine({ volatile: { answered: Schema.Boolean }, messages: Messa
 const answering = machine({ messages: Message })
 const ask = asking.send("server", { _tag: "Ask" })
 
-/** Whether a client is answered in the end. */
+/** Checks whether a client eventually gets a response. */
 const isAnswered = (
   { clock, faults = {}, network = unordered({ duplication: "unbounded" }), retries = true }: {
     readonly clock?: Clock
@@ -52,7 +52,7 @@ const isAnswered = (
   return {
     verdict: answered?.verdict,
     steps: trace?.steps.slice(1).map(({ action }) => action),
-    // Judged once more by itself, the behaviour is one of the model, is fair, and breaks the promise.
+    // An independent replay must confirm that the lasso is a fair behaviour that violates the property.
     again: trace && replay(asked, trace).violation?.property,
   }
 }
@@ -60,15 +60,15 @@ const isAnswered = (
 const broken = (...steps: ReadonlyArray<string>) => ({ verdict: "violated", steps, again: "answered" })
 const server = (total: number | "unbounded") => ({ total, of: ["server"] })
 
-describe("what a system owes", () => {
-  it("is that messages arrive, and one that is sent again and again although each may be lost", () => {
+describe("the fairness of a system", () => {
+  it("delivers messages, even over a lossy network if they are resent forever", () => {
     const lossy = unordered({ loss: "unbounded", duplication: "unbounded" })
     expect(isAnswered({ retries: false })).toMatchObject({ verdict: "holds" })
     expect(isAnswered({ retries: false, network: lossy })).toEqual(broken("lose"))
     expect(isAnswered({ network: lossy })).toMatchObject({ verdict: "holds" })
   })
 
-  it("is that who crashes or pauses comes back, however often, and not who stops", () => {
+  it("brings back crashed and paused processes any number of times, but not stopped ones", () => {
     expect(isAnswered({ faults: { crashRecovery: server("unbounded") } })).toMatchObject({ verdict: "holds" })
     expect(isAnswered({ faults: { pause: server("unbounded") } })).toMatchObject({ verdict: "holds" })
     expect(isAnswered({ faults: { replacement: server(1) } })).toMatchObject({ verdict: "holds" })
@@ -76,13 +76,13 @@ describe("what a system owes", () => {
     expect([verdict, again, steps?.includes("stop")]).toEqual(["violated", "answered", true])
   })
 
-  it("is that time passes; what is due after its horizon is left open", () => {
+  it("advances time, and leaves events after the horizon undecided", () => {
     const network = unordered({ delay: { min: 1, max: 1 } })
     expect(isAnswered({ clock: {}, network, retries: false })).toMatchObject({ verdict: "holds" })
     expect(isAnswered({ clock: { horizon: 1 }, network, retries: false })).toMatchObject({ verdict: "incomplete" })
   })
 
-  it("is no input, unless it is due", () => {
+  it("forces an input only if it is due", () => {
     const clicked = (isDue: boolean) => {
       const { due, input, next, process } = machine({
         volatile: { clicks: Schema.Literals([0, 1, 2]) },

@@ -35,7 +35,7 @@ const systemOf = (described: LiveSystem) => system(definitionOf(described)) as S
 
 /** The model with the properties that depend on the processes' behaviour alone, and not on how it may stop. */
 const temporalModel = (described: LiveSystem, of = systemOf(described), prefix = ""): Model<any> => {
-  // Exploring costs more than judging, so each system is asked about every process and goal.
+  // Exploration costs more than checking a property, so each system is checked for every process and goal.
   const properties = (["p", "q"] as const).flatMap((process) =>
     ([1, 2] as const).flatMap((goal) => {
       const { deadlockFree: _, refines: __, ...own } = propertiesOf({ ...described, of: process, goal }, of, prefix)

@@ -29,7 +29,7 @@ const sender = (...items: ReadonlyArray<number>) =>
 
 const receives = machine({ volatile: { got: Schema.Array(Schema.Int) }, messages: Item })
 
-/** Keeps what it receives, in order, as long as there is room. */
+/** Stores the first `room` items that it receives, in order. */
 const receiver = (room: number) =>
   receives.process({
     initial: { got: [] },
@@ -40,13 +40,13 @@ const receiver = (room: number) =>
 const twoMessages = (network: Network, room = 9) =>
   system({ name: "two messages", processes: [named("a", sender(1, 2)), named("b", receiver(room))], network }).model()
 
-/** What may have been received, in which order: all possibilities at all times. */
+/** The sequences of received items over all reachable states. */
 const received = (network: Network, room?: number): string =>
   seen(twoMessages(network, room), (s) => s.state.b.got.join("")).join(" ").trim()
 
 describe("the messages 1 and 2 are received", () => {
   const cases: ReadonlyArray<readonly [network: Network, received: string, states: number]> = [
-    // Received and on their way: -/12, 1/2, 2/1, 12/-, 21/-.
+    // States as received/in flight: -/12, 1/2, 2/1, 12/-, 21/-.
     [unordered(), "1 12 2 21", 5],
     // -/12, 1/2, 12/-.
     [fifo(), "1 12", 3],
@@ -54,22 +54,22 @@ describe("the messages 1 and 2 are received", () => {
     [unordered({ loss: 1 }), "1 12 2 21", 9],
     // And both lost: -/-.
     [unordered({ loss: 2 }), "1 12 2 21", 10],
-    // What is left of an unbounded budget is not part of the state; nor can more than two messages be lost.
+    // An unbounded budget is constant in the state, and at most two messages can be lost.
     [unordered({ loss: "unbounded" }), "1 12 2 21", 10],
     [unordered({ loss: 7 }), "1 12 2 21", 10],
     // Nothing lost yet: 3. One lost, the first or, when that has arrived, the second: -/2, 2/-, 1/-.
     [fifo({ loss: 1 }), "1 12 2", 6],
     // And both lost: -/-.
     [fifo({ loss: "unbounded" }), "1 12 2", 7],
-    // Nothing duplicated yet: 5. One received and still on its way: 1/12, 2/12, then 11/2, 12/1, 21/2, 22/1; or when the
-    // other had arrived: 12/2, 21/1; and then the six ways to receive three.
+    // Nothing duplicated yet: 5. One received and still in flight: 1/12, 2/12, then 11/2, 12/1, 21/2, 22/1; or after
+    // the other has arrived: 12/2, 21/1; and then the six ways to receive three.
     [unordered({ duplication: 1 }), "1 11 112 12 121 122 2 21 211 212 22 221", 19],
     // Nothing duplicated yet: 3. The first: 1/12, 11/2, 112/-. The second: 12/2, 122/-.
     [fifo({ duplication: 1 }), "1 11 112 12 122", 8],
-    // As without partitions, each state whole, cut, and healed.
+    // Each fault-free state occurs before, during and after the partition.
     [unordered({ partitions: 1 }), "1 12 2 21", 15],
     [fifo({ partitions: 1 }), "1 12", 9],
-    // Whole or cut.
+    // Each fault-free state occurs with and without a partition.
     [unordered({ partitions: "unbounded" }), "1 12 2 21", 10],
     [unordered({ loss: 1, partitions: 1 }), "1 12 2 21", 27],
     [fifo({ loss: 1, partitions: "unbounded" }), "1 12 2", 12],
@@ -78,12 +78,12 @@ describe("the messages 1 and 2 are received", () => {
     [fifo({ loss: 1, duplication: 1 }), "1 11 112 12 122 2 22", 16],
   ]
 
-  it.each(cases)("%j", (network, all, states) => {
+  it.each(cases)("in exactly the expected orders over %j", (network, all, states) => {
     expect(received(network)).toBe(all)
     expect(distinct(twoMessages(network))).toBe(states)
   })
 
-  it("forever, where duplication has no bound", () => {
+  it("any number of times under unbounded duplication", () => {
     // The receiver has room for two. Messages never leave an unordered network, so a state is what was received.
     expect(received(unordered({ duplication: "unbounded" }), 2)).toBe("1 11 12 2 21 22")
     expect(distinct(twoMessages(unordered({ duplication: "unbounded" }), 2))).toBe(7)
@@ -95,7 +95,7 @@ describe("the messages 1 and 2 are received", () => {
 
 describe("a network is quiet", () => {
   it.each([unordered(), fifo(), connections({ disconnects: 1 })])(
-    "when no message is on its way, and every end knows that its connection is closed: %j",
+    "if and only if no message is in flight and every break has been noticed: %j",
     (network) => {
       const { model, reachable } = system({
         name: "two messages",
@@ -117,13 +117,13 @@ describe("a network is quiet", () => {
 
 describe("a message that is ignored", () => {
   it("is dropped from any network, and the process takes no step", () => {
-    // Both on their way, either, none.
+    // Both, either or neither of the messages is in flight.
     expect(distinct(twoMessages(unordered(), 0))).toBe(4)
     expect(distinct(twoMessages(fifo(), 0))).toBe(3)
     for (const network of [unordered(), fifo()]) expect(received(network, 0)).toBe("")
   })
 
-  it("is not delivered where it would stay on its way", () => {
+  it("has no delivery step that would leave it in flight", () => {
     expect(steps(twoMessages(unordered({ duplication: 1 }), 0))).toEqual([
       "deliver(a → b: Item{n: 1})",
       "deliver(a → b: Item{n: 2})",
@@ -132,16 +132,16 @@ describe("a message that is ignored", () => {
     expect(steps(twoMessages(unordered({ duplication: "unbounded" }), 0))).toEqual([])
   })
 
-  it("stays on its way where that is asked for", () => {
+  it("stays in flight if the network keeps ignored messages", () => {
     const kept = unordered({ ignored: "kept" })
     expect(distinct(twoMessages(kept, 0))).toBe(1)
     expect(steps(twoMessages(kept, 0))).toEqual([])
-    // Who has room for one gets either, and the other one waits or is dropped.
+    // A receiver with room for one gets either message, and the other waits or is dropped.
     expect(distinct(twoMessages(kept, 1))).toBe(3)
     expect(distinct(twoMessages(unordered(), 1))).toBe(5)
   })
 
-  it("is dropped or kept, and nothing else", () => {
+  it("can only be configured as dropped or kept, and only in an unordered network", () => {
     expect(() => unordered({ ignored: "lost" as never })).toThrow(
       new InvalidDefinition({ reason: `the option ignored is "lost"; expected "dropped" or "kept"` }),
     )
@@ -149,8 +149,8 @@ describe("a message that is ignored", () => {
   })
 })
 
-describe("a message that a process goes on with as before", () => {
-  /** Takes every message, and stays as it is. */
+describe("a message that is handled without a state change", () => {
+  /** Handles every message without changing its state. */
   const calm = receives.process({ initial: { got: [] }, receive: { Item: (state) => receives.next(state) } })
   const calming = (network: Network) =>
     system({ name: "calming", processes: [named("a", sender(1, 2)), named("b", calm)], network }).model()
@@ -161,7 +161,7 @@ describe("a message that a process goes on with as before", () => {
     expect(distinct(calming(fifo()))).toBe(3)
   })
 
-  it("is delivered also where it stays on its way, and changes nothing", () => {
+  it("is delivered as a stuttering step if it stays in flight", () => {
     const { edges, states } = explore(calming(unordered({ duplication: "unbounded" })), 10)
     expect(states).toHaveLength(1)
     expect(edges.map(({ action, from, to }) => ({ action, from, to }))).toEqual([
@@ -173,7 +173,7 @@ describe("a message that a process goes on with as before", () => {
 })
 
 describe("a message that is deferred", () => {
-  /** Takes what is not 1 only after 1. */
+  /** Defers all other items until it has received 1. */
   const patient = receives.process({
     initial: { got: [] },
     receive: { Item: ({ got }, { n }) => n === 1 || got.includes(1) ? receives.next({ got: [...got, n] }) : defer },
@@ -183,19 +183,19 @@ describe("a message that is deferred", () => {
   const inOrder = (network: Network, ...items: ReadonlyArray<number>) =>
     seen(waiting(network, ...items), (s) => s.state.b.got.join("")).join(" ").trim()
 
-  it("waits until it is not deferred", () => {
+  it("stays in flight until its receiver accepts it", () => {
     expect(inOrder(unordered(), 3, 2, 1)).toBe("1 12 123 13 132")
     expect(steps(waiting(unordered(), 2))).toEqual([])
     expect(distinct(waiting(unordered(), 2))).toBe(1)
   })
 
-  it("holds up its channel", () => {
+  it("blocks its channel", () => {
     expect(inOrder(fifo(), 1, 2, 3)).toBe("1 12 123")
     expect(inOrder(fifo(), 2, 1)).toBe("")
     expect(steps(waiting(fifo(), 2, 1))).toEqual([])
   })
 
-  it("can be lost, and does not hold up others then", () => {
+  it("can be lost, which unblocks its channel", () => {
     expect(inOrder(fifo({ loss: 1 }), 2, 1)).toBe("1")
   })
 
@@ -226,7 +226,7 @@ describe("a partition", () => {
     network: unordered({ partitions: 1 }),
   }).model()
 
-  it("may be any division in two, once", () => {
+  it("has exactly one action for each bipartition", () => {
     expect(steps(parted).filter((step) => step.startsWith("cut"))).toEqual([
       "cut(side: [b, c])",
       "cut(side: [b])",
@@ -234,14 +234,14 @@ describe("a partition", () => {
     ])
   })
 
-  it("lets through what stays on one side", () => {
+  it("does not block messages within one side", () => {
     const { edges, states } = explore(parted, 100)
     const cuts = edges.filter(({ action }) => action === "deliver").map(({ from }) =>
       JSON.stringify(states[from]?.["cut"])
     )
     // The message is from a to b.
     expect(cuts.toSorted()).toEqual(["[\"c\"]", "null", "null"])
-    // Received or not, in each of: whole, three cuts, healed.
+    // The message is received or not, in each of five network states: intact, three partitions, healed.
     expect(states).toHaveLength(10)
   })
 })
@@ -252,7 +252,7 @@ describe("the actions of a network", () => {
     [fifo(), ["deliver"]],
     [unordered({ loss: 1 }), ["deliver", "lose"]],
     [unordered({ duplication: 1 }), ["deliver", "redeliver"]],
-    // There, a delivery never takes the message away.
+    // With unbounded duplication, `deliver` itself leaves the message in flight.
     [unordered({ duplication: "unbounded" }), ["deliver"]],
     [fifo({ duplication: "unbounded" }), ["deliver", "redeliver"]],
     [unordered({ partitions: 1 }), ["deliver", "cut", "heal"]],

@@ -49,10 +49,10 @@ const ODD = [
   "0",
 ] as const
 
-/** Ways to search that have little in common. */
+/** Two search modes that share little code. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { search: "dfs", exact: true }]
 
-/** What the checker finds, in whatever mode, and what it shows of it. */
+/** The counts and verdicts in each mode. It also checks that the reports render. */
 const found = (model: Model<any>) =>
   MODES.map((mode) => {
     const report = Effect.runSync(check(model, { keepGoing: true, ...mode }))
@@ -72,7 +72,7 @@ const found = (model: Model<any>) =>
 
 const object = (name: string, value: unknown): { readonly [name: string]: any } => Object.fromEntries([[name, value]])
 
-describe("a model is the same, whatever the names of its parts", () => {
+describe("a model is unaffected by naming its parts", () => {
   const named = (name: string): Model<any> => {
     const { action, always, each, model, reachable } = variables(
       object(
@@ -112,7 +112,7 @@ describe("a model is the same, whatever the names of its parts", () => {
   })
 })
 
-describe("a system is the same, whatever the names of its processes and of what is observed", () => {
+describe("a system is unaffected by the names of its processes and observed fields", () => {
   const Ping = Schema.TaggedStruct("Ping", { n: Schema.Int })
   const talk = (one: string, two: string, field: string, order: "fifo" | "unordered") => {
     const { input, next, process, reply, send, setTimer } = machine({
@@ -171,7 +171,7 @@ describe("a system is the same, whatever the names of its processes and of what 
   }, 60_000)
 })
 
-describe("a history is the same, whatever the names of its clients", () => {
+describe("a history is unaffected by naming a client", () => {
   it.each(ODD)("%s", (client) => {
     const asked = invoked(emptyHistory, client, { _tag: "Write", value: 1 })
     expect(Object.keys(asked)).toEqual([client])
@@ -180,7 +180,7 @@ describe("a history is the same, whatever the names of its clients", () => {
       returned(invoked(written, "reader", { _tag: "Read" }), "reader", { _tag: "ReadOk", value })
     expect(isLinearizable(register(0), read(1))).toBe(true)
     expect(isLinearizable(register(0), read(0))).toBe(false)
-    // The other client's operations answered so far count, whatever its name.
+    // The other client's completed operations are counted, whatever its name.
     const again = invoked(
       returned(invoked(invoked(written, client, { _tag: "Read" }), client, { _tag: "Read" }), client, {
         _tag: "ReadOk",

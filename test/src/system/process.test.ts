@@ -42,18 +42,18 @@ const context = { now: 7, from: "q" }
 const asked = (event: Parameters<typeof react>[3]) => react("p", adder, { sum: 1, last: null }, event, context)
 
 describe("a process", () => {
-  it("starts", () => {
+  it("runs its `start` handler on the initial state", () => {
     expect(adder.start).toEqual(next({ sum: 0, last: null }, setTimer("tired", 3)))
   })
 
-  it("reacts to a message, and knows who sent it", () => {
+  it("handles a message, with its sender", () => {
     expect(asked({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual(
       next({ sum: 3, last: "q" }, send("q", Add.make({ n: 2 }))),
     )
     expect(asked({ _tag: "Message", message: Add.make({ n: 0 }) })).toEqual(ignore)
   })
 
-  it("reacts to a timer, and knows the time on its clock", () => {
+  it("handles a timer, with the local time", () => {
     expect(asked({ _tag: "Timer", timer: "tired" })).toEqual(next({ sum: 7, last: null }))
   })
 
@@ -61,17 +61,17 @@ describe("a process", () => {
     expect(asked({ _tag: "Input", input: "set", args: { to: 2 } })).toEqual(next({ sum: 2, last: null }, reply(2)))
   })
 
-  it("does again what it does at the start after a restart, unless it says otherwise", () => {
+  it("reruns `start` on restart by default", () => {
     expect(asked({ _tag: "Restart" })).toEqual(next({ sum: 1, last: null }, setTimer("tired", 3)))
     const idle = process({ initial: { sum: 0, last: null }, timers: { tired: () => ignore } })
     expect(react("p", idle, { sum: 1, last: null }, { _tag: "Restart" }, context)).toEqual(next({ sum: 1, last: null }))
   })
 
-  it("recovers what is durable, and the rest as at the start", () => {
+  it("recovers its durable fields, and resets the others", () => {
     expect(recovered(adder, { sum: 5, last: "q" })).toEqual({ sum: 5, last: null })
   })
 
-  it("has no more fields and handlers than it was given, whatever they are called", () => {
+  it("inherits no fields or handlers from Object.prototype", () => {
     const inherited = machine({
       volatile: { valueOf: Schema.Int, constructor: Schema.Int },
       messages: Schema.TaggedStruct("constructor", {}),
@@ -91,7 +91,7 @@ describe("a process", () => {
 })
 
 describe("commands", () => {
-  it("are given in order, one by one or several at once", () => {
+  it("are flattened in order", () => {
     const { commands } = next(
       { sum: 0, last: null },
       broadcast(["a", "b"], Stop.make({})),
@@ -110,7 +110,7 @@ describe("commands", () => {
 })
 
 describe("a process that is not total", () => {
-  it("is told the state and the event that it has no handler for", () => {
+  it("fails with the state and the event that lacks a handler", () => {
     const state = { sum: 1, last: null }
     const cases = [
       { _tag: "Message", message: Stop.make({}) },
@@ -127,7 +127,7 @@ describe("a process that is not total", () => {
     )
   })
 
-  it("is told what it gives instead of a reaction", () => {
+  it("fails with the value that it returned instead of a reaction", () => {
     const vague = { ...adder, timers: { tired: () => undefined as never } }
     expect(() => react("p", vague, { sum: 0, last: null }, { _tag: "Timer", timer: "tired" }, context)).toThrow(
       /on the event .*"Timer".*, it returns undefined; return next\(…\) or ignore/,
@@ -145,7 +145,7 @@ describe("a process that defers", () => {
   })
   const asked = (event: Parameters<typeof react>[3]) => react("p", deferring, { sum: 0, last: null }, event, context)
 
-  it("lets a message wait", () => {
+  it("may defer a message", () => {
     expect(asked({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual({ _tag: "Deferred" })
   })
 
@@ -155,7 +155,7 @@ describe("a process that defers", () => {
       { _tag: "Input", input: "set", args: {} },
       { _tag: "Restart" },
     ] as const,
-  )("cannot let anything else wait: $_tag", (event) => {
+  )("fails on any other event: $_tag", (event) => {
     const reason = "it defers, but only messages can be deferred"
     expect(() => asked(event)).toThrow(
       new NotTotal({ process: "p", state: { sum: 0, last: null }, event, reason }),
@@ -163,8 +163,8 @@ describe("a process that defers", () => {
   })
 })
 
-describe("what a process reacts with", () => {
-  it("is a state that it declares", () => {
+describe("a reaction", () => {
+  it("is rejected if its state has an undeclared field", () => {
     const typos = process({
       initial: { sum: 0, last: null },
       receive: { Add: (state) => next({ ...state, ...{ sun: 1 } }) },
@@ -195,7 +195,7 @@ describe("a machine", () => {
     )
   })
 
-  it("lets nothing be observed that it does not declare", () => {
+  it("rejects an undeclared observed field", () => {
     expect(() => machine(few).process({ initial: { x: 0 }, observed: ["y" as "x"] })).toThrow(
       new InvalidDefinition({
         reason: "a process observes the field y, which its machine does not declare; expected one of: x",
@@ -203,7 +203,7 @@ describe("a machine", () => {
     )
   })
 
-  it("declares a field once", () => {
+  it("rejects a field that is declared twice", () => {
     expect(() => machine({ ...few, durable: { x: Schema.Int } })).toThrow(
       new InvalidDefinition({ reason: "the field x of a process is both durable and volatile" }),
     )
@@ -220,18 +220,18 @@ describe("a machine", () => {
   })
 })
 
-describe("a durable part that cannot be encoded", () => {
+describe("an unencodable field", () => {
   const logging = (value: unknown, schema: Schema.Top) => () =>
     machine({ durable: { log: schema }, messages: Stop }).process({ initial: { log: value } })
 
-  it("is refused, and named", () => {
+  it("is rejected by name if it is durable", () => {
     expect(logging(() => 1, Schema.Unknown)).toThrow(DurableNotEncodable)
     expect(logging(Symbol("s"), Schema.Unknown)).toThrow(
       /^the durable field log cannot be encoded: .*; use a Schema of plain data$/,
     )
   })
 
-  it("is refused when it does not agree with its schema", () => {
+  it("is rejected if its value violates its Schema", () => {
     expect(logging("seven", Schema.Int)).toThrow(DurableNotEncodable)
   })
 

@@ -1,13 +1,13 @@
 /**
- * Raft's change of membership by one server at a time, and what was wrong with it: Ongaro, *bug in single-server membership
- * changes* (raft-dev, July 2015), of his dissertation (2014), section 4.1.
+ * The bug in Raft's single-server membership change: Ongaro, *bug in single-server membership changes* (raft-dev, July
+ * 2015), about section 4.1 of his dissertation (2014).
  *
- * Majorities of two configurations that differ by one server overlap, and so one server at a time is safe as long as there is one
- * leader. But two leaders in a row may each change what they have found, and majorities of *their* configurations need not overlap.
- * The remedy: a leader changes nothing before it has committed an entry of its own term.
+ * Majorities of two configurations that differ by one server overlap, so such changes are safe under a single leader.
+ * But two successive leaders may each change the same configuration, and majorities of *their* configurations need not
+ * overlap. The fix: a leader makes no change until it has committed an entry of its own term.
  *
- * Here `s1` leads in term 1, and may stand again in term 3; `s2` may stand in term 2. Each removes one server of four. Of Raft
- * there is the election, and the replication of a whole log at a time; entries are committed as in the paper, figure 8.
+ * Here `s1` leads in term 1, and may stand again in term 3; `s2` may stand in term 2. Each removes one of the four
+ * servers. The model has elections and whole-log replication; entries are committed as in figure 8 of the paper.
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
@@ -16,7 +16,7 @@ import { ignore, machine, named, names, system, unordered } from "../../../src/i
 
 const servers = names("s", 4)
 
-/** An entry of the log: what its leader has put at the beginning of its term, or the members from now on. */
+/** A log entry: a leader's no-op at the start of its term, or a new configuration. */
 const Entry = Schema.Struct({ term: Schema.Int, members: Schema.NullOr(Schema.Array(Schema.String)) })
 type Entry = typeof Entry.Type
 type Log = ReadonlyArray<Entry>
@@ -44,7 +44,7 @@ const raft = machine({
   durable: { term: Schema.Int, log: Log, stood: Schema.Boolean, committed: Log },
   volatile: {
     role: Schema.Literals(["follower", "candidate", "leader"]),
-    /** Who has voted for it, or has the whole log. */
+    /** A candidate's voters, or the servers that have acknowledged a leader's whole log. */
     with: Schema.Array(Schema.String),
   },
   messages: Message,
@@ -58,7 +58,7 @@ const server = (self: string, leads: boolean, stands: number | null, removes: st
     const log = [...state.log, entry]
     return next({ ...state, log, with: [self] }, broadcast(others(log), { _tag: "Append", term: state.term, log }))
   }
-  /** A higher term makes a follower of everybody. */
+  /** Steps down to follower on a higher term. */
   const seen = (state: State, term: number): State =>
     term > state.term ? { ...state, term, role: "follower", with: [] } : state
   const first: Entry = { term: 1, members: null }
@@ -90,7 +90,7 @@ const server = (self: string, leads: boolean, stands: number | null, removes: st
       ...(removes !== null && {
         change: input((state: State) => {
           if (state.role !== "leader") return ignore
-          // The remedy.
+          // The fix.
           if (waits && lastTerm(state.committed) !== state.term) return ignore
           const members = membersIn(state.log)
           if (!members.includes(removes)) return ignore
@@ -102,7 +102,8 @@ const server = (self: string, leads: boolean, stands: number | null, removes: st
       }),
     },
     receive: {
-      // A server votes once in a term; here no two candidates stand in one, so who knows the term has voted or heard its leader.
+      // A server votes once per term. Each term has one candidate here, so a server in that term has already voted or
+      // received from its leader.
       RequestVote: (state, { lastTerm: theirs, length, term }, { from }) => {
         if (term <= state.term) return ignore
         const own = lastTerm(state.log)
@@ -118,7 +119,7 @@ const server = (self: string, leads: boolean, stands: number | null, removes: st
       Append: (state, { log, term }, { from }) => {
         if (term < state.term) return ignore
         const known = seen(state, term)
-        // An older message of the same leader takes nothing away.
+        // A stale message from the same leader must not truncate the log.
         if (isPrefix(log, known.log)) return known === state ? ignore : next(known)
         return next({ ...known, log }, send(from, { _tag: "Acknowledge", term, length: log.length }))
       },
@@ -126,18 +127,18 @@ const server = (self: string, leads: boolean, stands: number | null, removes: st
         if (state.role !== "leader" || term !== state.term || length !== state.log.length) return ignore
         if (state.committed.length === state.log.length) return ignore
         const holders = [...new Set([...state.with, from])].toSorted()
-        // Of an entry of its own term the leader counts the copies, and with it all before are committed (figure 8).
+        // A leader counts replicas only for an entry of its own term, which commits all earlier entries too (figure 8).
         const isCommitted = isMajority(holders, state.log) && lastTerm(state.log) === state.term
         return next(isCommitted ? { ...state, with: [], committed: state.log } : { ...state, with: holders })
       },
     },
-    // Who leads at the start leads no longer.
+    // The initial leader restarts as a follower too.
     restart: (state) => next({ ...state, role: "follower", with: [] }),
     observed: ["committed"],
   })
 }
 
-/** The verdict, and the length of the shortest way to two logs that differ. */
+/** The verdict, and the length of the shortest trace to conflicting committed logs. */
 const found = (waits: boolean) => {
   const { always, model } = system({
     name: "membership",
@@ -157,10 +158,10 @@ const found = (waits: boolean) => {
   return [result?.verdict, result?.trace && result.trace.steps.length - 1]
 }
 
-it("two rivals, of whom at most one is down at a time, commit two logs that differ", { timeout: 120_000 }, () => {
-  // `s1` appends its change, which reaches nobody. `s2` stands, hears from s3 and s4 (4 steps), leads, and appends its own, which
-  // s4 acknowledges: two of the three that are left. 9 steps. Then `s1` hears of term 2, stands in term 3, is elected by s3, which
-  // is a majority of the three that *it* knows, and replicates its log there: 6 steps.
+it("two successive leaders commit conflicting logs, with at most one down at a time", { timeout: 120_000 }, () => {
+  // `s1` appends its change, which is not replicated. `s2` stands, gets the votes of s3 and s4 (4 steps), and appends
+  // its own change, which s4 acknowledges: two of the remaining three. That takes 9 steps. Then `s1` learns of term 2,
+  // stands in term 3, is elected by s3 (a majority of *its* three members), and replicates its log there: 6 steps.
   expect(found(false)).toEqual(["violated", 15])
 })
 

@@ -50,11 +50,11 @@ const stepsOf = (model: Model<any>): ReadonlyMap<string, ReadonlySet<string>> =>
   return steps
 }
 
-/** The number of the first state that fails, and so the length of the shortest behaviour that shows it. */
+/** The least of these depths, which is the length of the shortest trace. */
 const shortest = (depths: ReadonlyArray<number>): number | undefined =>
   depths.length === 0 ? undefined : Math.min(...depths)
 
-/** What the checker must say of the model of a random system, judged by its graph; the properties are those of random-system.ts. */
+/** The expected verdicts for the properties of random-system.ts, computed from the simulator's state graph. */
 const verdictsOf = (description: SystemDescription, { depths, states, steps, texts }: SystemGraph) => {
   const { forbidden, network, recorded } = description
   const { goesOn, variables } = simulator(systemOf(description).definition, beginningAgain(description), true)
@@ -66,7 +66,7 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
     lengths.length === 0 ? { verdict: "holds" } : { verdict: "violated", steps: shortest(lengths) }
   const found = (lengths: ReadonlyArray<number>) =>
     lengths.length === 0 ? { verdict: "violated" } : { verdict: "holds", steps: shortest(lengths) }
-  /** Whether nothing more happens in a state, apart from steps of which this is true. */
+  /** Whether a state is terminal, disregarding the steps that satisfy the predicate. */
   const isLast = (s: Core, index: number, isNone: (step: SystemGraph["steps"][number][number]) => boolean) =>
     !goesOn(s) && (steps[index] ?? []).every(isNone)
   const changes = (index: number) => (steps[index] ?? []).filter(({ to }) => texts[to] !== texts[index])
@@ -127,7 +127,7 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   }
 }
 
-it("systems compile to what the guide says: the same states, the same steps, the same verdicts", () => {
+it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
   const sizes: Array<number> = []
   fc.assert(
     fc.property(systemDescription, (description) => {
@@ -136,7 +136,7 @@ it("systems compile to what the guide says: the same states, the same steps, the
       const { depths, states, steps, texts } = graph
       const model = randomSystem(description)
       const compiled = stepsOf(model)
-      // In the order of a search level by level, so that the first difference is a shortest one.
+      // Compare in breadth-first order, so that the first difference is a shallowest one.
       for (const [index, state] of texts.entries()) {
         const simulated = steps[index]?.map(({ args, event, to }) => `${event}${text(args)} to ${texts[to]}`) ?? []
         expect([...compiled.get(state) ?? ["no such state"]].toSorted(), `steps from ${state}`).toEqual(
@@ -159,7 +159,7 @@ it("systems compile to what the guide says: the same states, the same steps, the
   expect(Math.max(...sizes)).toBeGreaterThan(5)
 }, 3_600_000)
 
-/** The same system, in which nothing goes wrong. */
+/** The same system without faults. */
 const faultless = (description: SystemDescription): SystemDescription => ({
   ...description,
   network: { ...description.network, loss: 0, duplication: 0, partitions: 0, links: 0, disconnects: 0 },
@@ -176,7 +176,7 @@ const faultless = (description: SystemDescription): SystemDescription => ({
   detector: description.detector && { ...description.detector, wrongSuspicions: 0 },
 })
 
-it("what may go wrong hides no deadlock: where nobody goes on without it, nobody goes on with it", () => {
+it("adding faults never hides a deadlock", () => {
   let deadlocks = 0
   let found = 0
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
@@ -188,7 +188,7 @@ it("what may go wrong hides no deadlock: where nobody goes on without it, nobody
   }
   fc.assert(
     fc.property(systemDescription, fc.constantFrom("ends", "halts"), (description, property) => {
-      // A deadlock is mostly met soon, or there is none.
+      // Most deadlocks are shallow, so a small search suffices.
       if (verdictOf(faultless(description), property, 300) !== "violated") return
       deadlocks++
       const verdict = verdictOf(description, property, 5_000)
@@ -211,7 +211,7 @@ it("the engine agrees with the naive twin on random systems", () => {
   )
 }, 600_000)
 
-/** All that processes can notice in the states of a model, if it has few: not what was answered, for that goes to nobody. */
+/** The states of a small model, without the replies and the history, which no process can observe. */
 const noticed = (model: Model<any>): ReadonlySet<string> | undefined => {
   try {
     const { states } = explore(model, MOST_STATES)
@@ -223,7 +223,7 @@ const noticed = (model: Model<any>): ReadonlySet<string> | undefined => {
 }
 
 it(
-  "a crash before anything is sent adds nothing but lost answers to a crash in the middle of sending",
+  "mid-step crashes add only lost replies to the behaviours of crashes that lose unsent messages",
   () => {
     fc.assert(
       fc.property(systemDescription, (description) => {

@@ -1,4 +1,4 @@
-/** A process that is lost with its disk, and the new one in its place. */
+/** The replacement fault: a process is lost with its disk, and a blank one takes its place. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
@@ -57,12 +57,12 @@ const counting = (faults: Faults, network: ReturnType<typeof fifo | typeof unord
 const once: Faults = { replacement: { total: 1, of: ["p"] } }
 
 describe("a process that is wiped", () => {
-  it("has nothing left, and what takes its place starts anew", () => {
+  it("loses all its state, and its replacement starts from scratch", () => {
     const look = ({ kept, state, status, timers }: any) =>
       `${status.p} ${state.p.kept}${state.p.lost} ${kept.p} ${timers.length}`
     const states = seen(counting(once), look)
     expect(states.filter((state) => state.startsWith("wiped"))).toEqual(["wiped 11 1 0"])
-    // Never what it does at a restart.
+    // The `restart` handler never runs.
     expect(states.filter((state) => state.includes("7"))).toEqual([])
     expect(steps(counting(once)).filter((step) => !step.includes("Note"))).toEqual([
       "p.count",
@@ -72,18 +72,18 @@ describe("a process that is wiped", () => {
     ])
   })
 
-  it("does nothing until it is replaced, and its successor sends again what it sends at the start", () => {
+  it("takes no step until it is replaced, and its replacement resends the start messages", () => {
     const model = counting(once)
     expect(enabledWhere(model, ({ status }) => status.p === "wiped")).toEqual(["deliver", "loseUnsent", "replace"])
     expect(seen(model, ({ network }) => network.length)).toEqual(["0", "1", "2"])
   })
 
-  it("may not have sent all that it had to send, on either network", () => {
+  it("may lose unsent messages, over unordered and fifo networks", () => {
     expect(steps(counting(once))).toContain("loseUnsent(p → q: Note)")
     expect(steps(counting(once, fifo()))).toContain("loseUnsent(p → q)")
   })
 
-  it("does not change its ghosts, and neither does the start of the new one", () => {
+  it("keeps its ghosts unchanged through the wipe and the replacement", () => {
     expect(seen(counting(once), ({ status, steps }) => status.p === "wiped" ? steps.p : "")).toEqual([
       "",
       "0",
@@ -94,7 +94,7 @@ describe("a process that is wiped", () => {
     expect(seen(counting(once), ({ steps }) => steps.p)).not.toContain("5")
   })
 
-  it("is no observation, and what its successor sends at the start is one", () => {
+  it("adds only its replacement's start messages to the history", () => {
     const members = system({
       name: "noted",
       processes: [named("p", member), named("q", sink)],
@@ -116,18 +116,18 @@ describe("a process that is wiped", () => {
     expect(all.filter((one) => !/^Sent(,Chosen)*,Sent$/.test(one))).toEqual([])
   })
 
-  it("is up before: it is neither down nor paused", () => {
+  it("must have been up", () => {
     const model = counting({ ...once, crashRecovery: { total: 1, of: ["p"] }, pause: { total: 1, of: ["p"] } })
     for (const status of ["down", "paused", "wiped"]) {
       expect(enabledWhere(model, (s) => s.status.p === status)).not.toContain("wipe")
     }
   })
 
-  it("is so within its budgets", () => {
+  it("counts against the replacement budgets", () => {
     const idle = sinks.process({ initial: {} })
     const two = (faults: Faults) =>
       system({ name: "two", processes: [named("p", idle), named("q", idle)], network: unordered(), faults }).model()
-    // Of each process: not yet wiped, wiped, replaced.
+    // Each process is not yet wiped, wiped, or replaced.
     expect(distinct(two({ replacement: { total: "unbounded", each: 1 } }))).toBe(9)
     expect(distinct(two({ replacement: { total: "unbounded", each: 1, atOnce: 1 } }))).toBe(8)
     expect(distinct(two({ replacement: 1 }))).toBe(4)
@@ -161,9 +161,9 @@ describe("an acceptor of Paxos", () => {
     expect(found({ crashRecovery: { total: 2, of: ["a1"] } })).toEqual(["holds", undefined])
   })
 
-  it("may not be replaced: a promise that is forgotten is broken", () => {
-    // A decision takes a quorum of two through both phases, each with an answer: 8 steps. The second one takes 8 more, with
-    // the acceptor that the quorums share wiped and replaced in between.
+  it("violates agreement if it is replaced, since it forgets its promise", () => {
+    // A decision takes a quorum of two through both phases, each with a response: 8 steps. The second one takes 8 more,
+    // with the acceptor that the quorums share wiped and replaced in between.
     expect(found({ replacement: { total: 1, of: ["a1"] } })).toEqual(["violated", 18])
   })
 })

@@ -36,7 +36,7 @@ const told = (message: typeof Message.Type, state = both.start.state) =>
 const election = { _tag: "SetTimer", timer: "election", after: 0 } as const
 
 describe("a process in several roles", () => {
-  it("reacts to a message in each of them, in the state that those before it leave", () => {
+  it("runs each role's handler on the state that the previous one left", () => {
     expect(told({ _tag: "Append", entry: "x" })).toEqual({
       _tag: "Next",
       state: { log: ["x"], heard: 1 },
@@ -44,7 +44,7 @@ describe("a process in several roles", () => {
     })
   })
 
-  it("takes a step where only one of them does", () => {
+  it("takes a step if any role does", () => {
     expect(told({ _tag: "Append", entry: "" })).toEqual(next({ log: [], heard: 1 }, election))
     const other = process({ initial, ...roles(replica, follower) })
     const append = { _tag: "Message", message: { _tag: "Append", entry: "" } } as const
@@ -53,12 +53,12 @@ describe("a process in several roles", () => {
     )
   })
 
-  it("lets a message wait that one of them defers", () => {
+  it("defers a message if any role defers it", () => {
     expect(told({ _tag: "Ask" })).toBe(defer)
     expect(told({ _tag: "Ask" }, { log: ["x"], heard: 0 })).toEqual(next({ log: ["x"], heard: 1 }))
   })
 
-  it("has the timers of all, and does at the start what each does", () => {
+  it("combines the timers and `start` handlers of all roles", () => {
     expect(Object.keys(both.timers)).toEqual(["election", "audit"])
     expect(both.start).toEqual(next(initial, election))
     expect(() => process({ initial, ...roles(follower) })).toThrow(
@@ -66,7 +66,7 @@ describe("a process in several roles", () => {
     )
   })
 
-  it("starts again after a crash in the roles that do nothing else then", () => {
+  it("reruns `start` after a crash in the roles without a `restart` handler", () => {
     const after = recovered(both, { log: ["x"], heard: 7 })
     expect(react("s", both, after, { _tag: "Restart" }, { now: 0 }))
       .toEqual(next({ log: ["x"], heard: 0 }, election, reply("1 entries")))
@@ -74,22 +74,22 @@ describe("a process in several roles", () => {
     expect(react("s", alone, after, { _tag: "Restart" }, { now: 0 })).toEqual(next({ log: ["x"], heard: 0 }, election))
   })
 
-  it("has each input in one role", () => {
+  it("rejects an input that two roles define", () => {
     const asking: MachineRole<typeof server> = { inputs: { ask: input((state) => next(state)) } }
     expect(Object.keys(roles(asking, replica).inputs ?? {})).toEqual(["ask"])
     expect(() => roles(asking, replica, asking)).toThrow("two roles of a process have the input ask")
   })
 })
 
-describe("a step that goes on", () => {
+describe("andThen", () => {
   const count = (state: typeof both.start.state) => next({ ...state, heard: state.heard + 1 }, reply(`${state.heard}`))
 
-  it("is one step, with the commands of all in their order", () => {
+  it("chains reactions into one step, with their commands in order", () => {
     expect(andThen(next(initial, setTimer("audit")), count, count))
       .toEqual(next({ log: [], heard: 2 }, setTimer("audit"), reply("0"), reply("1")))
   })
 
-  it("ends where nothing follows, and does not begin where there is no step", () => {
+  it("skips a later `ignore`, and stops at an initial `ignore` or any `defer`", () => {
     expect(andThen(count(initial), () => ignore, count)).toEqual(andThen(count(initial), count))
     expect(andThen(ignore, count)).toBe(ignore)
     expect(andThen(defer, count)).toBe(defer)

@@ -6,7 +6,7 @@ import { checkSuite } from "../../../model-check/testing/testing.ts"
 import { composedProcess, composedSystem, fifo, machine, named, register, subsystem } from "../../../src/index.ts"
 import { primaryBackup } from "../../../src/replication/index.ts"
 
-/** The complaint about a suite in which a process of the user is the client of a shipped store, if there is one. */
+/** The error, if any, for a suite in which a user's process is the client of a shipped store. */
 const complaintOf = (define: typeof suite, hasIdleHandler: boolean): string | undefined => {
   const { definition } = primaryBackup({
     object: register(0),

@@ -60,7 +60,7 @@ const remarksOn = (model: Model<any>, options: CheckOptions = {}) => {
   return remarks
 }
 
-it("says that a part refines its specification exactly if that refinement was named, and holds", () => {
+it("reports a refinement as checked if and only if the evidence names it and it holds", () => {
   const turns = fc.subarray([1, 2, 3], { minLength: 1 })
   const named = fc.constantFrom("refines", "refines", "anything", "of another specification")
   fc.assert(

@@ -18,7 +18,7 @@ import {
   variant,
 } from "../../../src/index.ts"
 
-/** The verdict on a model, the actions that lead to what decides its first property, and what was never put to the test. */
+/** A model's verdict, the actions in the trace of its first property, and its vacuity warnings. */
 const said = (model: Model<any>) => {
   const search = new ExplicitSearch(model)
   while (!search.run(1_000));
@@ -38,7 +38,7 @@ const asking = machine({ durable: { answered: Schema.Boolean, asked: Schema.Int 
 const serving = machine({ durable: { asked: Schema.Int }, messages })
 const { next: served, send: serve } = serving
 
-/** A client that asks once, and another time when its timer fires if it is patient: as often as it likes, or once more. */
+/** A client that sends a request, and retries on a timeout never, once or forever. */
 const client = (patience: "none" | "once more" | "forever") =>
   asking.process({
     initial: { answered: false, asked: 1 },
@@ -55,7 +55,7 @@ const client = (patience: "none" | "once more" | "forever") =>
     },
   })
 
-/** A server that answers from the time on at which it has been asked so often. */
+/** A server that responds from request number `from` onwards. */
 const server = (from: number) =>
   serving.process({
     initial: { asked: 0 },
@@ -82,7 +82,7 @@ const isAnswered = (
   return model({ isAnswered: deadlockFree((s) => s.state.client.answered, options) })
 }
 
-describe("where nobody goes on unless something goes wrong", () => {
+describe("deadlock detection", () => {
   const ofServer = { total: "unbounded", of: ["server"] } as const
 
   it.each(
@@ -96,37 +96,37 @@ describe("where nobody goes on unless something goes wrong", () => {
       ["a message that arrives again", { duplication: "unbounded" }, {}],
       ["a message that arrives twice", { duplication: 3 }, {}],
     ] as const,
-  )("all are stuck, although this may happen: %s", (_, network, faults) => {
+  )("reports a stuck state despite this possible fault: %s", (_, network, faults) => {
     expect(said(isAnswered("none", 2, unordered(network), faults))).toEqual(violated("deliver"))
   })
 
-  it("all are stuck in a queue that repeats its messages too", () => {
+  it("reports a stuck state despite unbounded duplication over fifo", () => {
     expect(said(isAnswered("none", 2, fifo({ duplication: "unbounded" })))).toEqual(violated("deliver"))
   })
 
-  it("nobody is stuck where faults are ways out", () => {
+  it("counts a fault as progress if the property allows faults", () => {
     const crashing = isAnswered("none", 2, unordered(), { crashRecovery: ofServer }, { faults: "allowed" })
     expect(said(crashing)).toEqual({ ...holds, untested: ["no behaviour terminates"] })
     const { deadlockFree } = variables({})
     expect(() => deadlockFree(() => true, { faults: "none" as "stuck" })).toThrow(`faults is "none"; expected`)
   })
 
-  it("whoever comes back goes on: the end of a fault is a way out", () => {
+  it("counts restart, resume and heal as progress", () => {
     const ends = unordered({ duplication: "unbounded", links: 1, partitions: 1 })
     expect(said(isAnswered("forever", 1, ends, { crashRecovery: 1, pause: 1 })).verdict).toBe("holds")
   })
 })
 
-describe("where messages may arrive again and again", () => {
+describe("under unbounded duplication", () => {
   const repeating = unordered({ duplication: "unbounded" })
 
-  it("each must arrive once", () => {
+  it("the first delivery of a message counts as progress", () => {
     expect(said(isAnswered("none", 1, repeating))).toEqual(holds)
     expect(said(isAnswered("once more", 1, repeating))).toEqual(holds)
     expect(said(isAnswered("forever", 2, repeating))).toEqual(holds)
   })
 
-  it("one need not have left who crashes before it arrives", () => {
+  it("a message from a crashed sender need not be delivered", () => {
     const crashes = { crashStop: { total: 1, of: ["client"] } }
     const { deadlockFree, model } = system({
       name: "an order",
@@ -137,7 +137,7 @@ describe("where messages may arrive again and again", () => {
     expect(said(model({ isAsked: deadlockFree((s) => s.state.server.asked > 0) }))).toEqual(violated("stop"))
   })
 
-  it("who asks forever and is never answered is stuck", () => {
+  it("a client that retries forever without a response is deadlocked", () => {
     const deaf = serving.process({ initial: { asked: 0 }, receive: { Ask: () => ignore } })
     const useless = serving.process({ initial: { asked: 0 }, receive: { Ask: (s) => served(s, serve("client", ask)) } })
     const polling = asking.process({
@@ -157,14 +157,14 @@ describe("where messages may arrive again and again", () => {
     }
   })
 
-  it("what has yet to arrive is in states only where it matters", () => {
+  it("undelivered messages are tracked only if a property needs them", () => {
     const named = (model: Model<any>) => Object.keys(model.variables).includes("yet to arrive")
     expect(named(isAnswered("none", 1, repeating))).toBe(true)
     expect(named(isAnswered("none", 1, repeating, {}, { faults: "allowed" }))).toBe(false)
     expect(named(isAnswered("none", 1))).toBe(false)
     const safe = isAnswered("none", 2, repeating).withProperties?.({}) as Model<any>
     expect(named(safe)).toBe(false)
-    // A variant that asks for more remembers more.
+    // A variant that adds deadlock freedom turns the tracking on.
     const asksMore = variant(safe, "and it ends", ({ deadlockFree }) => ({
       properties: { isAnswered: deadlockFree((s: any) => s.state.client.answered) },
     }))
@@ -172,7 +172,7 @@ describe("where messages may arrive again and again", () => {
   })
 })
 
-describe("what may happen and need not depends on the state", () => {
+describe("the fault flag of a step", () => {
   const told = (model: Model<any>) => {
     const steps = new Set<string>()
     const follows: GraphProperty = {
@@ -192,7 +192,7 @@ describe("what may happen and need not depends on the state", () => {
     return [...steps].toSorted()
   }
 
-  it("a follower is told of it", () => {
+  it("is passed to graph observers", () => {
     expect(told(isAnswered("none", 2, unordered({ duplication: "unbounded" })))).toEqual([
       "deliver false",
       "deliver true",
@@ -206,7 +206,7 @@ describe("what may happen and need not depends on the state", () => {
     expect(told(falling)).toEqual(["fall true", "rise false"])
   })
 
-  it("what replaces a fault is one", () => {
+  it("is preserved when a variant replaces a fault", () => {
     const { action, model } = variables({ n: range(0, 2) })
     const falling = model({ name: "falling", initial: { n: 2 }, actions: { fall: fault(action(() => ({ n: 0 }))) } })
     const stumbling = variant(falling, "stumbling", ({ action }) => ({
@@ -215,7 +215,7 @@ describe("what may happen and need not depends on the state", () => {
     expect(told(stumbling)).toEqual(["fall true"])
   })
 
-  it("a wrong suspicion is a fault, and a right one is none", () => {
+  it("is set for a wrong suspicion, but not for a correct one", () => {
     const waiting = machine({ durable: { gaveUp: Schema.Boolean }, messages: Schema.Never, timers: ["other"] })
     const watcher = waiting.process({
       initial: { gaveUp: false },
@@ -259,14 +259,14 @@ describe("at the horizon of a clock", () => {
     return model({ wakesUp: deadlockFree((s) => s.state.sleeper.awake) })
   }
 
-  it("nobody is stuck who waits for a later time", () => {
+  it("waiting for a later timer is not a deadlock", () => {
     expect(said(sleeping(2, { horizon: 3 }))).toEqual(holds)
     const untested = ["no behaviour terminates"]
     expect(said(sleeping(5, { horizon: 3 }))).toEqual({ ...holds, untested })
     expect(said(sleeping(4, { horizon: 3, skew: 1 })).verdict).toBe("holds")
   })
 
-  it("a message that is still young arrives later", () => {
+  it("waiting for a message's minimum delay is not a deadlock", () => {
     const calling = machine({ volatile: { awake: Schema.Boolean }, messages: Ask })
     const one = calling.process({
       initial: { awake: true },

@@ -30,7 +30,7 @@ const Message = Schema.TaggedUnion({
   Answer: { attempt: Schema.Literals([0, 1]) },
 })
 
-/** A client who asks anew when it has waited for long enough, and then hears no answer to what it asked before. */
+/** A client that retries on a timeout, and ignores responses to its previous attempt. */
 const impatient = () => {
   const asking = machine({
     volatile: { attempt: Schema.Literals([0, 1]), answered: Schema.Boolean },
@@ -58,8 +58,8 @@ const impatient = () => {
   return { processes: [named("client", client), named("server", server)] as const }
 }
 
-describe("what is assumed of a network in the end", () => {
-  it("is that faults end, and that who waits for an answer waits for long enough", () => {
+describe("eventual synchrony", () => {
+  it("assumes that faults and premature timeouts eventually stop", () => {
     const { eventually, model } = system({
       name: "impatient",
       ...impatient(),
@@ -68,7 +68,7 @@ describe("what is assumed of a network in the end", () => {
     })
     const asked = model({ answered: eventually((s) => s.answered.client) })
     expect(verdictOf(asked)).toMatchObject({ verdict: "violated", again: "answered" })
-    // The answer to what was asked before may come too late each time.
+    // Even without faults, every response may arrive after the timeout.
     expect(verdictOf(faultsEnd(asked))).toMatchObject({ verdict: "violated", again: "answered" })
     const { assumptions, verdict } = verdictOf(eventuallySynchronous(asked))
     expect(verdict).toBe("holds")
@@ -78,7 +78,7 @@ describe("what is assumed of a network in the end", () => {
     })
   })
 
-  it("is that nobody is suspected who is up", () => {
+  it("assumes that wrong suspicions eventually stop", () => {
     const { next, process, send, setTimer } = machine({
       volatile: { trusts: Schema.Boolean },
       messages: Message,
@@ -104,7 +104,7 @@ describe("what is assumed of a network in the end", () => {
     expect(verdictOf(eventuallySynchronous(trusting)).verdict).toBe("holds")
   })
 
-  it("stays assumed in variants, and for other properties", () => {
+  it("is preserved by variants and by withProperties", () => {
     const { eventually, model } = system({
       name: "impatient",
       ...impatient(),
@@ -116,7 +116,7 @@ describe("what is assumed of a network in the end", () => {
     expect(verdictOf(other).verdict).toBe("holds")
   })
 
-  it("is refused for what has no time-outs of a system", () => {
+  it("is rejected for plain models and for systems with a clock", () => {
     const { action, model } = variables({ on: Schema.Boolean })
     const lamp = model({
       name: "lamp",

@@ -33,11 +33,11 @@ const Ask = Schema.TaggedStruct("Ask", { n: Schema.Int })
 const Answer = Schema.TaggedStruct("Answer", { n: Schema.Int })
 const Talk = Schema.Union([Ask, Answer])
 
-/** What has no state, no timers and no answers. */
+/** A machine without state, timers or replies. */
 const { input, next, process, send } = machine({ messages: Talk })
 const idle = process({ initial: {} })
 
-/** Asks once. */
+/** Sends one request on start. */
 const asker = (to: string, n = 1) =>
   process({ initial: {}, start: (state) => next(state, send(to, Ask.make({ n }))), receive: { Answer: () => ignore } })
 
@@ -46,7 +46,7 @@ describe("a system", () => {
   const pair = (a: AnyProcess, b: AnyProcess, over: Network = network) =>
     system({ name: "pair", processes: [named("a", a), named("b", b)], network: over })
 
-  it("has the variables of every system, and what its network, its clock and its recording add", () => {
+  it("has the common variables, plus those of its network, clock and recording", () => {
     expect(Object.keys(pair(idle, idle).model().variables)).toEqual([
       "state",
       "status",
@@ -82,7 +82,7 @@ describe("a system", () => {
     ])
   })
 
-  it("has variables for what cannot happen, with their one value", () => {
+  it("has constant variables for undeclared faults", () => {
     const none = { a: 0, b: 0 }
     expect(explore(pair(idle, idle).model(), 10).states).toEqual([{
       state: { a: {}, b: {} },
@@ -127,7 +127,7 @@ describe("a system", () => {
     ["clock", unordered()],
     ["offset", unordered()],
     ["history", unordered()],
-  ])("has no %s on %j, and says so", (variable, network) => {
+  ])("reports a read of %s as undeclared on %j", (variable, network) => {
     const { always, model } = pair(idle, idle, network)
     const reading = model({ reads: always((s) => (s as any)[variable] !== null) })
     expect(Object.keys(reading.variables)).not.toContain(variable)
@@ -151,7 +151,7 @@ describe("a system", () => {
     expect(Object.keys(observed.variables)).not.toContain("hidden")
   })
 
-  it("answers every input as long as it is not ignored", () => {
+  it("enables every input that is not ignored", () => {
     const { input, next, process, reply } = machine({
       volatile: { voted: Schema.Boolean },
       messages: Talk,
@@ -169,14 +169,14 @@ describe("a system", () => {
     expect(distinct(model)).toBe(9)
   })
 
-  describe("in which an event changes nothing of a process", () => {
+  describe("with an event that leaves the local state unchanged", () => {
     const networks = [unordered(), unordered({ ignored: "kept" }), fifo()]
     const { input, next, process, setTimer } = machine({
       volatile: { ears: Schema.Int },
       messages: Talk,
       timers: ["nap"],
     })
-    /** Answers nothing, whatever happens. */
+    /** Never changes its state or responds. */
     const deaf = (reaction: "ignores" | "goes on as before") => {
       const react = ({ ears }: { readonly ears: number }) => reaction === "ignores" ? ignore : next({ ears })
       return process({
@@ -198,18 +198,18 @@ describe("a system", () => {
         },
       }).model()
 
-    it("uses up the timer, whether it is ignored or not", () => {
+    it("consumes a timer, whether or not it is ignored", () => {
       for (const reaction of ["ignores", "goes on as before"] as const) {
         expect(seen(recorded(reaction, unordered()), (s) => s.timers.length)).toEqual(["0", "1"])
       }
     })
 
-    it("lets an input be chosen that is not ignored", () => {
+    it("enables an input unless it is ignored", () => {
       expect(steps(recorded("ignores", unordered()))).not.toContain("b.shout")
       expect(steps(recorded("goes on as before", unordered()))).toContain("b.shout")
     })
 
-    it("records a message that the process goes on with, and none that it ignores", () => {
+    it("records a handled message, but not an ignored one", () => {
       for (const network of networks) {
         const clients = (reaction: Parameters<typeof deaf>[0]) =>
           seen(recorded(reaction, network), (s) => Object.keys(s.history).join())
@@ -218,7 +218,7 @@ describe("a system", () => {
       }
     })
 
-    it("has used up the message, whatever the network, where the process goes on", () => {
+    it("consumes a handled message on every network", () => {
       for (const network of networks) {
         const model = recorded("goes on as before", network)
         const onTheirWay = seen(model, (s) => network.order === "fifo" ? s.channels["a → b"].length : s.network.length)
@@ -226,7 +226,7 @@ describe("a system", () => {
       }
     })
 
-    it("records a delivery that changes something", () => {
+    it("records a delivery that triggers a response", () => {
       const answering = process({
         initial: { ears: 2 },
         timers: { nap: () => ignore },
@@ -245,7 +245,7 @@ describe("a system", () => {
     })
   })
 
-  it("records what a process asks and answers in the order of its commands", () => {
+  it("records invocations and responses in command order", () => {
     const answers = [1, 0]
     const { next, process, reply, send } = machine({
       volatile: { read: Schema.Int },
@@ -256,7 +256,7 @@ describe("a system", () => {
       initial: { read: 0 },
       start: (state) => next(state, send("server", Ask.make({ n: 0 }))),
       receive: {
-        // Tells what it has read, and then asks again.
+        // Replies with the value read, and then sends the next request.
         Answer: ({ read }, { n }) =>
           next(
             { read: read + 1 },
@@ -282,15 +282,15 @@ describe("a system", () => {
           seen._tag === "Replied" ? { client: seen.from, result: { _tag: "ReadOk", value: seen.value } } : undefined,
       },
     }).model()
-    // Nobody writes to the register, so having read 1 it cannot be read as 0.
+    // The register is never written, so a read of 0 cannot follow a read of 1.
     const last = explore(reading, 100).states.filter(({ replies }: any) => replies.length === 2)
       .map(({ history }: any) => history as History)
     expect(last.map((history) => isLinearizable(register(1), history))).toEqual([false])
     expect(last.map((history) => isSequentiallyConsistent(register(1), history))).toEqual([false])
   })
 
-  describe("is refused", () => {
-    it("with processes that are no list", () => {
+  describe("is rejected", () => {
+    it("if its processes are not an array", () => {
       const byName: any = { a: idle }
       expect(() => system({ name: "s", processes: byName, network })).toThrow(
         "the processes of the system s must be an array: [named(\"a\", process), …]",
@@ -309,7 +309,7 @@ describe("a system", () => {
       )
     })
 
-    it("with a message to an unknown process, on an event that is known beforehand", () => {
+    it("with a message to an unknown process, on an event possible in the start state", () => {
       const shy = process({
         initial: {},
         inputs: {
@@ -323,11 +323,11 @@ describe("a system", () => {
       const pairOf = (faults: Faults) => () =>
         system({ name: "s", processes: [named("a", late), named("b", idle)], network, faults })
       expect(pairOf({ crashRecovery: 1 })).toThrow(UnknownProcess)
-      // Nobody restarts.
+      // Without crashes, the `restart` handler is not probed.
       expect(pairOf({})).not.toThrow()
     })
 
-    describe("with what was not declared", () => {
+    describe("if a reaction has", () => {
       const { cancelTimer, input, next, process, reply, send, setTimer } = machine({
         volatile: { x: Schema.Literals([0, 1]) },
         messages: Talk,
@@ -343,28 +343,28 @@ describe("a system", () => {
         })
       const went = /^the process a, on the event .*"go".*, (returns|sets) /
 
-      it("a field of a state", () => {
+      it("an undeclared field", () => {
         const run = () => pair(giving({ x: 1, y: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
         expect(run).toThrow(/returns the undeclared field y; expected one of: x$/)
       })
 
-      it("a state that lacks a field", () => {
+      it("a missing field", () => {
         const run = () => pair(giving({}), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
         expect(run).toThrow(/returns a state without the field x$/)
       })
 
-      it("a value of a field", () => {
+      it("a value outside its field's Schema", () => {
         const run = () => pair(giving({ x: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(went)
         expect(run).toThrow(/sets the field x to a value outside its Schema: Expected 0 \| 1$/)
       })
 
-      it("a state in which it starts", () => {
+      it("an undeclared field on start", () => {
         const starting = process({ initial: { x: 0 }, timers, start: () => next({ x: 1, ...{ y: 1 } }) })
         expect(() => pair(starting, idle)).toThrow(
           /^the process a returns the undeclared field y/,
@@ -375,7 +375,7 @@ describe("a system", () => {
         setTimer("rety" as never),
         cancelTimer("rety" as never),
         setTimer("constructor" as never),
-      ])("a timer: %j", (command) => {
+      ])("an undeclared timer: %j", (command) => {
         const run = () => pair(giving({ x: 0 }, command), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(
@@ -386,13 +386,13 @@ describe("a system", () => {
       it.each([
         [{ _tag: "Asl", n: 1 }, /"Asl".* to b, which does not accept it: Expected .*"Ask".*"Answer"/],
         [{ _tag: "Ask", n: "one" }, /"one".* to b, which does not accept it: Expected number at \["n"\]/],
-      ])("a message: %j", (message, reason) => {
+      ])("an invalid message: %j", (message, reason) => {
         const run = () => pair(giving({ x: 0 }, send("b", message as never)), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(reason)
       })
 
-      it("a message from who is no peer", () => {
+      it("a message to a process that does not list the sender as a peer", () => {
         const shy = machine({ messages: Talk, peers: ["b"] }).process({ initial: {}, receive: { Ask: () => ignore } })
         expect(() => pair(asker("b"), shy)).toThrow(InvalidReaction)
         expect(() => pair(asker("b"), shy)).toThrow(
@@ -402,14 +402,14 @@ describe("a system", () => {
         expect(() => pair(asker("b"), open)).not.toThrow()
       })
 
-      it("an answer", () => {
+      it("an invalid reply", () => {
         const run = () => pair(giving({ x: 0 }, reply("perhaps" as never)), idle)
         expect(run).toThrow(InvalidReaction)
         expect(run).toThrow(/^the process a replies "perhaps", which is not a declared reply: Expected "yes" \| "no"/)
         expect(() => pair(giving({ x: 0 }, reply("no")), idle)).not.toThrow()
       })
 
-      it("any answer of a process that declares none", () => {
+      it("a reply although the process declares none", () => {
         const { next, process, reply } = machine({ messages: Talk })
         const telling = process({ initial: {}, start: (state) => next(state, reply("yes" as never)) })
         expect(() => pair(telling, idle).model()).toThrow(InvalidReaction)
@@ -418,7 +418,7 @@ describe("a system", () => {
         )
       })
 
-      it("an input that is deferred, since only messages can wait", () => {
+      it("deferred an input", () => {
         const deferring = process({ initial: { x: 0 }, timers, inputs: { go: input(() => defer) } })
         expect(() => pair(deferring, idle)).toThrow(NotTotal)
         expect(() => pair(deferring, idle)).toThrow(
@@ -426,7 +426,7 @@ describe("a system", () => {
         )
       })
 
-      it("the time, where there is no clock", () => {
+      it("read the time without a clock", () => {
         const { input, next, process } = machine({ volatile: { at: Schema.Int }, messages: Talk })
         const looking = process({ initial: { at: 0 }, inputs: { go: input((_, __, { now }) => next({ at: now })) } })
         const run = () => pair(looking, idle)
@@ -450,7 +450,7 @@ describe("a system", () => {
       expect(faulty).toThrow(UnknownProcess)
     })
 
-    it("with a process that is not total, about an event that is known beforehand", () => {
+    it("with a process that is not total on an event possible in the start state", () => {
       const { input, next, process, setTimer } = machine({
         volatile: { votes: Schema.Int },
         messages: Talk,
@@ -476,7 +476,7 @@ describe("a system", () => {
       expect(() => pair(throwing(), idle)).not.toThrow()
     })
 
-    it("but not for what cannot happen at the start: a timer that is set only when a leader is known", () => {
+    it("only during the search if the faulty handler cannot run in the start state", () => {
       const { next, process, send, setTimer } = machine({
         volatile: { leader: Schema.NullOr(Schema.String) },
         messages: Talk,
@@ -490,11 +490,11 @@ describe("a system", () => {
         })
       const hears = (follower: AnyProcess) => () => explore(pair(asker("b"), follower).model(), 100).states
       expect(hears(following((known) => known ?? "nobody"))().map(({ state }: any) => state.b.leader)).toContain("a")
-      // A mistake there is found where it is made.
+      // The search reports the mistake when it reaches that handler.
       expect(hears(following(() => "nobody"))).toThrow(/the process b sends .* to nobody, which does not exist/)
     })
 
-    it("with a budget that is no natural number", () => {
+    it("with a negative or fractional budget", () => {
       expect(() => pair(idle, idle, unordered({ loss: -1 }))).toThrow(InvalidBudget)
       const faulty = () => system({ name: "s", processes: [named("a", idle)], network, faults: { pause: 0.5 } })
       expect(faulty).toThrow(InvalidBudget)
@@ -552,13 +552,13 @@ describe("a system", () => {
         "durable, unforced, volatile, messages, timers, replies, peers",
         () => machine({ messages: Talk, ...{ timer: ["retry"] } }),
       ],
-    ])("with %s in %s", (unknown, of, known, define) => {
+    ])("with the unknown key %s in %s", (unknown, of, known, define) => {
       expect(define).toThrow(
         new InvalidDefinition({ reason: `unknown key ${unknown} in ${of}; expected one of: ${known}` }),
       )
     })
 
-    describe("with names that collide", () => {
+    describe("with a name collision", () => {
       const { input, next, process, reply } = machine({ messages: Talk, replies: Schema.String })
       const choosing = (...inputs: ReadonlyArray<string>) =>
         process({
@@ -568,7 +568,7 @@ describe("a system", () => {
       const called = (a: string, b: string, over: Network) => () =>
         system({ name: "s", processes: [a, b].map((name) => named(name, idle)), network: over })
 
-      it("of inputs, one of which is that of a crash in the other", () => {
+      it("between an input and the mid-step crash of another", () => {
         const choices = (crashRecovery: number) => () =>
           system({
             name: "s",
@@ -583,7 +583,7 @@ describe("a system", () => {
         expect(choices(0)).not.toThrow()
       })
 
-      it("of the inputs of two processes", () => {
+      it("between the inputs of two processes", () => {
         const dotted = () =>
           system({
             name: "s",
@@ -594,23 +594,23 @@ describe("a system", () => {
         expect(dotted).toThrow(/two actions of the system are named p\.x\.y/)
       })
 
-      it("of channels", () => {
+      it("between channels", () => {
         expect(called("a", "a → a", fifo())).toThrow(InvalidDefinition)
         expect(called("a", "a → a", fifo())).toThrow("two channels are named a → a → a; rename the processes")
         expect(called("a", "a → a", unordered())).not.toThrow()
       })
     })
 
-    it("with an observed field named as a variable of every system", () => {
+    it("with an observed field named like a built-in variable", () => {
       const { process } = machine({ volatile: { replies: Schema.Int }, messages: Talk })
       const observing = process({ initial: { replies: 0 }, observed: ["replies"] })
       expect(() => pair(observing, idle)).toThrow(InvalidDefinition)
     })
   })
 
-  describe("is found at fault while it is explored", () => {
+  describe("fails during exploration", () => {
     const exploring = (a: AnyProcess, b: AnyProcess) => (): unknown => explore(pair(a, b).model(), 100)
-    /** What went wrong in the action, and the error itself. */
+    /** The error that `run` throws, which wraps the action's own error. */
     const caught = (run: () => unknown): FunctionThrew => {
       try {
         run()
@@ -631,7 +631,7 @@ describe("a system", () => {
       expect(message).toMatch(/the process b sends .* to c, which does not exist; expected one of: a, b/)
     })
 
-    it("with a message that a process has no handler for: the state and the event are named", () => {
+    it("with an unhandled message, naming the state and the event", () => {
       const mute = machine({ volatile: { x: Schema.Int }, messages: Talk }).process({ initial: { x: 4 } })
       const { cause, message } = caught(exploring(asker("b", 5), mute))
       expect(cause).toEqual(
@@ -645,7 +645,7 @@ describe("a system", () => {
       expect(message).toMatch(/the process b is not total: in the state .*"x".*4.*, on the event .*"Ask".*5/)
     })
 
-    it("with a state that it does not declare", () => {
+    it("with a state outside its Schema", () => {
       const { next, process } = machine({ volatile: { last: Schema.Literals([0, 1]) }, messages: Talk })
       const vague = process({
         initial: { last: 0 },
@@ -662,7 +662,7 @@ describe("a system", () => {
       )
     })
 
-    it("with a handler that gives no reaction", () => {
+    it("with a handler that returns no reaction", () => {
       const vague = process({ initial: {}, receive: { Ask: () => "yes" as never } })
       expect(caught(exploring(asker("b"), vague)).message).toMatch(/it returns yes; return next\(…\) or ignore/)
     })

@@ -82,7 +82,7 @@ describe("a timing assumption", () => {
     expect(reportOf(view(eventuallySynchronous(longTimeouts(decides)), ballots)).verdict).toBe("holds")
   })
 
-  it("is rejected where it makes no sense", () => {
+  it("is rejected for unsuitable models and invalid arguments", () => {
     const lamp = variables({ on: Schema.Boolean }).model({ name: "lamp", initial: { on: false }, actions: {} })
     expect(() => longTimeouts(lamp)).toThrow("needs the model of a system with timers")
     expect(() => longTimeouts(waiting({ clock: {} }))).toThrow("has a clock")
@@ -137,7 +137,7 @@ describe("a report lists", () => {
     expect(never(null)).toMatch(/^bound/)
   })
 
-  it("the fair actions and the constraint of a plain model, and nothing where there are none", () => {
+  it("the fair actions and the constraint of a plain model, if they apply", () => {
     const { action, eventually, model } = variables({ n: [0, 1, 2] })
     const set = action({ n: [1, 2] }, (_, { n }) => ({ n }))
     const plainModel = {

@@ -19,7 +19,7 @@ import { seen, steps } from "../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
 
-/** Writes to its log how often it was asked to `write`, up to three times, and whether it was asked to `commit`. */
+/** Logs the number of `write` inputs, up to three, and whether `commit` has occurred. */
 const logging = (kinds: { readonly durable?: Fields; readonly unforced?: Fields }, faults: Faults): Model<any> => {
   const { input, next, process } = machine({ ...kinds, messages: Note }) as any
   const log = process({
@@ -36,10 +36,10 @@ const written = { written: Schema.Int }
 const committed = { committed: Schema.Boolean }
 const crash = { crashRecovery: 1 }
 
-/** The status of the process, and what is in its log. */
+/** The status of the process, and the contents of its log. */
 const look = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.committed ? " committed" : ""}`
 
-/** Where `loseUnforced` leads from, and to. */
+/** The transitions of `loseUnforced`, as `before → after`. */
 const losses = (model: Model<any>): ReadonlyArray<string> => {
   const { edges, states } = explore(model, 10_000)
   return [
@@ -51,8 +51,8 @@ const losses = (model: Model<any>): ReadonlyArray<string> => {
   ].toSorted()
 }
 
-describe("a write that is not forced", () => {
-  it("may be lost in a crash, and those after it with it: any end of the log", () => {
+describe("an unforced write", () => {
+  it("may be lost in a crash, together with all later writes", () => {
     const model = logging({ durable: committed, unforced: written }, crash)
     expect(losses(model).filter((loss) => !loss.includes("committed"))).toEqual([
       "down 1 → down 0",
@@ -64,7 +64,7 @@ describe("a write that is not forced", () => {
     ])
   })
 
-  it("is forced by a later one that is", () => {
+  it("is persisted by a later forced write", () => {
     const model = logging({ durable: committed, unforced: written }, crash)
     const { edges, initial: [start = 0], states } = explore(model, 10_000)
     const after = (...path: ReadonlyArray<string>): any =>
@@ -81,7 +81,7 @@ describe("a write that is not forced", () => {
     ])
   })
 
-  it("is lost no longer when the process has restarted from it", () => {
+  it("is persisted once it has survived a restart", () => {
     const model = logging({ durable: committed, unforced: written }, crash)
     const { edges, states } = explore(model, 10_000)
     const restarts = edges.filter(({ action }) => action === "restart")
@@ -89,7 +89,7 @@ describe("a write that is not forced", () => {
     for (const { to } of restarts) expect((states[to] as any).unforced).toEqual([])
   })
 
-  it("is lost alone: what is forced is not", () => {
+  it("does not occur if all fields are durable", () => {
     const forced = logging({ durable: { ...written, ...committed } }, crash)
     expect("unforced" in forced.variables || "loseUnforced" in forced.actions).toBe(false)
     expect(seen(forced, look)).toEqual(
@@ -97,21 +97,21 @@ describe("a write that is not forced", () => {
     )
   })
 
-  it("is lost only where somebody comes back from a crash", () => {
+  it("is tracked only under crash-recovery", () => {
     const kinds = { durable: committed, unforced: written }
     for (const faults of [{ crashStop: 1 }, { replacement: 1 }, { pause: 1 }, {}]) {
       const model = logging(kinds, faults)
       expect(steps(model).filter((step) => step.startsWith("loseUnforced"))).toEqual([])
       expect(seen(model, (s) => s.unforced.length)).toEqual(["0"])
     }
-    // Who is wiped has lost all, and who has stopped loses nothing that anybody could notice.
+    // A wiped process has lost everything, and the lost writes of a stopped one are unobservable.
     const gone = logging(kinds, { ...crash, crashStop: 1, replacement: 1 })
     const { states } = explore(gone, 10_000)
     const those = states.filter((s: any) => ["stopped", "wiped"].includes(s.status.p)) as ReadonlyArray<any>
     expect(new Set(those.map((s) => s.unforced.length))).toEqual(new Set([0]))
   })
 
-  it("is none where the value is the same, whatever it is made of", () => {
+  it("is not recorded if the value is structurally unchanged", () => {
     const { input, next, process } = machine({
       unforced: { list: Schema.Array(Schema.Int), on: Schema.Boolean },
       messages: Note,
@@ -129,7 +129,7 @@ describe("a write that is not forced", () => {
       network: unordered(),
       faults: { crashRecovery: { total: 1, of: ["p"] } },
     }).model()
-    // A value that comes back is no new write: there is an end to the states.
+    // Returning to an earlier value drops its entry, so the state space is finite.
     expect(seen(model, (s) => `${s.state.p.on} ${JSON.stringify(s.unforced.map(({ before }: any) => before))}`))
       .toEqual([
         "false []",
@@ -157,7 +157,7 @@ describe("a write that is not forced", () => {
       .toEqual(["down 0, or ", "down 1, or 0", "up 0, or ", "up 1, or 0", "up 2, or 1"])
   })
 
-  it("is lost by an observed field as well", () => {
+  it("is rolled back in observed fields too", () => {
     const { input, next, process } = machine({ unforced: { n: Schema.Int }, messages: Note })
     const p = process({
       initial: { n: 0 },
@@ -176,10 +176,9 @@ describe("a write that is not forced", () => {
 })
 
 /**
- * Write-ahead logging: a store writes down what it is given, says so, and must have it as long as it has said so. Three ways
- * to write, and whether that is kept.
+ * Write-ahead logging: a store must retain every write that it has acknowledged. The tests try three ways of writing.
  */
-describe("a store that says that it has stored", () => {
+describe("a store that acknowledges writes", () => {
   const Put = Schema.TaggedStruct("Put", {})
   const Stored = Schema.TaggedStruct("Stored", {})
   const messages = Schema.Union([Put, Stored])
@@ -212,7 +211,7 @@ describe("a store that says that it has stored", () => {
   }
   const [data, record] = [{ data: Schema.Boolean }, { record: Schema.Boolean }]
 
-  it("loses what it has not forced, and keeps what it has", () => {
+  it("can lose unforced writes, but not forced ones", () => {
     const { properties, verdict } = Effect.runSync(check(storing({ unforced: { ...data, ...record } })))
     expect(verdict).toBe("violated")
     expect(properties[0]?.trace?.steps.slice(1).map(({ action }) => action).toSorted()).toEqual([
@@ -224,13 +223,13 @@ describe("a store that says that it has stored", () => {
     expect(Effect.runSync(check(storing({ durable: { ...data, ...record } }))).verdict).toBe("holds")
   })
 
-  it("keeps its data if the record that it writes with them is forced: a forced write takes along all before it", () => {
+  it("retains unforced data that it writes together with a forced record", () => {
     expect(Effect.runSync(check(storing({ unforced: data, durable: record }))).verdict).toBe("holds")
   })
 })
 
-describe("what is declared as not forced", () => {
-  it("is a field that is declared once", () => {
+describe("an unforced field", () => {
+  it("cannot also be durable or volatile", () => {
     const twice = (kinds: object) => () => machine({ ...kinds, messages: Note })
     expect(twice({ durable: written, unforced: written })).toThrow(
       new InvalidDefinition({ reason: "the field written of a process is both durable and unforced" }),
@@ -240,7 +239,7 @@ describe("what is declared as not forced", () => {
     )
   })
 
-  it("can be written to a log", () => {
+  it("must be encodable", () => {
     const { process } = machine({ unforced: { log: Schema.Unknown }, messages: Note })
     expect(() => process({ initial: { log: () => 1 } })).toThrow(DurableNotEncodable)
     expect(() => process({ initial: { log: () => 1 } })).toThrow(/^the unforced field log cannot be encoded: /)

@@ -1,10 +1,11 @@
 /**
- * Recovery without a disk in Viewstamped Replication: Liskov and Cowling, *Viewstamped Replication Revisited* (MIT-CSAIL-TR-2012-021),
- * sections 4.2 (view change) and 4.3 (recovery), for three replicas and one operation.
+ * Recovery without a disk in Viewstamped Replication: Liskov and Cowling, *Viewstamped Replication Revisited*
+ * (MIT-CSAIL-TR-2012-021), sections 4.2 (view change) and 4.3 (recovery), for three replicas and one operation.
  *
- * A replica that has crashed remembers nothing. It asks all others for their state, and takes part again when more than half of
- * the group, itself not counted, have answered, among them the primary of the latest view that it hears of. It answers nobody
- * before. So a replica is *failed* while it is down and until it has recovered, and one of three may be failed at a time.
+ * A replica that has crashed remembers nothing. It requests the state of all others, and rejoins once a majority of the
+ * group (not counting itself) has responded, including the primary of the latest view in those responses. Until then it
+ * responds to nothing. So a replica is *failed* while it is down and until it has recovered, and one of three may be
+ * failed at a time.
  */
 import { Schema } from "effect"
 import { expect, it } from "vitest"
@@ -34,7 +35,7 @@ const Message = Schema.TaggedUnion({
   StartViewChange: { view: Schema.Int },
   DoViewChange: { view: Schema.Int, normal: Schema.Int, has: Schema.Boolean },
   StartView: { view: Schema.Int, has: Schema.Boolean },
-  /** A nonce tells the answers to one recovery from those to another. */
+  /** The nonce matches responses to their recovery attempt. */
   Recovery: { nonce: Schema.Int },
   /** `has` is null unless it comes from the primary of its view. */
   Recovered: { nonce: Schema.Int, view: Schema.Int, has: Schema.NullOr(Schema.Boolean) },
@@ -53,7 +54,7 @@ const vr = machine({
     normal: Schema.Int,
     /** Whether the operation is in its log. */
     has: Schema.Boolean,
-    /** Who else wants the next view. */
+    /** The other replicas that have sent `StartViewChange` for this view. */
     wanting: Schema.Array(Schema.String),
     proposals: Schema.Array(Proposal),
     answers: Schema.Array(Answer),
@@ -76,7 +77,7 @@ const replica = (self: string) => {
     proposals: [],
     answers: [],
   })
-  /** It has enough of those who want the view, itself not counted: it proposes its own log to the new primary. */
+  /** Joins a view change. Once another replica supports it, proposes its own log to the new primary. */
   const proposing = (state: State, view: number, wanting: ReadonlyArray<string>) => {
     const to = primaryOf(view)
     const own = { normal: state.normal, has: state.has }
@@ -116,7 +117,7 @@ const replica = (self: string) => {
           ? next({ ...state, has: true }, broadcast(others, { _tag: "Prepare", view: state.view }))
           : ignore
       ),
-      /** It has not heard from the primary for too long. */
+      /** A timeout on the primary. */
       suspect: input((state) =>
         state.status === "normal" && state.view < LAST_VIEW ? proposing(state, state.view + 1, []) : ignore
       ),
@@ -181,8 +182,8 @@ const replica = (self: string) => {
 type Setting = { readonly network: Network; readonly crashes: number; readonly failed: number }
 
 /**
- * The model in which so many replicas are failed at a time. `atOnce` counts who is down; who is recovering counts as well here, and
- * only the protocol knows who that is.
+ * The model with at most `failed` replicas failed at a time. `atOnce` counts only those that are down, so an extra
+ * guard also counts those that are recovering, which is protocol state.
  */
 const group = ({ crashes, failed, network }: Setting): Model<any> => {
   const { always, model } = system({
@@ -192,7 +193,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
     faults: { crashRecovery: { total: crashes, each: 1, atOnce: failed } },
   })
   const all = model({
-    // What the client was told is in the log of the primary of the next view.
+    // An acknowledged operation is in the log of the next view's primary.
     kept: always((s) =>
       s.replies.size === 0 || s.state.r2.status !== "normal" || s.state.r2.view === 0 || s.state.r2.has
     ),
@@ -216,7 +217,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
   })) as Model<any>
 }
 
-/** The first violation: the property, and the length of the shortest way to it. */
+/** The first violated property, and the length of its shortest counterexample. */
 const found = (setting: Setting): string => {
   const search = new ExplicitSearch(group(setting))
   while (!search.run(60_000));
@@ -232,13 +233,13 @@ it("is safe over connections with one replica failed at a time", { timeout: 120_
 })
 
 it("loses the operation with two failed at a time", () => {
-  // The request, a copy, its answer; and the two crash who have the operation.
+  // The request, a `Prepare`, its `PrepareOk`, and the crashes of both replicas that have the operation.
   expect(found({ network: connections(), crashes: 2, failed: 2 })).toBe("survives violated, 5 steps")
 })
 
-// Michael, Ports, Sharma and Szekeres, *Recovering Shared Objects Without Stable Storage* (DISC 2017): a replica forgets that it
-// has asked for a view, recovers to the one before, and what it sent in its former life still counts. So it takes two crashes,
-// one after the other, and a message that outlives the first of them.
+// Michael, Ports, Sharma and Szekeres, *Recovering Shared Objects Without Stable Storage* (DISC 2017): a replica
+// forgets that it joined a view change and recovers into the previous view, while its messages from before the crash
+// still count. This takes two successive crashes, and a message that outlives the first.
 it("is not safe where messages outlive their sender's crash, with one failed at a time", { timeout: 120_000 }, () => {
   const network = unordered({ duplication: "unbounded" })
   expect(found({ network, crashes: 1, failed: 1 })).toBe("holds")
