@@ -9,27 +9,27 @@
 import type { Layout } from "../state/layout.ts"
 import { LookUpTable } from "../step/look-up-table.ts"
 
-/** The bits of a cell. */
+/** The number of bits in a cell, and so of steps per table. */
 const STEPS = 16
 
-/** Where it is noted that a step is allowed. */
+/** The table and bit that record in which states a step is allowed. */
 export interface Allowed {
   readonly table: LookUpTable<Uint16Array<ArrayBuffer>>
-  /** The bit that is set in its cells then. */
+  /** The mask of the step's bit in each cell. */
   readonly bit: number
 }
 
-/** Gives out the bits of tables. A table lasts as long as a step has one of them. */
+/** Allocates table bits to steps. A table is garbage-collected when no step uses it. */
 export class AllowedSteps {
   readonly #layout: Layout
-  /** By their fields: the bit that was given out last. */
+  /** The most recently allocated bit, per set of fields. */
   readonly #last = new Map<string, { readonly table: WeakRef<Allowed["table"]>; readonly bit: number }>()
 
   constructor(layout: Layout) {
     this.#layout = layout
   }
 
-  /** A bit that is set nowhere yet, for a step that depends on these fields. They must be dense. */
+  /** Allocates an unused bit for a step that depends on these fields, which must be dense. */
   add(fields: ReadonlySet<number>): Allowed {
     const name = [...fields].toSorted((one, other) => one - other).join()
     const last = this.#last.get(name)

@@ -19,16 +19,19 @@ import { type Predicate, type PredicateGroup, Predicates } from "./predicates.ts
 import { Refinement } from "./refinement.ts"
 import { StepTable } from "./step-table.ts"
 
-/** How to check. */
+/** The search options that affect property checking. */
 export interface CheckOptions {
   readonly search?: "bfs" | "dfs"
   readonly keepGoing?: boolean
   readonly seed?: number
-  /** Whether what is decided is asked again: for searches that are {@link Checks.forget | made to forget} it. */
+  /** Whether to keep evaluating decided properties, for searches that {@link Checks.forget | reset} their verdicts. */
   readonly repeats?: boolean
 }
 
-/** An infinite behaviour: the path to a state that the search found, the instances of `way`, then those of `cycle` repeatedly. */
+/**
+ * An infinite behaviour: the path to a state that the search found, the instances of `stem`, then those of `cycle`
+ * repeatedly.
+ */
 export interface Lasso {
   readonly state: number
   readonly way: ReadonlyArray<number>
@@ -40,34 +43,37 @@ export interface Lasso {
   readonly fairness: ReadonlyArray<KeptFairness>
 }
 
-/** What decides a property. */
+/** The counterexample or example that decides a property. */
 export interface Found {
   readonly parameters: { readonly [name: string]: unknown }
-  /** Where it is not that state which decides it, but the same with other names: which each becomes. */
+  /** If the witness is a symmetric image of `state`: the permutation that produces it. */
   readonly renaming?: ReadonlyArray<number>
   readonly state: number
-  /** The instance of the violating step out of that state, or -1. */
+  /** The instance of the violating step out of `state`, or -1. */
   readonly instance: number
-  /** Where a cycle decides it: how the behaviour goes on from that state. */
+  /** For a liveness violation: the infinite continuation from `state`. */
   readonly lasso?: Lasso
 }
 
-/** Who runs ahead through the steps in a batch, faster than the checks could, as far as tables know that all is well. */
+/** A fast path that skips the steps of a batch that are cached as correct. */
 export interface Lookout {
-  /** The first step, from a place on, that may not satisfy the predicates of steps; nothing where it cannot tell. */
+  /**
+   * The first step at or after `from` that is not cached as satisfying the step predicates; `undefined` if the fast
+   * path is unavailable.
+   */
   firstUnknownStep(table: StepTable, from: number): number | undefined
-  /** As {@link Refinement.firstUnknown}, or nothing. */
+  /** Like {@link Refinement.firstUnknown}; `undefined` if the fast path is unavailable. */
   firstUnknownRefined(refinement: Refinement, from: number): number | undefined
 }
 
-/** For whom something decides a property. */
+/** The arguments and permutation for which a predicate decides its property. */
 type Deciding = Pick<Found, "parameters" | "renaming">
 
 /** The checks of one search. */
 export class Checks {
-  /** Per property that is decided: by what. */
+  /** The witness of each decided property. */
   readonly found = new Map<string, Found>()
-  /** States at this depth need not be expanded: something as shallow is wrong. */
+  /** States at this depth need not be expanded, because they cannot yield a shorter counterexample. */
   stopDepth = Infinity
   /**
    * Once this is set, a violated property is checked until the search stops, and all states that violate it are listed
@@ -81,18 +87,21 @@ export class Checks {
   readonly #frontier: Frontier
   readonly #successors: Successors
   readonly #stepTable: StepTable
-  /** What is asked about states for other reasons than to decide a property. */
+  /** The constraint and the labels: evaluated on states, but they decide no property directly. */
   readonly #alsoAsked: ReadonlyArray<{ readonly question: Question }>
-  /** Those who judge the whole state graph by what is true of its states. */
+  /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
-  /** How far the checks of the batch's steps have come: first the predicates check all of them, then each refinement. */
+  /** Progress through the batch, for resuming. The predicates check all steps first, then each refinement does. */
   #predicatesDone = false
   #refinementsDone = 0
   #stepsDone = 0
-  /** Whether a property is decided that is still asked for. */
+  /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
-  /** Examples under other names, which no tree learns: a unit of work that is taken up again finds them here, or it would never get past them. */
+  /**
+   * Witnesses found under a permutation. Trees do not cache these, so a retried unit of work needs them here to make
+   * progress.
+   */
   readonly #renamed = new Map<Question, { readonly unit: number; readonly deciding: Deciding }>()
 
   constructor(
@@ -118,7 +127,7 @@ export class Checks {
     )
   }
 
-  /** Forgets what was decided, and which steps and states were being checked. */
+  /** Resets the verdicts and the progress through the batch. */
   forget(): void {
     this.found.clear()
     this.#stepTable.forget()
@@ -128,12 +137,12 @@ export class Checks {
     this.#stepsDone = 0
   }
 
-  /** What is asked about states, the constraint among it. */
+  /** All calls that are evaluated on states, including the constraint. */
   get asked(): ReadonlyArray<{ readonly question: Question }> {
     return this.#alsoAsked.length === 0 ? this.predicates.states : [...this.predicates.states, ...this.#alsoAsked]
   }
 
-  /** How much is asked about a state at most. */
+  /** The maximum number of calls evaluated per state. */
   get work(): number {
     return this.predicates.states.length + this.#alsoAsked.length
   }
@@ -147,7 +156,7 @@ export class Checks {
     return this.predicates.isWithin(current.words, at + HEADER)
   }
 
-  /** Calls of the functions of more abstract models. */
+  /** The number of calls to functions of the refinements' abstract models. */
   get userCalls(): number {
     return this.#refinements.reduce((calls, { userCalls }) => calls + userCalls, 0)
   }
@@ -160,7 +169,7 @@ export class Checks {
   /**
    * Checks an initial state.
    *
-   * @throws `Paused`, like all checks; then they are done again, and what is known is not asked again.
+   * @throws `Paused`, like all checks; the caller retries, and cached results are reused.
    */
   initial(words: Int32Array, number: number): void {
     for (const predicate of this.predicates.states) this.#check(predicate, words, 0, number, 1)
@@ -195,8 +204,8 @@ export class Checks {
   }
 
   /**
-   * Looks at a state that another search has found and checked. Of what a step leads to, only that is asked which it may have changed; so all must be
-   * known of the state before it.
+   * Evaluates all predicates on a state that another search has found and checked. Its successors are checked
+   * incrementally, which requires the read sets of all predicates in this state.
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#questions.about(number, -1)
@@ -204,14 +213,14 @@ export class Checks {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
       for (const predicate of predicates) this.#deciding(predicate, words, base)
-      // Here the table says only that the answers are known: who has found the state has judged them.
+      // Here a 1 only means that the results are cached. The search that found the state reports any violation.
       if (hold !== undefined) hold.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.see(words, base)
     this.#questions.slice.done(this.work)
   }
 
-  /** Checks the steps in the batch; after `Paused`, the next call goes on. */
+  /** Checks the steps in the batch. After `Paused`, the next call resumes. */
   steps(lookout?: Lookout): void {
     if (!this.#predicatesDone) {
       if (this.predicates.steps.length > 0) this.#checkSteps(lookout)
@@ -229,11 +238,10 @@ export class Checks {
   }
 
   /**
-   * Checks the state of a record of the current page, which may be the last of a behaviour: no step changes the state there, unless
-   * something goes wrong.
+   * Checks a record of the current page for deadlock. The caller has found that only a fault can change its state.
    *
-   * @param kinds - the kinds of the steps that can be taken there all the same.
-   * @returns whether that decides a property.
+   * @param kinds - the kinds of the steps that are still enabled.
+   * @returns whether the state decides a property.
    */
   end(record: number, kinds: number): boolean {
     const { current, stride } = this.#frontier
@@ -243,7 +251,7 @@ export class Checks {
     let decides = false
     for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.waysOut) !== 0) continue
-      // A deadlock is found when its state is expanded, one level later than what is wrong with a state.
+      // A deadlock is found when its state is expanded, one level later than an invariant violation.
       const depth = (current.words[at + DEPTH] as number) + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
@@ -251,7 +259,7 @@ export class Checks {
     return decides
   }
 
-  /** Asks a predicate about a state; says whether that decides its property. */
+  /** Evaluates a predicate on a state, and returns whether that decides its property. */
   #check(predicate: Predicate, words: Int32Array, base: number, state: number, depth: number): boolean {
     const deciding = this.#deciding(predicate, words, base)
     if (deciding !== undefined) this.#decide(predicate, deciding, state, -1, depth)
@@ -302,12 +310,12 @@ export class Checks {
     return false
   }
 
-  /** Asks all predicates about a step in the batch. */
+  /** Evaluates all step predicates on a step in the batch. */
   #checkStep(index: number): void {
     const instance = this.#successors.instances[index] as number
     const { current: { words }, stride } = this.#frontier
     const at = (this.#successors.parents[index] as number) * stride
-    // A walk may take a step that changes nothing, and of such a step nothing is claimed.
+    // A walk may take a stuttering step, to which step properties do not apply.
     if (this.#successors.lo[index] === words[at + LO] && this.#successors.hi[index] === words[at + HI]) return
     const state = words[at + NUMBER] as number
     const depth = (words[at + DEPTH] as number) + 1
@@ -348,8 +356,8 @@ export class Checks {
   }
 
   /**
-   * Notes what decides a property. The first state, or step, to do so is kept, since no later path is shorter; and where it does so for
-   * several arguments, those that come first: in which order they are asked for depends on what was learned.
+   * Records the witness of a property. The first state or step wins, since no later path is shorter. Ties between
+   * arguments are broken by their encoding, because the order of evaluation depends on the cache.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },
@@ -387,7 +395,7 @@ export class Checks {
     return this.found.has(property) && this.violators?.has(property) !== true
   }
 
-  /** Everything was asked about a state, or a step: nobody asks any more for what is decided. */
+  /** Removes the predicates of decided properties, after a state or step has been fully checked. */
   #conclude(): void {
     if (!this.#isDecided || this.#options.repeats === true) return
     for (const property of this.found.keys()) if (this.#isSettled(property)) this.predicates.decided(property)

@@ -1,5 +1,5 @@
 /**
- * Followers: feed the states and steps of a search to properties of the whole state graph.
+ * Feeds the states and steps of a search to properties of the whole state graph.
  *
  * @module
  */
@@ -12,18 +12,18 @@ import type { Labeller, Observer } from "../step/observer.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { truthOf } from "./predicates.ts"
 
-/** One property that is followed. */
+/** A graph property, with its follower and the calls that compute its labels. */
 interface Followed {
   readonly name: string
   readonly follower: Follower
   readonly labels: ReadonlyArray<Question>
 }
 
-/** The followers of one search. */
+/** Checks the graph properties of one search. */
 export class Followers implements Observer, Labeller {
   readonly #transitions: Transitions
   readonly #followed: ReadonlyArray<Followed>
-  /** States of which they know the labels. */
+  /** The number of states labelled so far. */
   #labelled = 0
 
   constructor(model: Model<any>, transitions: Transitions) {
@@ -37,20 +37,20 @@ export class Followers implements Observer, Labeller {
     })
   }
 
-  /** Whether there are none, so that nobody need be told of steps. */
+  /** Whether the model has no graph properties. */
   get isEmpty(): boolean {
     return this.#followed.length === 0
   }
 
-  /** What is asked about states. */
+  /** The calls that are evaluated on each state. */
   get asked(): ReadonlyArray<Question> {
     return this.#followed.flatMap(({ labels }) => labels)
   }
 
   /**
-   * Asks for the labels of a new state, and tells them.
+   * Computes the labels of a new state and passes them to the followers.
    *
-   * @throws `Paused`; then it is asked again, and nobody is told twice.
+   * @throws `Paused`; retrying notifies no follower twice.
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labelled) return
@@ -70,7 +70,7 @@ export class Followers implements Observer, Labeller {
     this.#tell(({ follower }) => follower.expanded(state))
   }
 
-  /** When everything is explored: the properties that are violated, and the states to which their counterexamples lead. */
+  /** The violated properties, each with the last state of its counterexample. Requires a complete search. */
   violated(): ReadonlyArray<readonly [property: string, state: number]> {
     const violated: Array<readonly [property: string, state: number]> = []
     this.#tell(({ follower, name }) => {
@@ -87,7 +87,7 @@ export class Followers implements Observer, Labeller {
     return violated
   }
 
-  /** Calls functions of the followers; what one throws becomes a typed error that names the property. */
+  /** Calls each follower, and wraps any exception in a typed error that names the property. */
   #tell(what: (followed: Followed, index: number) => void): void {
     this.#followed.forEach((followed, index) => {
       try {

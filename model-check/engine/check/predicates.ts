@@ -26,24 +26,24 @@ import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../thresholds.ts"
 
-/** What one group takes besides its table, in bytes. */
+/** The size of a group without its table, in bytes. */
 const GROUP = 500
 /** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
 const OTHER = -1
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
 
-/** What a question of truth is about, where that is not a state as it is. */
+/** Options for a memoised predicate. */
 interface Truth {
-  /** Whether it is about steps. */
+  /** Whether the predicate takes a step instead of a state. */
   readonly steps?: boolean
-  /** The fields of elements without which the answer is `vacuous`. */
+  /** The fields of set elements that must be present; otherwise the result is `vacuous`. */
   readonly members?: ReadonlyArray<number>
   readonly vacuous?: number
-  /** Whether a state is sought of which it is true. */
+  /** Whether the search looks for a state that satisfies the predicate. */
   readonly isSought?: boolean
 }
 
-/** A question to which the answer is true or false, as 1 or 0. */
+/** Registers a memoised Boolean call, whose result is 1 or 0. */
 export const truthOf = (
   questions: Questions,
   asked: Asked,
@@ -53,7 +53,7 @@ export const truthOf = (
   const answer = (): number => {
     for (const field of members) if (questions.recorder.read(0, field) === 0) return vacuous
     const truth = questions.run(asked, holds)
-    // A promise or a generator would count as true whatever it comes to.
+    // Require a Boolean: a promise or a generator would always be truthy.
     if (typeof truth === "boolean") return truth ? TRUE : 0
     abandonIfPromise(truth)
     throw new NotBoolean({ asked, value: truth, trace: questions.trace() })
@@ -69,43 +69,43 @@ export interface Predicate {
   readonly sought: Sought
   readonly parameters: { readonly [name: string]: unknown }
   readonly question: Question
-  /** The answer that decides the property: false for a counterexample, true for an example. */
+  /** The result that decides the property: false for a counterexample, true for an example. */
   readonly decisive: number
 }
 
-/** A predicate that is asked about states that may be the last. */
+/** A predicate that is evaluated on potentially terminal states. */
 export interface EndPredicate extends Predicate {
-  /** The kinds of steps by which a behaviour goes on: it is asked only where there are none. */
+  /** The kinds of steps that count as progress. The predicate applies only if no such step is enabled. */
   readonly waysOut: number
 }
 
-/** The kinds of steps by which a behaviour goes on, as a property has it. */
+/** The kinds of steps that a deadlock property counts as progress. */
 const waysOut = ({ faults, stutters }: DeadlockFree): number => {
   const kinds = stutters === "allowed" ? CHANGE | STUTTER : CHANGE
   return faults === "allowed" ? kinds | faulty(kinds) : kinds
 }
 
-/** State predicates that are asked together. */
+/** State predicates that share a look-up table. */
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
-  /** Where the cell is 1, none of them is decisive; absent if they depend on too much. */
+  /** A cell of 1 means that no predicate is decisive. Absent if they read too many bits for a table. */
   readonly hold: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
 
 /** The predicates of one model. */
 export class Predicates implements KnownByOutcome {
-  /** Asked about states. */
+  /** The undecided state predicates. */
   states: ReadonlyArray<Predicate> = []
-  /** Asked about steps. */
+  /** The undecided step predicates. */
   steps: ReadonlyArray<Predicate> = []
-  /** Asked about states in which nothing can change any more. */
+  /** The undecided predicates of terminal states. */
   ends: ReadonlyArray<EndPredicate> = []
   /** The constraint of the model, if it has one. */
   readonly constraint: Question | undefined
 
   /** The properties whose functions have run. */
   readonly tested = new Set<string>()
-  /** Those of them that are an implication, and whether its left side was true at some time. */
+  /** For each property that is an implication: whether its premise was ever true. */
   readonly premises = new Map<string, boolean>()
 
   readonly #model: string
@@ -113,9 +113,9 @@ export class Predicates implements KnownByOutcome {
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
-  /** The open state predicates, by their trees. */
+  /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
-  /** The trees of those that have changed shape since they were indexed; {@link OTHER} for any other change. */
+  /** The predicate trees that have changed shape since they were indexed; {@link OTHER} for any other change. */
   readonly #changed = new Set([OTHER])
   /** Per field: the trees that read it. Decided predicates may still be among them. */
   readonly #dependents: Array<Set<number>> = []
@@ -129,7 +129,7 @@ export class Predicates implements KnownByOutcome {
   #isStable = false
   /** The same groups, by the written fields on which a predicate depends. */
   readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
-  /** The bytes that these take. */
+  /** The total size of the groups. */
   #bytes = 0
 
   constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: Model<any>) {
@@ -168,13 +168,14 @@ export class Predicates implements KnownByOutcome {
           this.ends = [end, ...this.ends]
           break
         }
-        // These are not judged by predicates.
+        // These have their own checkers.
         case "behaviours":
         case "graph":
         case "cycles":
           break
         default:
-          // Whatever is not judged would be said to hold. A model of another version of Touchstone can have such a property.
+          // An unchecked property would be reported as holding. Models built with another version of Touchstone can
+          // have one.
           throw new InvalidDefinition({
             reason:
               `this version of Touchstone cannot check the property ${name} of the model ${model.name}; build and check the model with the same version of Touchstone`,
@@ -221,7 +222,7 @@ export class Predicates implements KnownByOutcome {
       : "its parameters had no value in any step"
   }
 
-  /** Stops asking for a property: it is decided. */
+  /** Stops evaluating a decided property. */
   decided(property: string): void {
     if (this.#decided.has(property)) return
     this.#decided.add(property)
@@ -233,24 +234,24 @@ export class Predicates implements KnownByOutcome {
     this.#changed.add(OTHER)
   }
 
-  /** Whether what {@link affected} has said holds no longer. */
+  /** Whether earlier results of {@link affected} are out of date. */
   get stale(): boolean {
     return this.#changed.size > 0 || this.#questions.states >= this.#groupAt
   }
 
-  /** The state predicates whose answer may differ after an outcome. */
+  /** The state predicates whose value an outcome may change. */
   affected(outcome: number): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
     return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome] as Written)
   }
 
-  /** Grows whenever the predicates are others, or are grouped anew. */
+  /** Increases whenever the predicates change or are regrouped. */
   get version(): number {
     if (this.stale) this.#index()
     return this.#indexed
   }
 
-  /** The groups that an outcome affects, as the kernel sees them. */
+  /** The kernel image of the groups that an outcome affects. */
   imageOf(heap: Heap, outcome: number): Address {
     const { trees } = this.#questions
     const imageOf = ({ hold, predicates }: PredicateGroup) =>
@@ -262,7 +263,7 @@ export class Predicates implements KnownByOutcome {
     return heap.once(groups, () => heap.list(groups.map(imageOf)))
   }
 
-  /** What is asked about a state when it is expanded, as the kernel sees it. */
+  /** The kernel image of the constraint and the end predicates, which are evaluated when a state is expanded. */
   endsImage(heap: Heap): Address {
     const { trees } = this.#questions
     return heap.struct("Ends", {
@@ -300,7 +301,7 @@ export class Predicates implements KnownByOutcome {
     return this.#affected.set(outcome, groups)
   }
 
-  /** Groups predicates that depend on few bits between them. */
+  /** Packs predicates, first fit, into groups that read few enough bits for a table. */
   #group(found: Iterable<number>): ReadonlyArray<PredicateGroup> {
     const { layout, trees } = this.#questions
     const groups: Array<{ readonly fields: Set<number>; readonly predicates: Array<Predicate> }> = []
@@ -354,7 +355,7 @@ export class Predicates implements KnownByOutcome {
     this.#changed.clear()
   }
 
-  /** Has a state predicate indexed now, and again whenever its tree changes shape. */
+  /** Schedules a state predicate for indexing, now and whenever its tree changes shape. */
   #watch(predicate: Predicate): void {
     this.#byTree.set(predicate.question.tree, predicate)
     this.#changed.add(predicate.question.tree)
@@ -380,13 +381,13 @@ export class Predicates implements KnownByOutcome {
         const second = about === "steps" ? recorder.view(1) : recorder.argumentsOf(parameters)
         if (!isTested) this.tested.add(name)
         isTested = true
-        // It is asked first by the property itself too, so this reads nothing more.
+        // The property also evaluates its premise first, so this does not extend the read set.
         if (premise !== undefined && this.premises.get(name) === false && apply(premise, state, second) === true) {
           this.premises.set(name, true)
         }
         return apply(claim, state, second)
       }
-      // Without its element, nothing is claimed.
+      // The predicate is vacuous while an argument is absent from the set that it ranges over.
       const question = truthOf(this.#questions, asked, holds, {
         steps: about === "steps",
         members,

@@ -41,27 +41,27 @@ import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 /** A part of the abstract state: a value, or a set as a whole. */
 interface Part {
   readonly question: Question
-  /** The numbers' meaning: per number, the fields and values to write into an abstract vector. */
+  /** For each result of the call: the fields and values to write into an abstract vector. */
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
 
-/** All steps that write the same to the fields that the mapping reads. */
+/** The class of steps that have the same writes to the mapping's read set. */
 interface AbstractStep {
   readonly writes: ReadonlyMap<number, number>
   /** The parts that may change. */
   readonly parts: ReadonlyArray<number>
-  /** Has one answer: allowed. */
+  /** A decision tree whose only result is `ALLOWED`. */
   readonly tree: number
   /**
-   * The abstract instances that have allowed such a step, in the order of their discovery. They are looked at in this order,
-   * and each path ends with one of them, so a new one lengthens no path that is known.
+   * The abstract instances that have matched such a step. They are tried in order of discovery, and each tree path ends
+   * at a match, so appending one leaves existing paths valid.
    */
   readonly allowing: Array<number>
-  /** Of a tree of many paths that depends on few bits: where it is known to allow the step. */
+  /** A table that caches the tree, if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
-  /** The shape of the trees, as of when this was made. */
+  /** The shape version of the trees when `allowed` was last validated. */
   shape: number
-  /** How many more misses go by without being learned. */
+  /** The number of misses to skip before the next path is learned. */
   unlearned: number
 }
 
@@ -69,14 +69,14 @@ interface AbstractStep {
 const sized = (vector: Int32Array, length: number): Int32Array =>
   vector.length === length ? vector : new Int32Array(length)
 
-/** More than there are fields. */
+/** Exceeds any field count. */
 const ALL_FIELDS = 2 ** 32
 
-/** A state, and how the abstract model sees it: the numbers of its parts, and its vector there. */
+/** A concrete state and its image under the mapping, both as part numbers and as an abstract vector. */
 interface Mapped {
   vector: Int32Array
   readonly parts: Array<number>
-  /** Per part: the unit of work that asked for it. One that is taken up again has it. */
+  /** Per part: the unit of work that computed it, so that a retry can reuse it. */
   readonly units: Array<number>
   abstract: Int32Array
 }
@@ -96,16 +96,16 @@ export class Refinement implements KnownByOutcome {
   readonly #steps = new Map<string, AbstractStep>()
   /** Per outcome: its step, or null if it changes nothing that the mapping reads. */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
-  /** The shape of the trees when it was last looked how many fields the parts read, and that number: it grows with each. */
+  /** The shape version of the trees at the last validation, and the total size of the parts' read sets then. */
   #shape = -1
   #reads = 0
-  /** How often outcomes have come to mean something else, or their steps to have tables. */
+  /** Incremented when outcomes are reclassified or a step gets a table. */
   #changes = 0
   /** The number of long paths that were learned. */
   #longPaths = 0
   /** The abstract state that an instance leads to. */
   #reached: Int32Array = new Int32Array(0)
-  /** The step that is being looked at. */
+  /** The source and target of the step being checked. */
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
 
@@ -116,20 +116,20 @@ export class Refinement implements KnownByOutcome {
     const symmetric = questions.prover?.names
     this.#abstract = compile(abstract, { ...questions.onBehalf(), memory: questions.layout.memory, seed, symmetric })
     const { layout, questions: abstractQuestions } = this.#abstract
-    // The abstract model is asked only where no step's tree knows: its own trees always miss often, and are never given up
-    // for that.
+    // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. Do not let
+    // that trigger direct evaluation.
     abstractQuestions.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
     )
     if (symmetric !== undefined) {
-      // Nothing moves any more: these values are known.
+      // The values were interned above, so the layout stays fixed while these vectors are built.
       const initial = Array.from(abstract.initial.keys(), (index) => this.#abstract.initial(abstract, index))
       assertSymmetric(new FactPermutation(layout, symmetric), initial, abstract.name)
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
-    // Trees of their own: a change of their shape concerns nobody else.
+    // Separate trees, so that a change of shape invalidates no other cache.
     this.#trees = new DecisionTrees(questions.layout, questions.recorder)
     this.#allowed = new AllowedSteps(questions.layout)
   }
@@ -139,7 +139,7 @@ export class Refinement implements KnownByOutcome {
     return this.#abstract.questions.userCalls
   }
 
-  /** The questions of the mapping, one per part of the abstract state. */
+  /** The memoised calls of the mapping, one per part of the abstract state. */
   get mappings(): ReadonlyArray<Question> {
     return this.#parts.map(({ question }) => question)
   }
@@ -155,7 +155,7 @@ export class Refinement implements KnownByOutcome {
     return this.#stepOf(outcome)?.tree
   }
 
-  /** Whether an initial state maps to one of the abstract model. */
+  /** Whether an initial state maps to an initial state of the abstract model. */
   initial(words: Int32Array): boolean {
     this.#before.vector = words.slice()
     this.#map(this.#before, this.#allParts)
@@ -163,23 +163,22 @@ export class Refinement implements KnownByOutcome {
     return this.#initial.has(encode(this.#abstract.layout.plain(this.#before.abstract, 0)))
   }
 
-  /** Looks at a state that was reached without this. */
+  /** Evaluates the mapping on a state that another search found, to record its read set. */
   see(words: Int32Array, base: number): void {
     for (const { question } of this.#parts) if (!question.direct) this.#questions.answer(question, words, base)
   }
 
   /**
-   * The first step in a batch, from a place on, of which it is not known that it is one of the abstract model or changes nothing there; the end of
-   * the batch if there is none.
+   * The first step at or after `from` that is not cached as an abstract step or stutter, or the end of the batch.
    *
-   * Each state that is reached must have been seen through this, {@link allows} or {@link see}: then there is no path of a part's tree that
-   * a reached state would take and that is not known, and a step that writes nothing that a part has read leaves it alone.
+   * Every reached state must have passed through this method, {@link allows} or {@link see}. The parts' trees then
+   * cover all reached states, so a step that writes nothing in a part's read set cannot change that part.
    */
   firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
     this.#revalidate()
     const { words } = current
     const { shape } = this.#trees
-    /** The cell that was looked at last, its table, and its state: most steps out of one state have the same. */
+    /** The last cell loaded, with its table and state. Most steps out of one state share a cell. */
     let cell = 0
     let table: Allowed["table"] | undefined
     let state = -1
@@ -201,7 +200,7 @@ export class Refinement implements KnownByOutcome {
     return count
   }
 
-  /** Whether the tree of a step knows that it is allowed. Its table is told so. */
+  /** Whether the step's tree has it cached as allowed. A hit is copied to the step's table. */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
@@ -210,18 +209,18 @@ export class Refinement implements KnownByOutcome {
     return true
   }
 
-  /** Grows whenever the images of outcomes are out of date. */
+  /** Increases whenever the kernel images of outcomes become stale. */
   get version(): number {
     this.#revalidate()
     return this.#changes + this.#trees.shape
   }
 
-  /** The trees of the steps, as the kernel sees them. */
+  /** The kernel image of the step trees. */
   image(heap: Heap): Address {
     return this.#trees.image(heap)
   }
 
-  /** The step of an outcome, as the kernel sees it. */
+  /** The kernel image of an outcome's step. */
   imageOf(heap: Heap, outcome: number): Address {
     const step = this.#stepOf(outcome)
     if (step === null) return UNSEEN
@@ -268,12 +267,12 @@ export class Refinement implements KnownByOutcome {
     return { question, writes }
   }
 
-  /** Forgets what outcomes mean to the mapping, if that has come to read more. */
+  /** Invalidates the classification of outcomes if the mapping's read set has grown. */
   #revalidate(): void {
     const { trees } = this.#questions
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
-      // Mostly it is an action that has come to read more.
+      // Usually only the read set of an action has grown.
       const reads = this.#parts.reduce(
         (sum, { question: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -285,13 +284,13 @@ export class Refinement implements KnownByOutcome {
     }
   }
 
-  /** What a step with this outcome means to the mapping, or null for nothing at all. */
+  /** The step class of an outcome, or null if it writes nothing that the mapping reads. */
   #stepOf(outcome: number): AbstractStep | null {
     const known = this.#ofOutcome.get(outcome)
     return known === undefined ? this.#ofOutcome.set(outcome, this.#step(this.#outcomes[outcome] as Written)) : known
   }
 
-  /** The same, once the mapping may have been asked. */
+  /** Like `#stepOf`, but revalidates first, because evaluating the mapping may have extended its read set. */
   #find(outcome: number): AbstractStep {
     this.#revalidate()
     return this.#stepOf(outcome) as AbstractStep
@@ -329,9 +328,9 @@ export class Refinement implements KnownByOutcome {
   }
 
   /**
-   * Checks whether a step is allowed, and teaches its tree.
+   * Checks whether a step is allowed, and caches a positive result in its tree.
    *
-   * @param mustLearn - whether the caller relies on the tree knowing the step afterwards.
+   * @param mustLearn - whether the caller relies on the step being cached afterwards.
    */
   allows(outcome: number, words: Int32Array, base: number, mustLearn = true): boolean {
     const writes = this.#outcomes[outcome] as Written
@@ -351,7 +350,7 @@ export class Refinement implements KnownByOutcome {
         if (!this.#isMapped(this.#after, part)) this.#after.parts[part] = number
       })
       this.#map(this.#after, step.parts)
-      // The mapping may have turned out to read more of what is written.
+      // Repeat if the mapping has just read more of the written fields.
     } while (step !== this.#find(outcome))
     const { allowing, parts } = step
     let looked = 0
@@ -380,7 +379,7 @@ export class Refinement implements KnownByOutcome {
     )
   }
 
-  /** Gives a step a table, or another one, if its tree has come to be worth it or to read other fields. */
+  /** Allocates a table for a step once its tree is large enough, and replaces it when the read set grows. */
   #tabulate(step: AbstractStep): void {
     const { layout } = this.#questions
     const fields = new Set([...this.#trees.reads(step.tree)].map((read) => read >> 1))
@@ -390,7 +389,7 @@ export class Refinement implements KnownByOutcome {
     step.allowed = isWorthIt ? this.#allowed.add(fields) : undefined
   }
 
-  /** Records what had to be read to see that the step is allowed: `looked` abstract instances had to be looked at. */
+  /** Adds the reads that proved the step allowed to its tree. `tried` is the number of abstract instances tried. */
   #learn(step: AbstractStep, looked: number): void {
     const { allowing, parts, tree, writes } = step
     const { recorder } = this.#questions
@@ -472,7 +471,7 @@ export class Refinement implements KnownByOutcome {
     for (let at = 0; at < writes.length; at += 2) reader.read(writes[at] as number)
   }
 
-  /** Whether an abstract instance makes the step that is being looked at. */
+  /** Whether an abstract instance produces the step being checked. */
   #makes(instance: number): boolean {
     const outcome = this.#abstract.outcome(instance, this.#before.abstract, 0)
     if (outcome === DISABLED) return false
@@ -483,7 +482,7 @@ export class Refinement implements KnownByOutcome {
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at] as number
       const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1] as number)
-      // What nobody has seen until now is not in the state after the step, and there is no room for it.
+      // Compare before writing: a newly interned value may not fit its field, and cannot occur in the target state.
       if (layout.get(this.#after.abstract, 0, field) !== number) return false
       layout.set(reached, 0, field, number)
     }
@@ -494,19 +493,21 @@ export class Refinement implements KnownByOutcome {
     return this.#questions.slice.isCurrent(units[part] ?? -1)
   }
 
-  /** Asks for some parts of a state. */
+  /** Evaluates the mapping for the given parts of a state. */
   #map(state: Mapped, parts: ReadonlyArray<number>): void {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { question } = this.#parts[part] as Part
-      // Of what is kept of a part that is asked for directly, nobody knows whether it is about this state.
+      // The saved result of a directly evaluated part may belong to another state.
       question.keptIn = -1
       state.parts[part] = this.#questions.answer(question, state.vector, 0)
       state.units[part] = this.#questions.slice.unit
     }
   }
 
-  /** Builds the vectors of states as the abstract model sees them. No other vector of that is kept, so its layout settles here. */
+  /**
+   * Builds the abstract vectors of states. No other abstract vectors exist, so this is a safe point for that layout.
+   */
   #pack(states: ReadonlyArray<Mapped>): void {
     const { layout } = this.#abstract
     layout.settle()

@@ -15,7 +15,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
-/** What one look-up of one outcome takes, in bytes. */
+/** The memory needed per outcome and group, in bytes. */
 const LOOK_UP = 500
 
 /** A table, with 1 where a step is known to satisfy the predicates. */
@@ -26,27 +26,27 @@ interface Table {
 /** Fields that some predicates read, few enough for tables. */
 interface Group {
   readonly fields: Set<number>
-  /** Per selection of writes. */
+  /** One table per distinct set of writes to these fields. */
   readonly tables: Map<string, Table>
 }
 
-/** What is to be looked up about the steps of one outcome. */
+/** The tables to consult for steps with one outcome. */
 interface OutcomeSteps {
   /** Per group. */
   readonly tables: ReadonlyArray<Table>
-  /** Whether it writes what a predicate that reads too much for a table depends on. */
+  /** Whether the outcome writes a field of a wide predicate (one that reads too many bits for a table). */
   readonly touches: boolean
 }
 
-/** What is known of the steps of one model. */
+/** Caches which steps of a model satisfy its step predicates. */
 export class StepTable implements KnownByOutcome {
-  /** Grows whenever the tables are made anew. */
+  /** Increases whenever the tables are rebuilt. */
   version = 0
-  /** The bytes that the tables take. */
+  /** The total size of the tables. */
   #bytes = 0
   readonly #questions: Questions
   readonly #outcomes: ReadonlyArray<Written>
-  /** What the tables were made for. */
+  /** The predicates for which the tables were built. */
   #predicates: ReadonlyArray<Predicate> = []
   #count = -1
   /** Their trees, and whether one of these has changed shape since. */
@@ -55,17 +55,17 @@ export class StepTable implements KnownByOutcome {
   #moves = -1
   #isSettled = false
   #groups: Array<Group> = []
-  /** Finds the places in the tables of all groups: they are those of the state that the step leaves. */
+  /** Computes each group's table index from the step's source state. */
   #gather: Gather = gatherer([])
   #places = new Int32Array(0)
-  /** The state whose places these are. */
+  /** The state for which the indices were computed. */
   #gathered = -1
   /** The fields of predicates that read too much for a table; absent if there are no such predicates. */
   #wide: Set<number> | undefined
-  /** Whether there is a predicate of which nobody knows what it reads: then nothing is known of any step. */
+  /** Whether some predicate is evaluated directly. Its read set is unknown, so nothing can be cached. */
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
-  /** The last state known to be one that steps may leave where they write no field that is read by a wide predicate. */
+  /** The last state in which the wide predicates are known to hold for steps that write none of their fields. */
   #left = -1
 
   constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">) {
@@ -77,7 +77,7 @@ export class StepTable implements KnownByOutcome {
   }
 
   /**
-   * Whether it is known that the step which an outcome makes from the state at `words[base]` satisfies the predicates.
+   * Whether the step with this outcome from the state at `words[base]` is cached as satisfying the predicates.
    *
    * @param state - the number of that state.
    */
@@ -103,9 +103,9 @@ export class StepTable implements KnownByOutcome {
     return true
   }
 
-  /** Learns that the step about which {@link knows} has just been asked satisfies the predicates. */
+  /** Records that the step just passed to {@link knows} satisfies the predicates. */
   learn(predicates: ReadonlyArray<Predicate>, outcome: number, words: Int32Array, base: number, state: number): void {
-    // They may have turned out to read more than the tables are about, or their fields may have moved.
+    // Evaluating the predicates may have extended their read sets or moved their fields.
     if (this.#isStale(predicates) || this.#direct) return
     const { tables, touches } = this.#ofOutcome.get(outcome) as OutcomeSteps
     this.#gather(words, base, this.#places)
@@ -116,32 +116,32 @@ export class StepTable implements KnownByOutcome {
     if (!touches) this.#left = state
   }
 
-  /** Whether the tables are about all that these predicates read. Only then is there an image. */
+  /** Whether the tables cover the predicates' whole read sets, which the kernel image requires. */
   covers(predicates: ReadonlyArray<Predicate>): boolean {
     if (this.#isStale(predicates)) this.#index(predicates)
     return !this.#direct && this.#wide === undefined
   }
 
-  /** As the kernel sees it. */
+  /** The kernel image of the groups. */
   image(heap: Heap): Address {
     const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#questions.layout, fields)))
     return heap.struct("StepTable", { groups: heap.list(groups), places: heap.room(groups.length) })
   }
 
-  /** Where the kernel finds the tables of an outcome. */
+  /** The kernel image of an outcome's tables. */
   imageOf(heap: Heap, outcome: number): Address {
     const { tables } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
     return heap.copy(tables.map((table) => (table.cells = heap.house(table.cells)).byteOffset))
   }
 
-  /** States are numbered anew from now on. */
+  /** Drops cached state numbers, because numbering restarts. */
   forget(): void {
     this.#left = this.#gathered = -1
   }
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
     const { layout } = this.#questions
-    // What had no place then has one now, and may be in a table.
+    // Fields that were unplaced when the tables were built can now be tabulated.
     const isLater = !this.#isSettled && layout.isSettled
     return isLater || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
@@ -170,7 +170,7 @@ export class StepTable implements KnownByOutcome {
         this.#wide ??= new Set()
         for (const field of fields) this.#wide.add(field)
       } else {
-        // Neighbours differ in a parameter, and often share fields.
+        // Adjacent predicates differ in one argument, and often share fields.
         const last = this.#groups.at(-1)
         if (last === undefined || bitsOf(layout, last.fields.union(fields)) > STEP_BITS) {
           this.#groups.push({ fields, tables: new Map() })

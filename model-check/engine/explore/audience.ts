@@ -8,11 +8,11 @@ import type { Successors } from "../step/successors.ts"
 import { IDLE } from "../step/transition-table.ts"
 import type { Transitions } from "../step/transitions.ts"
 
-/** All who follow a search; most searches have none. */
+/** The observers of a search; most searches have none. */
 export class Audience {
   readonly #observers: ReadonlyArray<Observer>
   readonly #transitions: Transitions
-  /** Whether there is anybody, and whether one of them is to be told of steps. */
+  /** Whether there is any observer, and whether any observes steps. */
   readonly isThere: boolean
   readonly hearsSteps: boolean
 
@@ -23,17 +23,17 @@ export class Audience {
     this.hearsSteps = observers.some(({ step }) => step !== undefined)
   }
 
-  /** Tells of a state, as {@link Observer.found}. */
+  /** Reports a new state; see {@link Observer.found}. */
   found(state: number, from: number, instance: number, words: Int32Array, base: number): void {
     for (const observer of this.#observers) observer.found?.(state, from, instance, words, base)
   }
 
-  /** Tells the step of a successor in the batch. */
+  /** Reports the step to a successor in the batch. */
   step({ instances, outcomes }: Successors, index: number, from: number, to: number): void {
     this.#tell(from, instances[index] as number, to, outcomes[index] as number)
   }
 
-  /** Tells that a state is expanded, and the steps that are not in the batch, since they change nothing. */
+  /** Reports a state's stuttering steps, which the batch omits, and then that it is expanded. */
   expanded({ stutters }: Successors, state: number): void {
     for (let at = 0; at < stutters.length; at += IDLE) {
       this.#tell(state, stutters[at] as number, state, stutters[at + 1] as number)

@@ -5,7 +5,7 @@
  */
 import type { Stopped } from "../report.ts"
 
-/** What an exploration has counted, and why it stops early if it does. */
+/** The counters of an exploration, and its reason for stopping early, if any. */
 export class Counts {
   /** The states found, and the steps taken to find them. */
   distinct = 0

@@ -12,7 +12,7 @@ export class Coverage implements Observer {
   readonly #transitions: Transitions
   /** Per instance. */
   readonly #fresh: Array<number> = []
-  /** What others have counted. */
+  /** Coverage merged from other searches. */
   readonly #entered: Array<ReadonlyArray<ActionCoverage>> = []
 
   constructor(transitions: Transitions) {
@@ -23,7 +23,7 @@ export class Coverage implements Observer {
     if (from >= 0) this.#fresh[instance] = (this.#fresh[instance] ?? 0) + 1
   }
 
-  /** Enters what another search of the same model has counted. */
+  /** Merges the coverage of another search of the same model. */
   enter(coverage: ReadonlyArray<ActionCoverage>): void {
     this.#entered.push(coverage)
   }

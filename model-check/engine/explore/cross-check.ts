@@ -1,13 +1,13 @@
 /**
  * The sampled purity check: at growing intervals, a function of the model is called again and compared with its cached
- * answer.
+ * result.
  *
  * @module
  */
 import { HEADER, NUMBER } from "../abi.ts"
 import type { Components } from "./components.ts"
 
-/** By this factor the interval between two cross-checks grows. */
+/** The growth factor of the interval between cross-checks. */
 const FACTOR = 1.25
 
 /** Decides when to cross-check, and which function; functions take turns. */

@@ -57,7 +57,7 @@ export class CycleChecks {
     return this.#liveness.depthOf(this.next) + 1
   }
 
-  /** Whether the check after a limit has started that is short of time or memory. No other follows it. */
+  /** Whether the final check after a time limit, memory limit or interrupt has started. */
   get isHurried(): boolean {
     return this.#isHurried
   }
@@ -96,7 +96,7 @@ export class CycleChecks {
    * The check that follows a stop, if any. It replaces the one in progress.
    *
    * @param grace - the milliseconds that it may take, if the search is out of time.
-   * @param isBetweenPages - whether the exploration has stopped by itself, and so left its batch empty.
+   * @param isBetweenPages - whether the exploration stopped in its own loop, which leaves the batch empty.
    */
   after(why: Stopped, grace: number, isBetweenPages: boolean): CycleCheck | undefined {
     if (why === "max-depth" && this.#schedule.isDeepened === true) return undefined
@@ -108,7 +108,7 @@ export class CycleChecks {
     return this.#prefixes(why === "memory")
   }
 
-  /** Sets the deadline of the hurried check, unless it only lacks memory. */
+  /** Sets the deadline of the final check. A memory limit imposes no deadline. */
   hurry(why: Stopped, grace: number): void {
     if (why !== "memory") this.#deadline = Math.min(this.#deadline, performance.now() + grace)
   }

@@ -16,19 +16,19 @@ import { type Faults, NONE } from "./minimal-faults.ts"
 import type { SearchOptions } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
-/** How to search: in depth-first order. */
+/** Search options without the order, which is always depth-first. */
 export type DeepeningOptions = Omit<SearchOptions, "search">
 
-/** Depth-first searches of one model, one after the other. */
+/** A sequence of depth-first searches with increasing depth bounds. */
 export class DeepeningSearch implements Search {
   readonly #model: Model<any>
   readonly #options: DeepeningOptions
   #bound = 1
   #search: ExplicitSearch
-  /** What was decided by a search to a smaller depth: by a trace that is a shortest one. */
+  /** Properties decided in earlier iterations, whose traces are therefore shortest. */
   readonly #decided = new Map<string, PropertyResult>()
   #former = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
-  /** The states of all earlier iterations, and how many they must be for the next one to end with a cycle check. */
+  /** The total states of earlier iterations, and the total at which the next iteration ends with a cycle check. */
   #states = 0
   #nextCheck: number
 
@@ -41,11 +41,10 @@ export class DeepeningSearch implements Search {
   }
 
   /**
-   * Explores until all is explored or a limit is reached, or until `milliseconds` have passed and the call of a user's function that
-   * is under way has returned.
+   * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
    *
-   * @returns whether it is over.
-   * @throws a ModelError; the report until then is kept.
+   * @returns whether the search has ended.
+   * @throws a ModelError; `report` then has the results so far.
    */
   run(milliseconds: number): boolean {
     const until = performance.now() + milliseconds
@@ -61,12 +60,12 @@ export class DeepeningSearch implements Search {
     return false
   }
 
-  /** Ends the search where it stands. */
+  /** Stops the search early. */
   stop(why: Stopped): void {
     this.#search.stop(why)
   }
 
-  /** Where the search stands. */
+  /** The current counts. */
   progress(): Progress {
     const progress = this.#search.progress()
     return {
@@ -76,7 +75,7 @@ export class DeepeningSearch implements Search {
     }
   }
 
-  /** What has been found so far. */
+  /** The results so far. */
   report(): Report {
     const report = this.#search.report()
     const properties = report.properties.map((property) => this.#decided.get(property.name) ?? property)
@@ -89,7 +88,7 @@ export class DeepeningSearch implements Search {
     }
   }
 
-  /** States of some levels. */
+  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#search.samples()
   }
@@ -120,6 +119,6 @@ export class DeepeningSearch implements Search {
     return NONE
   }
 
-  /** It holds only memory. */
+  /** There are no resources to release. */
   end(): void {}
 }

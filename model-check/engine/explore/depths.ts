@@ -9,7 +9,7 @@ import type { Memory } from "../memory.ts"
 /** The least depth of each state. */
 export class Depths {
   readonly #memory: Memory
-  /** Negative where the state was expanded. */
+  /** Negated once the state is expanded. */
   #least: Int32Array<ArrayBuffer>
   /** How many states there are at each depth. */
   readonly #states: Array<number> = []
@@ -19,7 +19,7 @@ export class Depths {
     this.#least = memory.words(1_024)
   }
 
-  /** A state is new. */
+  /** Records a new state. */
   found(state: number, depth: number): void {
     this.#least = this.#memory.grown(this.#least, state + 1)
     this.#least[state] = depth
@@ -31,12 +31,12 @@ export class Depths {
     this.#states[depth] = (this.#states[depth] as number) + states
   }
 
-  /** The depth of the deepest state. A way there that was found first may have been longer. */
+  /** The maximum of the least depths. It can decrease as shorter paths are found. */
   get greatest(): number {
     return this.#states.findLastIndex((states) => states > 0)
   }
 
-  /** A known state was reached again. Says whether by fewer steps than ever. */
+  /** Lowers the depth of a revisited state if this path is shorter, and returns whether it is. */
   isLess(state: number, depth: number): boolean {
     const least = this.#least[state] as number
     if (depth >= Math.abs(least)) return false
@@ -46,19 +46,19 @@ export class Depths {
     return true
   }
 
-  /** How often a state that was reached at this depth counts when it is expanded: 0 if it was before, -1 if it need not be. */
+  /** The weight of an expansion in the counts: 1 for the first, 0 for a repeat, -1 if a shorter path supersedes it. */
   weight(state: number, depth: number): -1 | 0 | 1 {
     const least = this.#least[state] as number
     if (depth > Math.abs(least)) return -1
     return least > 0 ? 1 : 0
   }
 
-  /** A state is expanded. */
+  /** Marks a state as expanded. */
   expanded(state: number, depth: number): void {
     this.#least[state] = -depth
   }
 
-  /** Whether a state could not be expanded because of this bound. */
+  /** Whether this depth bound left a state unexpanded. */
   reach(bound: number): boolean {
     return this.#least.some((depth) => Math.abs(depth) >= bound)
   }

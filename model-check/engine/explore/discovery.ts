@@ -18,7 +18,7 @@ export class Discovery {
   readonly #components: Components
   readonly #options: SearchOptions
   readonly #kernel: KernelDriver | undefined
-  /** The next initial state, and the end of the range to look at. */
+  /** The next initial state, and the end of the range to process. */
   #initial = 0
   #end: number
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
@@ -44,7 +44,7 @@ export class Discovery {
     return this.#successor >= 0
   }
 
-  /** Makes one initial state the only one that `seed` looks at next. */
+  /** Restricts the next call of `seed` to one initial state. */
   restart(index: number): void {
     this.#initial = index
     this.#end = index + 1
@@ -56,7 +56,7 @@ export class Discovery {
     this.#successor = -1
   }
 
-  /** Discovers the initial states that have not been looked at. */
+  /** Discovers the remaining initial states. */
   seed(): void {
     const { checks, counts, facts, initial, transitions: { questions } } = this.#components
     initial.pack(checks)
@@ -95,7 +95,7 @@ export class Discovery {
       this.#components.reduction?.steps()
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)
-      // If the set pauses, the batch has its answers when this method is called again.
+      // If the visited set pauses, it fills in the batch's results before this method is called again.
       this.#successor = 0
       visited.insert(batch, (index) => batch.vector(index))
     }

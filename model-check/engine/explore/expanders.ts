@@ -46,7 +46,10 @@ export class Expanders {
     return this.#scope(states, false, this.#borrowing(queue, () => this.#takeFrom(queue)))
   }
 
-  /** The same for an exploration that was stopped at an arbitrary point, whose batch and tables may be half updated. */
+  /**
+   * A partial graph with separate buffers, for an exploration that was interrupted with its batch and tables half
+   * updated.
+   */
   apart(states: number): Scope {
     if (this.#apart === undefined) {
       const { liveness, transitions } = this.#components
@@ -57,13 +60,13 @@ export class Expanders {
     return this.#scope(states, false, this.#apart)
   }
 
-  /** Sets the current page aside, in a frontier, where it follows the layout. */
+  /** Saves the current page in a spare frontier, which relocates it when the layout changes. */
   park(): void {
     const { count, words } = this.#components.frontier.current
     ;(this.#parked ??= this.#spare()).pushAll(words, count)
   }
 
-  /** Makes that page the current one again. */
+  /** Restores the page that `park` saved. */
   unpark(): void {
     this.#takeFrom(this.#parked as Frontier)
   }

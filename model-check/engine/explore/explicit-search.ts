@@ -21,9 +21,9 @@ import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
-/** The milliseconds for the last cycle check of a search that is interrupted, and at least for one that is out of time. */
+/** The time for the last cycle check, in milliseconds: exact after an interrupt, a minimum after a time limit. */
 const GRACE = 150
-/** A search that is out of time has this share of its seconds for that check. */
+/** After a time limit, the last cycle check gets this fraction of the elapsed time. */
 const GRACE_SHARE = 1 / 10
 
 /** One search of a model. */
@@ -35,14 +35,14 @@ export class ExplicitSearch implements Search {
   #check: CycleCheck | undefined
   /** Whether the search is over after that check. */
   #isLastCheck = false
-  /** The states that waited when that check started: it borrows the frontier. */
+  /** The queue length when the cycle check started, saved because the check borrows the frontier. */
   #queue: number | undefined
   #reached = 0
   #over = false
   #seconds = 0
 
   /**
-   * @param parts - what it is made of, where that is not as usual.
+   * @param parts - overrides for the default components.
    * @throws a ModelError.
    */
   constructor(model: Model<any>, options: SearchOptions = {}, parts: Parts = {}) {
@@ -52,30 +52,30 @@ export class ExplicitSearch implements Search {
     this.#exploration = new Exploration(this.#model, options, parts)
   }
 
-  /** What it explores, for those who search together with it. */
+  /** The underlying exploration, for parallel and distributed drivers. */
   get exploration(): Exploration {
     return this.#exploration
   }
 
-  /** Begins anew, at one of the initial states. What was found is forgotten, and what was learned is not. */
+  /** Restarts from one initial state. Discards the findings, but keeps the caches. */
   restart(index: number): void {
     this.#exploration.restart(index)
     this.#over = this.#isLastCheck = false
   }
 
-  /** Expands the states again that were expanded last, and goes on from there. What was decided is forgotten. */
+  /** Resets the verdicts, and continues by expanding the current page again. */
   resume(): void {
     this.#exploration.resume()
     this.#over = this.#isLastCheck = false
   }
 
   /**
-   * Explores until the search is over, or until `milliseconds` have passed and the call of a user's function that is under
-   * way has returned. The result of a search does not depend on the slices in which it is done.
+   * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
+   * The result does not depend on the time slices.
    *
-   * @param states - it also returns after the page with which it has this many states, and after each cycle check.
-   * @returns whether it is over.
-   * @throws a ModelError; the report until then is kept.
+   * @param states - also return after the page that reaches this state count, and after each cycle check.
+   * @returns whether the search has ended.
+   * @throws a ModelError; `report` then has the results so far.
    */
   run(milliseconds: number, states = Infinity): boolean {
     const began = performance.now()
@@ -108,7 +108,7 @@ export class ExplicitSearch implements Search {
     const { counts, cycles, findings, questions: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // A cycle check pauses only where it yields. It starts a new unit, in which no direct answer is cached.
+        // A cycle check pauses only where it yields. It starts a new unit, in which no direct result is cached.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true
@@ -137,7 +137,7 @@ export class ExplicitSearch implements Search {
     }
   }
 
-  /** Ends the search where it stands. At a limit, a search with liveness properties still checks its partial graph. */
+  /** Stops the search early. At a limit, a search with liveness properties still checks its partial graph. */
   stop(why: Stopped): void {
     const { counts, cycles } = this.#exploration
     const isBetweenPages = counts.stopped === why && this.#check === undefined
@@ -179,7 +179,7 @@ export class ExplicitSearch implements Search {
   /**
    * The initial states.
    *
-   * @throws a ModelError if one of them is not as it should be.
+   * @throws a ModelError if one of them is invalid.
    */
   initial(): InitialStates {
     const { checks, initial } = this.#exploration
@@ -187,7 +187,7 @@ export class ExplicitSearch implements Search {
     return initial
   }
 
-  /** By what properties have been decided so far. */
+  /** The witnesses of the properties decided so far. */
   get found(): ReadonlyMap<string, Found> {
     return this.#exploration.checks.found
   }
@@ -197,7 +197,7 @@ export class ExplicitSearch implements Search {
     return this.#exploration.counts.stopped
   }
 
-  /** Where the search stands. */
+  /** The current counts. */
   progress(): Progress {
     const progress = { ...this.#exploration.progress(), seconds: this.#seconds }
     if (this.#exploration.cycles === undefined) return progress
@@ -213,13 +213,13 @@ export class ExplicitSearch implements Search {
     return liveness !== undefined && findings.hasFollowed && isFinal ? "explored" : "partial"
   }
 
-  /** What has been found so far. */
+  /** The results so far. */
   report(): Report {
     const { counts: { distinct, outside, stopped, stuttering }, findings, memory, names, transitions: { milestones } } =
       this.#exploration
     const extent = this.#extent
     const { limit } = memory
-    // Rebuilding the traces of what was found may take more than the limit.
+    // Rebuilding traces may need more memory than the limit allows.
     memory.lift()
     const verdicts = findings.verdicts(extent, outside)
     if (!this.#over) memory.limit = limit
@@ -240,18 +240,18 @@ export class ExplicitSearch implements Search {
     }
   }
 
-  /** States of some levels. */
+  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#exploration.levels.samples
   }
 
-  /** What goes wrong on the way to what has decided a property. */
+  /** The faults in the trace that decides a property. */
   faults(property: string): Faults {
     const found = this.found.get(property)
     if (found === undefined || found.state < 0 || this.#options.search === "dfs") return NONE
     return this.#exploration.paths.faults(found.state, found.instance)
   }
 
-  /** It holds only memory. */
+  /** There are no resources to release. */
   end(): void {}
 }

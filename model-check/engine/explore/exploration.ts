@@ -175,7 +175,7 @@ export class Exploration {
     const { current } = frontier
     const checkDepth = this.cycles?.depth ?? Infinity
     for (;;) {
-      // The safe point: new values get their places, and vectors move. Nothing holds the place of a field here.
+      // The safe point: no field offsets are held here, so the layout may place new values and relocate vectors.
       if (!successors.isPaused) transitions.layout.settle()
       const isDone = counts.stopped !== undefined || this.#record === current.count
       if (this.#discovery.isPaused || successors.count >= (isDone ? 1 : batch)) {
@@ -187,7 +187,7 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH] as number
-      // A violation found in a record does not keep that record from being expanded to its end.
+      // Finish expanding the current record even if it revealed a violation.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue

@@ -20,7 +20,7 @@ const WARNING = "warning: "
 const withWarnings = (model: Model<any>, milestones: ReadonlySet<string>): ReadonlySet<string> =>
   milestones.union(new Set(model.warnings?.().map((text) => WARNING + text)))
 
-/** The model's remarks about what has happened, and its assumptions. */
+/** The model's warnings, the remarks that the search triggered, and the model's assumptions. */
 export const remarksOn = (
   model: Model<any>,
   milestones: ReadonlySet<string>,
@@ -32,10 +32,11 @@ export const remarksOn = (
 }
 
 /**
- * After a complete search: the properties, actions and milestones that were never exercised, and the milestones reached.
+ * After a complete search: the properties, actions and milestones that were never exercised, and the milestones
+ * reached.
  *
  * @param vacuity - returns the reason why a property is vacuous, if it is.
- * @param anybody - maps the names that symmetry reduction does not distinguish to one text.
+ * @param anonymize - replaces symmetric names with a common placeholder.
  */
 export const exercised = (
   model: Model<any>,
@@ -75,7 +76,7 @@ export const exercised = (
   }
 }
 
-/** The names up to which states were counted, if there are any, and what is to be said of that. */
+/** The symmetric names, if the reduction is on, and the report's remarks about it. */
 export interface Alike {
   readonly names?: SymmetricNames | undefined
   readonly remarks: ReadonlyArray<string>
@@ -88,10 +89,10 @@ export interface Tracer {
   readonly prepare: (state: number) => void
 }
 
-/** How much of a search is done: nothing for certain, the exploration, or the search for fair cycles too. */
+/** How much of a search has finished: neither phase, the exploration, or the search for fair cycles too. */
 export type Extent = "partial" | "explored" | "complete"
 
-/** What a search has found. */
+/** The results of a search. */
 export class Findings {
   readonly #model: Model<any>
   readonly #checks: Checks
@@ -102,9 +103,9 @@ export class Findings {
   /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
   readonly #lassos = new Map<string, Found>()
   #hasFollowed = false
-  /** Liveness properties of which a bound of the model leaves open whether they hold: where. */
+  /** The liveness properties that a bound of the model leaves undecided, with the state at which it applies. */
   readonly #open = new Map<string, Cut>()
-  /** The traces that have been rebuilt, by what they show. */
+  /** Rebuilt traces, cached by witness. */
   readonly #traces = new Map<Found, Trace>()
 
   constructor(
@@ -123,7 +124,7 @@ export class Findings {
     this.#tracer = tracer
   }
 
-  /** States are reached in other ways than before: traces are rebuilt. */
+  /** Invalidates the cached traces, after a state's path has changed. */
   forgetTraces(): void {
     this.#traces.clear()
   }
@@ -131,7 +132,7 @@ export class Findings {
   /**
    * The verdict on each property, and on the model.
    *
-   * @param outside - the number of states outside of the constraint: what is not reached within it may be reached beyond.
+   * @param outside - the number of states outside the constraint, beyond which an example may still exist.
    */
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
@@ -158,7 +159,7 @@ export class Findings {
     return { properties, verdict: isViolated ? "violated" : isHeld ? "holds" : "incomplete" }
   }
 
-  /** What the model wants to be said, and by which of its bounds something is left open. */
+  /** The report's remarks and assumptions, including the bounds that leave properties undecided. */
   remarks(milestones: ReadonlySet<string>): Pick<Report, "assumptions" | "remarks"> {
     const open = Array.from(this.#open, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
@@ -179,12 +180,12 @@ export class Findings {
     return withWarnings(this.#model, milestones)
   }
 
-  /** Of what was explored completely: what was never put to the test, and the milestones that were reached. */
+  /** After a complete exploration: the vacuous properties, actions and milestones, and the milestones reached. */
   tested(
     coverage: ReadonlyArray<ActionCoverage>,
     milestones: ReadonlySet<string>,
   ): Required<Pick<Report, "reached" | "vacuous">> {
-    // What one of some alike names does, the others do in states that count as the same.
+    // Under symmetry reduction, coverage of one name implies coverage of all symmetric names.
     const { names } = this.#alike
     const anybody = (text: string): string => names?.anonymized(text) ?? text
     const vacuity = (name: string, property: Property): string | undefined =>
@@ -192,13 +193,13 @@ export class Findings {
     return exercised(this.#model, coverage, milestones, vacuity, anybody)
   }
 
-  /** Whether everything is explored and all properties but liveness are judged. */
+  /** Whether the exploration is complete and all properties except liveness are checked. */
   get hasFollowed(): boolean {
     return this.#hasFollowed
   }
 
   /**
-   * Everything is explored: judges the properties of the whole state graph, in turns.
+   * Checks graph and liveness properties after a complete exploration, yielding periodically.
    *
    * @param scope - absent without liveness properties.
    * @throws a ModelError.
@@ -217,7 +218,7 @@ export class Findings {
   }
 
   /**
-   * Searches a partial graph for lassos, in turns.
+   * Searches a partial graph for lassos, yielding periodically.
    *
    * @returns whether it has found one for a property that had none.
    * @throws a ModelError.

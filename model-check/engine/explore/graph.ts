@@ -14,7 +14,7 @@ import { ExplicitSearch } from "./explicit-search.ts"
 /** The model has more states than the limit. */
 export class TooLarge extends Error {}
 
-/** What is kept of a state, per field of its vector, and of a step, in bytes. */
+/** The memory per field of a stored state, and per stored step, in bytes. */
 const PER_FIELD = 40
 const STEP = 150
 
@@ -24,7 +24,7 @@ interface Edge {
   readonly to: number
 }
 
-/** Keeps all states and steps. */
+/** Records all states and steps. */
 class Graph implements Observer {
   readonly #transitions: Transitions
   readonly #limit: number
@@ -52,7 +52,7 @@ class Graph implements Observer {
     this.#edges[from]?.push({ instance, to })
   }
 
-  /** The graph. Its states are numbered level by level, in the order of the actions: that of the search depends on what it had learned. */
+  /** The graph, renumbered breadth-first in action order, because the search's own order depends on its caches. */
   get graph(): StateGraph {
     const order = [...this.#initial]
     const numbers = new Map(order.map((state, number) => [state, number]))
@@ -77,12 +77,12 @@ export class GraphSearch {
   #graph: Graph | undefined
 
   /**
-   * @param memory - where all that the listing takes is entered.
+   * @param memory - the memory budget to charge.
    * @throws a ModelError.
    */
   constructor(model: Model<any>, limit: number, memory: Memory) {
     const observe = (transitions: Transitions) => this.#graph = new Graph(transitions, limit)
-    // What is claimed of the model is not asked here.
+    // Listing the graph does not check properties.
     this.#search = new ExplicitSearch({ ...model, properties: {} }, { memory: memory.limit }, { memory, observe })
   }
 
@@ -98,7 +98,7 @@ export class GraphSearch {
     return over
   }
 
-  /** What has been listed. */
+  /** The graph listed so far. */
   get graph(): StateGraph {
     return (this.#graph as Graph).graph
   }

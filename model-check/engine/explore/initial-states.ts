@@ -19,7 +19,7 @@ export class InitialStates {
   #words: Int32Array<ArrayBuffer>
   #stride: number
   #count = 0
-  /** How many are known to be as they should be. */
+  /** The number of states packed and validated. */
   #packed = 0
 
   /** @throws NoInitialState */
@@ -43,9 +43,9 @@ export class InitialStates {
   }
 
   /**
-   * Packs those that are not packed yet.
+   * Packs the remaining initial states.
    *
-   * @throws a ModelError, also if one is not within the constraint; `Paused`, and then the next call goes on.
+   * @throws a ModelError, including for a state outside the constraint; `Paused`, after which the next call resumes.
    */
   pack(checks: Pick<Checks, "refuseOutside">): void {
     const { layout, questions } = this.#transitions
@@ -61,7 +61,7 @@ export class InitialStates {
     }
   }
 
-  /** One of them. It is valid until the layout settles. */
+  /** The vector of an initial state, valid until the layout next settles. */
   vector(index: number): Int32Array {
     return this.#words.subarray(index * this.#stride, (index + 1) * this.#stride)
   }
@@ -71,7 +71,7 @@ export class InitialStates {
   }
 
   /**
-   * Refuses them if they treat one of some names otherwise than the others.
+   * Asserts that the set of initial states is closed under permutation of the symmetric names.
    *
    * @throws NotSymmetric
    */
@@ -79,12 +79,12 @@ export class InitialStates {
     assertSymmetric(facts, this.#vectors, this.#model.name)
   }
 
-  /** All of them, as plain data. */
+  /** All initial states, as plain data. */
   get plain(): ReadonlyArray<PlainState> {
     return this.#vectors.map((words) => this.#transitions.layout.plain(words, 0))
   }
 
-  /** The path from one of them by these instances, each of which was taken from there before. */
+  /** Replays previously taken instances from an initial state, and returns the trace. */
   path(index: number, taken: ReadonlyArray<number>): Trace {
     return index >= 0 && index < this.#count ? this.#transitions.trace(this.vector(index), taken) : { steps: [] }
   }

@@ -55,7 +55,7 @@ export class KernelDriver {
     return listed.end
   }
 
-  /** Lists the successors of expanded records again, starting at `from`; nothing if it lists none. */
+  /** Lists the successors of expanded records again, starting at `from`; `undefined` if it lists none. */
   relist(from: number, notesStutters: boolean): Relisted | undefined {
     const { batch, successors } = this.#components
     if (!this.isOn || successors.steady <= 0 || this.#expanding.skips()) return undefined
@@ -65,7 +65,7 @@ export class KernelDriver {
     return hasAdvanced ? listed : undefined
   }
 
-  /** Drops the successors that were listed recently. Returns how many are left, or nothing if the heap is full. */
+  /** Drops the successors that were listed recently. Returns how many are left, or `undefined` if the heap is full. */
   drop(recent: Recent): number | undefined {
     return this.#accelerator.run((kernel) => kernel.drop(recent))
   }
@@ -92,7 +92,7 @@ export class KernelDriver {
     return end
   }
 
-  /** Reports the successors that the kernel has passed, in their order: returns depend on the levels found so far. */
+  /** Reports the kernel's successors to the liveness checker in order, since back edges depend on the levels so far. */
   #label(liveness: LivenessChecker, from: number, { answers, count, end }: Built): void {
     const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components
     const first = counts.distinct - count

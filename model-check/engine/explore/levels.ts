@@ -11,12 +11,12 @@ import { DEPTH, HEADER } from "../abi.ts"
 import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** States that are kept of a page. */
+/** The number of states sampled per page. */
 const KEPT = 4
-/** How much deeper the next level is. */
+/** The ratio between successive sampled depths. */
 const DEEPER = 5 / 4
 
-/** The values of a slot that are kept of a level. */
+/** The number of recent values reported per slot and level. */
 const NEWEST = 32
 
 /** The values, or elements, that a slot has had up to some level. */
@@ -30,17 +30,17 @@ export interface Sample {
   /** The initial states are at depth 1. */
   readonly depth: number
   readonly state: PlainState
-  /** By slot name, if the search knows: what it had discovered by this level. Slots of a finite domain are left out. */
+  /** The values discovered up to this level, by slot name, if available. Slots with a finite domain are omitted. */
   readonly discovered?: ReadonlyMap<string, Discovered>
 }
 
-/** Keeps states of some levels. */
+/** Samples states at geometrically increasing depths. */
 export class Levels {
   readonly #layout: Layout
   readonly #kept: Array<{ readonly depth: number; words: Int32Array }> = []
   /** Per sampled level and slot: how many values or elements were known. */
   readonly #counts = new Map<number, ReadonlyArray<number>>()
-  /** The deepest level that was looked at, and how many of its pages have come by. */
+  /** The deepest sampled level, and the number of its pages seen. */
   #depth = 0
   #pages = 0
 
@@ -56,7 +56,7 @@ export class Levels {
     }, (stride) => 4 * this.#kept.length * (stride - layout.stride))
   }
 
-  /** A page is about to be expanded. */
+  /** Called before a page is expanded; samples it if due. */
   see({ count, words }: Page, stride: number): void {
     const depth = words[3] as number
     if (depth === this.#depth) {
@@ -77,7 +77,7 @@ export class Levels {
     }
   }
 
-  /** What was kept. */
+  /** The sampled states. */
   get samples(): ReadonlyArray<Sample> {
     const discovered = new Map(Array.from(this.#counts.keys(), (depth) => [depth, this.#discoveredBy(depth)]))
     return this.#kept.map(({ depth, words }) => ({
@@ -87,7 +87,7 @@ export class Levels {
     }))
   }
 
-  /** The deepest level also stands for everything after it. */
+  /** The values discovered up to a depth. The deepest sampled level also includes all later values. */
   #discoveredBy(depth: number): ReadonlyMap<string, Discovered> {
     const layout = this.#layout
     return new Map(layout.slots.flatMap(({ name, values }, slot) => {

@@ -16,16 +16,16 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { FAULT, type Update } from "../../../src/model/update.ts"
 import type { Variables } from "../../../src/model/variable.ts"
 
-/** What may go wrong in a trace: so many faults, and whether one of them may befall somebody in the middle of a step. */
+/** A fault budget: the number of faults, and whether one may occur in the middle of a step. */
 export interface Faults {
   readonly count: number
   readonly inSteps: boolean
 }
 
-/** Nothing goes wrong. */
+/** The empty fault budget. */
 export const NONE: Faults = { count: 0, inSteps: false }
 
-/** All that is less, from the least on. */
+/** All smaller fault budgets, in ascending order. */
 export const fewer = (faults: Faults): ReadonlyArray<Faults> =>
   range(0, faults.count)
     .flatMap((count) => [false, true].map((inSteps) => ({ count, inSteps })))
@@ -33,11 +33,11 @@ export const fewer = (faults: Faults): ReadonlyArray<Faults> =>
       inSteps ? 0 < count && count < faults.count : count < faults.count || faults.inSteps
     )
 
-/** The variable in which faults are counted: none of these has its name. */
+/** A name for the fault counter that collides with no variable. */
 const counterBeside = (variables: Variables, name = "faults"): string =>
   Object.hasOwn(variables, name) ? counterBeside(variables, `${name}'`) : name
 
-/** Whether two states, as functions of a model see them, agree in these variables: equal values are the same there. */
+/** Compares two state views on these variables. Values are interned, so identity comparison suffices. */
 const agreeing = (variables: Variables): (one: AnyState, other: AnyState) => boolean => {
   const parts = slots(variables).map(({ kind, path, place }) => {
     const keys = place === undefined ? path : path.slice(0, -1)
@@ -53,7 +53,7 @@ const agreeing = (variables: Variables): (one: AnyState, other: AnyState) => boo
     })
 }
 
-/** The property of the model in which faults are counted: of a step that changes the count alone, nothing is claimed. */
+/** Exempts steps that change only the fault counter from a step property: they stutter in the original model. */
 const besidesCounter = (property: Property, variables: Variables): Property => {
   if (property.about !== "steps" || property.sought !== "counterexample") return property
   const isStutter = agreeing(variables)
@@ -64,8 +64,8 @@ const besidesCounter = (property: Property, variables: Variables): Property => {
 }
 
 /**
- * A model with one of its properties, in which no more may go wrong than this. Which states are stuck is the same as ever: a
- * fault that is one too many leads to where nothing is explored any further.
+ * Restricts a model to one property and a fault budget. When checking for deadlock, a fault over budget stays enabled
+ * but leads outside the constraint, so the budget creates no new deadlocks.
  */
 export const withFaults = (model: Model<any>, property: string, { count, inSteps }: Faults): Model<any> => {
   const counter = counterBeside(model.variables)
@@ -98,7 +98,7 @@ export const withFaults = (model: Model<any>, property: string, { count, inSteps
   }
 }
 
-/** A trace of such a model as one of the model itself. */
+/** Removes the fault counter from a trace of a {@link withFaults} model. */
 export const withoutCounter = ({ variables }: Model<any>, { steps }: Trace): Trace => ({
   steps: steps.map((step) => {
     const { [counterBeside(variables)]: _, ...state } = step.state

@@ -13,7 +13,7 @@ import { after, ByOutcome } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Reducible, Reduction } from "./parts.ts"
 
-/** The bytes of a list of local writes, and of each. */
+/** The size of a list of local writes, and of each entry, in bytes. */
 const LOCAL_WRITE = 50
 
 /** A write to the local state of a receiver, and the last value that it was seen to replace. */
@@ -41,7 +41,7 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Any other batch holds an initial state, which is the subject already.
+    // Any other batch holds an initial state, for which the error context is already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 
@@ -135,7 +135,7 @@ export class ObsoleteReduction implements Reduction {
     return messages.some((field) => !this.#messages.isObsolete(field, words, base, this.#here))
   }
 
-  /** A state that only obsolete messages keep going stands for one without them, which may be a deadlock. */
+  /** A state whose only steps concern obsolete messages is equivalent to one without them, which may be a deadlock. */
   #checkEnd(record: number, kinds: number): void {
     const { checks, transitions: { questions: { slice } } } = this.#search
     // The batch is half compacted, so the slice must not end. The check is a unit of its own, with its own cached results.

@@ -10,14 +10,14 @@ import type { Frontier } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Selection } from "./parts.ts"
 
-/** The states of one search that are expanded in part. */
+/** Tracks the partially expanded states of one search. */
 export class PartialExpansion {
   readonly #frontier: Frontier
   readonly #selection: Selection
   readonly #successors: Successors
-  /** Records of the current page that were expanded in part, and have led to no new state yet. */
+  /** Partially expanded records of the current page that have not yet led to a new state. */
   readonly #records = new Set<number>()
-  /** The numbers of states that were put back. */
+  /** The numbers of the requeued states. */
   readonly #again = new Set<number>()
 
   constructor(selection: Selection, frontier: Frontier, successors: Successors) {
@@ -31,7 +31,7 @@ export class PartialExpansion {
     return this.#again.has(state)
   }
 
-  /** Keeps only some of the successors of a record: those in the batch from `before` on. */
+  /** Applies the selection to a record's successors, which start at `before` in the batch. */
   select(record: number, before: number): void {
     const { current: { words }, stride } = this.#frontier
     if (this.#again.has(words[record * stride + NUMBER] as number)) return
@@ -42,12 +42,12 @@ export class PartialExpansion {
     this.#records.add(record)
   }
 
-  /** A record has led to a new state. */
+  /** Notes that a record has led to a new state. */
   hasLed(record: number): void {
     this.#records.delete(record)
   }
 
-  /** The successors in the batch have been looked up: puts the records back that have led to nothing new. */
+  /** Requeues the records that led to no new state. Called after the batch has been looked up. */
   putBack(): void {
     const { current, stride } = this.#frontier
     for (const record of this.#records) {

@@ -17,20 +17,20 @@ import type { Choice, Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import type { Counts } from "./counts.ts"
 
-/** Where a search keeps what it has found. */
+/** Factories for the data structures of a search. */
 export interface Stores {
-  /** What numbers the values. */
+  /** Creates the value interner. */
   readonly interner: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   readonly frontier: (layout: Layout, order: "bfs" | "dfs") => Frontier
   /**
-   * @param numbered - whether the set must know the numbers of states.
-   * @param expected - about how many there will be, if that is known.
+   * @param numbered - whether the set must store state numbers.
+   * @param expected - an estimate of the state count.
    */
   readonly visited: (layout: Layout, exact: boolean, numbered: boolean, expected?: number) => VisitedSet
   readonly traces: (memory: Memory) => TraceStore
 }
 
-/** In the memory of this thread. */
+/** Stores in this thread's memory. */
 export const inMemory: Stores = {
   interner: (slots, memory) => new LocalInterner(slots, memory),
   frontier: (layout, order) => new PagedFrontier(layout, order),
@@ -40,15 +40,14 @@ export const inMemory: Stores = {
 }
 
 /**
- * Gives the state that stands for the one at `words[base]` and for all that are like it: one of them is explored, and counted. Whoever
- * gives this vouches that states which are alike have the same future.
+ * Maps the state at `words[base]` to the representative of its equivalence class. One state per class is explored and
+ * counted, so the caller must guarantee that equivalent states are bisimilar.
  */
 export type Representative = (words: Int32Array, base: number) => Int32Array
 
 /**
- * Chooses, of the instances that change something in the state at `words[base]`, those whose steps are taken. Where none of these leads
- * to a new state, all are taken after all: so no step is put off for ever. What is claimed of states that are passed over is not asked,
- * and a path need not be a shortest one.
+ * Selects which non-stuttering instances to take in the state at `words[base]`. If none leads to a new state, all are
+ * taken, so no step is postponed forever. Skipped states are not checked, and traces may not be shortest.
  *
  * @returns the instances that are taken; at least one.
  */
@@ -75,20 +74,22 @@ export interface Reduction {
 export interface CycleSchedule {
   /** The state after whose level the first check runs; at least 1. */
   readonly first?: number | undefined
-  /** Whether the depth bound is only that of one iteration, and no limit of the search. */
+  /** Whether the depth bound belongs to one round of iterative deepening rather than to the whole search. */
   readonly isDeepened?: boolean
   /** Called before a periodic check, and before the check of the complete graph. */
   readonly before?: () => void
 }
 
-/** What a search is made of. */
+/** Overrides for the components of a search. */
 export interface Parts {
-  /** Has the limits of JavaScript; the limit of the options is set when the initial states are looked at. */
+  /**
+   * The memory budget. Only JavaScript's limits apply until the initial states are discovered; then the option's does.
+   */
   readonly memory?: Memory
   readonly stores?: Stores
-  /** How many successors are looked up at once, where the visited set is far away. */
+  /** The number of successors per look-up batch, for a remote visited set. */
   readonly batch?: number
-  /** How many states are expanded before the kernel begins. */
+  /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined
   readonly cycles?: CycleSchedule
   readonly representative?: (layout: Layout) => Representative
@@ -96,8 +97,11 @@ export interface Parts {
   /** For a visited set that needs the step to each successor. No duplicate is dropped before it reaches that set. */
   readonly inspect?: (search: Reducible) => void
   readonly selection?: (transitions: Transitions) => Selection
-  /** Which one step is taken out of each state. What is decided is asked again then: see `restart` of the explicit search. */
+  /**
+   * Chooses a single step per state, for walks. Decided properties are then still evaluated: see
+   * `ExplicitSearch.restart`.
+   */
   readonly choice?: (transitions: Transitions) => Choice
-  /** Who follows the search. */
+  /** Creates an observer of the search. */
   readonly observe?: (transitions: Transitions) => Observer
 }

@@ -10,7 +10,7 @@ import type { Transitions } from "../step/transitions.ts"
 import type { InitialStates } from "./initial-states.ts"
 import type { Faults } from "./minimal-faults.ts"
 
-/** Goes the ways again by which states were reached. */
+/** Replays the paths by which states were reached. */
 export class Paths {
   readonly #initial: InitialStates
   readonly #store: TraceStore
@@ -22,7 +22,7 @@ export class Paths {
     this.#store = store
   }
 
-  /** The way to a state, and one step further unless `instance` is -1. */
+  /** The path to a state, extended by `instance` unless that is -1. */
   #way(state: number, instance = -1): ReturnType<TraceStore["path"]> {
     const { initial, instances } = this.#store.path(state)
     return { initial, instances: instance < 0 ? instances : [...instances, instance] }
@@ -39,21 +39,21 @@ export class Paths {
     }
   }
 
-  /** The behaviour that goes to a state, and one step further unless `instance` is -1. A `state` of -1 means initial state `instance`. */
+  /** The trace to a state, extended by `instance` unless that is -1. A `state` of -1 means initial state `instance`. */
   to(state: number, instance: number): Trace {
     if (state < 0) return this.#initial.path(instance, [])
     const { initial, instances } = this.#way(state, instance)
     return this.#initial.path(initial, instances)
   }
 
-  /** A behaviour that goes on for ever, until it is where it has been before. */
+  /** The trace of a lasso: its stem and one round of its cycle. */
   endless({ cycle, state, way }: Lasso): Trace {
     const { initial, instances } = this.#way(state)
     const { steps } = this.#initial.path(initial, [...instances, ...way, ...cycle])
     return { steps, loop: instances.length + way.length }
   }
 
-  /** What goes wrong on the way. */
+  /** The faults on the path to a state, extended by `instance` unless that is -1. */
   faults(state: number, instance: number): Faults {
     const { initial, instances } = this.#way(state, instance)
     const faults = this.#transitions.wrong(this.#initial.vector(initial), instances)

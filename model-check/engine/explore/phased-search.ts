@@ -27,12 +27,12 @@ export interface LocalSearch extends Search {
   readonly loading?: number
 }
 
-/** What the report keeps of a safety search. Checkpoints store it without the traces, so the field names are fixed. */
+/** The reported results of a safety search. Checkpoints store them without the traces, so the field names are fixed. */
 export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" | "reached" | "symmetric" | "vacuous">
 
 /** A search with liveness properties. */
 export interface LivenessSearch extends LocalSearch {
-  /** @param states - it also returns after the page with which it has this many states, and after each cycle check. */
+  /** @param states - also return after the page that reaches this state count, and after each cycle check. */
   run(milliseconds: number, states?: number): boolean
   /** The number of states after the last whole page. */
   readonly reached: number
@@ -40,15 +40,18 @@ export interface LivenessSearch extends LocalSearch {
   readonly nextCheck: number
   /** Stores the results of a complete safety search in later checkpoints. */
   store?(safety: SafetyResults): void
-  /** These results, also if an earlier process has stored them. */
+  /** The stored safety results, possibly from an earlier process. */
   readonly safety?: SafetyResults | undefined
 }
 
-/** When the phases change. Tests make these so small that random models have both phases. */
+/** The thresholds for changing phase. Tests lower them so that random models reach both phases. */
 export interface PhaseSizes {
   /** With symmetry reduction, the safety search starts once the liveness search has this many states. */
   readonly headStart: number
-  /** With threads alone, it starts after a cycle check at which threads would join: with this many states, and waiting. */
+  /**
+   * With threads but no symmetry, it starts after the first cycle check with this many states and `width` of them
+   * queued.
+   */
   readonly alone: number
   readonly width: number
   /** The first cycle check of the liveness search. */
@@ -65,14 +68,14 @@ export interface Phases {
   readonly sizes?: PhaseSizes
 }
 
-/** A safety search that is over. */
+/** The results of a finished safety search. */
 interface Finished {
   readonly report: Report
   readonly samples: ReadonlyArray<Sample>
   readonly faults: ReadonlyMap<string, Faults>
 }
 
-/** Whether the other search may continue after one has ended like this. */
+/** Whether a limit applies to one search only, so that the other may continue. */
 const isOwnLimit = (stopped: Stopped | undefined): boolean => stopped === "max-states" || stopped === "max-depth"
 
 /** One check of a model, by a safety search and a liveness search. */
@@ -86,7 +89,7 @@ export class PhasedSearch implements Search {
   #finished: Finished | undefined
   #isSafetyOver = false
   #isLivenessOver = false
-  /** The cycle check that was next when the head start last looked. */
+  /** The last value of `nextCheck` seen during the head start, to detect that a cycle check has run. */
   #check: number
   /** Why both searches stop. */
   #stopped: Stopped | undefined
@@ -237,7 +240,7 @@ export class PhasedSearch implements Search {
     }
   }
 
-  /** Whether the counts of the report are those of the safety search, because the liveness search has had no chance. */
+  /** Whether the report takes its counts from the safety search, which is running or has ended the whole check. */
   get #isReportOfSafety(): boolean {
     if (this.#finished === undefined) return this.#safety !== undefined && !this.#isTurnOfLiveness
     const { stopped } = this.#finished.report
@@ -258,7 +261,7 @@ export class PhasedSearch implements Search {
     const isViolated = properties.some(({ verdict }) => verdict === "violated")
     const stopped = this.#stopped === "error" ? "error" : counted.stopped
     return {
-      // These say how much the safety verdicts are worth, even if the liveness search does not finish.
+      // Coverage qualifies the safety verdicts, even if the liveness search does not finish.
       ...(results.vacuous !== undefined && { vacuous: results.vacuous, reached: results.reached ?? [] }),
       ...counted,
       ...(counted.outside === 0 && { outside: results.outside ?? 0 }),

@@ -9,7 +9,9 @@ import { Writes, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 
-/** Lets the successors in a batch lead to those that stand for them. What was checked of the steps themselves has been. The layout settles. */
+/**
+ * Replaces each successor in a batch with its representative. The steps must already be checked. Settles the layout.
+ */
 export const representSuccessors = (transitions: Transitions, batch: Successors): void => {
   if (!transitions.hasView) return
   const { layout } = transitions

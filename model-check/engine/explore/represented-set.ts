@@ -7,7 +7,7 @@ import type { Layout } from "../state/layout.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
 import type { Representative } from "./parts.ts"
 
-/** Looks states up by those that stand for them. */
+/** Wraps a visited set so that it looks up each state's representative. */
 export const represented = (set: VisitedSet, layout: Layout, represent: Representative): VisitedSet => ({
   get count() {
     return set.count

@@ -19,7 +19,7 @@ const keeping = (model: Model<any>, isKept: (property: Property) => boolean): Mo
   ),
 })
 
-/** A model without its liveness properties. Of a refinement, the safety part remains. */
+/** A model without its liveness properties. Refinements keep their safety part. */
 export const withoutLiveness = (model: Model<any>): Model<any> =>
   hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles") : model
 

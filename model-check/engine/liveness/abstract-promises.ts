@@ -17,7 +17,7 @@ import { type Evaluate, evaluator } from "../step/evaluator.ts"
 import { fairSteps } from "./fair-steps.ts"
 import { type Numbered, Obligations } from "./obligations.ts"
 
-/** Something that is promised of abstract behaviours. States are numbers of abstract states. */
+/** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
 export type AbstractPromise =
   | {
     readonly words: string
@@ -42,7 +42,7 @@ const wordsOf = (name: string, parameters: Bound): string => {
 /** The abstract side of one refinement. */
 export class AbstractPromises {
   readonly property: string
-  /** The question which abstract state a state is. */
+  /** The memoised call that maps a state to its abstract state's number. */
   readonly question: Question
 
   readonly #abstract: CompiledModel
@@ -68,7 +68,7 @@ export class AbstractPromises {
     })
   }
 
-  /** All that is promised of behaviours among the states that have been seen. */
+  /** All guarantees, evaluated on the abstract states seen so far. */
   all(): ReadonlyArray<AbstractPromise> {
     return [...this.#fairness(), ...this.#liveness()]
   }
@@ -90,7 +90,7 @@ export class AbstractPromises {
       const keeping = states.map(({ steps }) =>
         steps.filter(({ role }) => obligations.keptBy(role).has(obligation)).map(({ to }) => to)
       )
-      // Where an abstract stutter keeps the obligation, being in the state is enough.
+      // If an abstract stutter fulfils the obligation, being in the state is enough.
       const isKeptIn = keeping.map((successors, state) => successors.includes(fingerprints[state] as string))
       return {
         words: `${strength} fairness of ${wordsOf(action, parameters)}`,

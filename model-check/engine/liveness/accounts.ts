@@ -24,7 +24,7 @@ export interface Move {
 
 /** The accounts of one fair component. */
 export class Accounts {
-  /** The account that owes every obligation. */
+  /** The account in which every obligation is outstanding. */
   readonly allOwed: bigint
 
   readonly #graph: StepGraph
@@ -76,7 +76,7 @@ export class Accounts {
     return this.#empty | this.#arrival(state)
   }
 
-  /** Whether an account owes nothing. */
+  /** Whether an account has no outstanding obligation. */
   isSettled(account: bigint): boolean {
     return (account & this.allOwed) === ((account >> 1n) & this.allOwed)
   }
@@ -122,7 +122,7 @@ export class Accounts {
     return this.#obligations.roles[this.#graph.role(step)]!.needs
   }
 
-  /** The account that owes these obligations. */
+  /** The account in which exactly these obligations are outstanding. */
   #mask(obligations: Iterable<number>): bigint {
     let mask = 0n
     for (const obligation of obligations) mask |= this.#bits.get(obligation) ?? 0n

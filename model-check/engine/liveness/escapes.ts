@@ -1,6 +1,6 @@
 /**
- * Escapes: searches for a fair behaviour that stays forever in states where a liveness guarantee is unmet. Those states
- * are expanded a second time.
+ * Fair-cycle search: looks for a fair behaviour that stays forever in states where a liveness guarantee is unmet. Those
+ * states are expanded a second time.
  *
  * @module
  */
@@ -15,34 +15,37 @@ import { Cycles } from "./lasso.ts"
 import type { Obligations, Role } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
-/** A behaviour that might be a lasso is cut off in a state: by the constraint of the model, or by another of its bounds. */
+/** The state at which the constraint, or another bound of the model, cuts off a potential lasso. */
 export interface Cut {
   readonly state: number
   readonly isOutside: boolean
 }
 
-/** Whether it is a lasso. */
+/** Distinguishes a lasso from a cut-off. */
 export const isLasso = (found: Lasso | Cut): found is Lasso => "cycle" in found
 
-/** How long it is: what is cut off is longer than any lasso. */
+/** The length of a lasso; infinite for a cut-off, so that any lasso is preferred. */
 export const lengthOf = (found: Lasso | Cut): number => isLasso(found) ? found.length : Infinity
 
-/** How a behaviour breaks a promise: from an entry on it stays within some states for ever, and comes to a visited one again and again. States have their numbers in the search. */
+/**
+ * The shape of a liveness violation: from an `isEntry` state on, the behaviour stays in `isWithin` states forever, and
+ * visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
+ */
 export interface Escape {
   readonly isWithin: (state: number) => boolean
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
-  /** A second kind of state that it visits infinitely often. With it, only the lasso that is found is meaningful. */
+  /** A second kind of state to visit infinitely often. If set, only a lasso is a meaningful result. */
   readonly isAlsoVisited?: (state: number) => boolean
-  /** Whether it takes a step only so many times; none, unless given. */
+  /** Whether a step may be taken only finitely often. Default: no step is restricted. */
   readonly avoids?: (from: number, to: number) => boolean
 }
 
-/** What these take at most while they are put together, in bytes. */
+/** Peak memory per state and per step while the graph is built, in bytes. */
 const PER_STATE = 64
 const PER_STEP = 24
 
-/** The bytes that a search for escapes may need in a graph of this size. */
+/** The bytes that a fair-cycle search may need in a graph of this size. */
 export const bytesFor = (states: number, steps: number): number => PER_STATE * states + PER_STEP * steps
 
 const always = () => true
@@ -50,37 +53,37 @@ const always = () => true
 const NOT_REACHED = 0
 const ENTERED = -1
 
-/** A breadth-first search of its own: where a behaviour can stay. */
+/** The breadth-first tree of the states in which a violating behaviour can stay. */
 interface Tail {
-  /** The states, the nearest to an initial one first; and where those of each distance end. */
+  /** The states by distance from an initial state, and the end index of each distance. */
   readonly states: Int32Array
   readonly ends: ReadonlyArray<number>
-  /** Per state: the step by which it is reached, counted from 1; and the state before. */
+  /** Per state: its incoming step plus 1, and its predecessor. */
   readonly step: Int32Array<ArrayBuffer>
   readonly before: Int32Array<ArrayBuffer>
 }
 
-/** What a search says of its states, or of the first ones among them. */
+/** A view of a search's states, or of a prefix of them. */
 export interface Explored {
   readonly states: number
-  /** How many steps out of these there are at most. */
+  /** An upper bound on the number of steps out of these states. */
   readonly steps: number
   readonly expander: (obligations: Obligations) => Expander
-  /** Whether a state was expanded: not if it is outside the model's constraint, or still waits. */
+  /** Whether a state was expanded: false if it is outside the constraint or still queued. */
   readonly isExpanded: (state: number) => boolean
-  /** Whether something follows on a state that is not explored: it is outside of the constraint, or at another bound. */
+  /** Whether a state has unexplored successors, because it is outside the constraint or at another bound. */
   readonly isCutOff: (state: number) => boolean
   /** Whether a bound hides some behaviours from a state, while a lasso through it remains valid. */
   readonly isPartial: (state: number) => boolean
-  /** Whether only the budget of a process, or time that stands still, keeps something from following on a state. */
+  /** Whether only an exhausted process budget or stopped time prevents further steps from a state. */
   readonly isSpent: (state: number) => boolean
-  /** The number of the first state that lies as many levels deep, from 0; behind the last level, of the one behind the last. */
+  /** The number of the first state at a zero-based depth; the state count if there is no such level. */
   readonly level: (depth: number) => number
   /** Whether a lasso is no longer worth shortening. */
   readonly isOutOfTime: () => boolean
 }
 
-/** Looks for escapes among the states of a search. */
+/** Finds fair lassos among the states of a search. */
 export class Escapes {
   /** Receives each lasso as soon as it is known, since a limit may end the search for a shorter one. */
   onLasso: (lasso: Lasso) => void = () => {}
@@ -88,10 +91,10 @@ export class Escapes {
   readonly #obligations: Obligations
   readonly #transitions: Transitions
   readonly #explored: Explored
-  /** How often somebody has looked, and from some time on, all states and steps. */
+  /** The number of subgraphs requested, and the whole graph once it is worth caching. */
   #looked = 0
   #all: StepGraph | undefined
-  /** Whether the search knows all states to which these lead. */
+  /** Whether every successor encountered is a known state. */
   #isWhole = true
 
   constructor(obligations: Obligations, transitions: Transitions, explored: Explored) {
@@ -100,7 +103,7 @@ export class Escapes {
     this.#explored = explored
   }
 
-  /** A shortest lasso that breaks such a promise; or that what might be one is cut off. */
+  /** Finds a shortest lasso that violates a liveness property, or else a cut-off that may hide one. */
   *decide(
     kind: LivenessKind,
     isDone: (state: number) => boolean,
@@ -119,7 +122,7 @@ export class Escapes {
       case "leadsTo": {
         const found = yield* this.#find({ isWithin: isMissing, isEntry: isAsked, isVisited: always })
         if (found === undefined || !isLasso(found)) return found
-        // It may be shorter if it is asked for within the cycle.
+        // A lasso may be shorter if the trigger lies within its cycle.
         const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isAsked })
         return other !== undefined && lengthOf(other) < found.length ? other : found
       }
@@ -134,7 +137,7 @@ export class Escapes {
     }
   }
 
-  /** The same of the promise that something is not put off for ever, which is enabled in some states. */
+  /** Like {@link decide}, for a weak or strong fairness condition. */
   *unfair(
     strength: Fairness,
     isEnabled: (state: number) => boolean,
@@ -144,7 +147,7 @@ export class Escapes {
     return (yield* this.#find({ isWithin, isEntry: always, isVisited, avoids: isTaken })) ?? this.cutOff()
   }
 
-  /** Where anything is cut off, nobody knows what is true again and again behind it. */
+  /** Finds any cut-off. A recurrence or persistence property could fail beyond it, and so is undecided. */
   cutOff(): Cut | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
       if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
@@ -160,7 +163,7 @@ export class Escapes {
     return this.#obligations.roles[graph.role(step)] as Role
   }
 
-  /** A shortest lasso that escapes. */
+  /** Finds a shortest fair lasso that matches the pattern, or else a cut-off. */
   *#find(escape: Escape): Generator<undefined, Lasso | Cut | undefined> {
     const { memory } = this.#transitions.layout
     const graph = yield* this.#graph(escape)
@@ -181,8 +184,9 @@ export class Escapes {
     const lasso = isPossible ? yield* this.#shortest(graph, tail, components, cycles) : undefined
     let end = lasso === undefined ? tail.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && tail.states.some(isSpent)) {
-      // A budget leaves a promise open only if a behaviour breaks it by staying where the budget is used up.
-      // Pending obligations do not count: where time stands still they could never be kept, and hide that behaviour.
+      // A budget leaves a property undecided only if a behaviour violates it by staying where the budget is exhausted.
+      // Pending obligations are ignored: with time stopped they could never be fulfilled, and would hide that
+      // behaviour.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
@@ -199,13 +203,16 @@ export class Escapes {
     return lasso ?? cut
   }
 
-  /** Gives the memory back. */
+  /** Releases the cached graph. */
   free(): void {
     this.#all?.free()
     this.#all = undefined
   }
 
-  /** The states in which a behaviour can stay, and perhaps others. Who looks often is given all of them, if there is room: they are expanded once. */
+  /**
+   * A graph that contains the pattern's states. After `MAX_SUBGRAPHS` requests, the whole graph is built once and
+   * reused, if it fits in memory.
+   */
   *#graph(escape: Escape): Generator<undefined, StepGraph> {
     if (this.#all !== undefined) return this.#all
     const { states, steps } = this.#explored
@@ -220,7 +227,7 @@ export class Escapes {
     return graph
   }
 
-  /** The states in which a behaviour can stay, and the steps that it can take there, or that are owed. */
+  /** Builds the subgraph of a pattern. Steps that leave it are recorded only if they enable an obligation. */
   *#explore({ isEntry, isWithin }: Escape): Generator<undefined, StepGraph> {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
     const expander = this.#explored.expander(this.#obligations)
@@ -242,7 +249,7 @@ export class Escapes {
     return graph
   }
 
-  /** Finds the shortest ways by which a behaviour comes to where it can stay for ever without doing what it must. */
+  /** Breadth-first search for the shortest stem to each state in which a violating behaviour can stay. */
   *#stay({ isEntry, isWithin }: Escape, graph: StepGraph): Generator<undefined, Tail> {
     const { memory } = this.#transitions.layout
     const queue = memory.words(graph.states)
@@ -250,7 +257,7 @@ export class Escapes {
     const ends: Array<number> = []
     let [count, at, entry] = [0, 0, 0]
     while (at < count || entry < graph.states) {
-      // Those at which it may begin to stay, as near to an initial state as those that were reached last.
+      // Add the entry states whose depth equals the current distance.
       for (const end = graph.below(this.#explored.level(ends.length + 1)); entry < end; entry++) {
         const number = graph.number(entry)
         if (step[entry] !== NOT_REACHED || !isWithin(number) || !isEntry(number)) continue

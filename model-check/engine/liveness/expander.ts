@@ -13,7 +13,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { BATCH } from "../thresholds.ts"
 import { NO_ROLE, type Obligations } from "./obligations.ts"
 
-/** What a search lends. */
+/** The parts of a search that an expander borrows. */
 export interface Lent {
   readonly transitions: Transitions
   /** The states that wait to be expanded again. It is empty at first. */
@@ -21,7 +21,7 @@ export interface Lent {
   /** Makes the next page of the queue the current page of `frontier`; false if there is none. */
   readonly take: () => boolean
   readonly frontier: Pick<Frontier, "current" | "stride">
-  /** Lets the kernel list records of that page, starting at `from`; nothing if it lists none. */
+  /** Lets the kernel list records of that page, starting at `from`; `undefined` if it lists none. */
   readonly relist: (
     from: number,
     notesStutters: boolean,
@@ -31,7 +31,7 @@ export interface Lent {
   readonly states: number
   /** The vector of a state, by its number. */
   readonly vector: (state: number) => Int32Array
-  /** Looks the successors in the batch up. */
+  /** Looks up the batch's successors in the visited set. */
   readonly lookUp: (batch: Successors) => void
 }
 
@@ -41,7 +41,7 @@ export interface Lent {
  */
 export type Follow = (from: number, role: number, to: number) => boolean
 
-/** What pending obligations lead to. */
+/** The target of the pseudo-step that represents pending obligations. */
 export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
@@ -64,7 +64,7 @@ export class Expander {
     this.#obligations = obligations
   }
 
-  /** Puts a state on the list of those that are to be expanded. */
+  /** Queues a state for expansion. */
   add(state: number): void {
     const { queue, transitions: { layout }, vector } = this.#lent
     const words = vector(state)
@@ -77,9 +77,9 @@ export class Expander {
   }
 
   /**
-   * Expands the states on the list, in turns.
+   * Expands the queued states, yielding after each page.
    *
-   * @param follow - receives the steps that change something or keep an obligation, those out of one state together.
+   * @param follow - receives the steps that change the state or fulfil an obligation, grouped by source state.
    */
   *run(follow: Follow): Generator<undefined, void> {
     const { frontier, relist, successors, take, transitions: { layout } } = this.#lent

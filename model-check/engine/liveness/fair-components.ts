@@ -23,27 +23,27 @@ import { COMPONENT_WORK } from "../thresholds.ts"
 import type { Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** The part of all states that are a fair component by themselves: there may be many. */
+/** The part number shared by all single-state fair components, of which there may be many. */
 const ALONE = -1
 
-/** What a bound of the model keeps from happening: it is owed as if it were weakly fair, and never happens. */
+/** A weak pseudo-obligation for steps beyond a bound of the model. It is never fulfilled. */
 const BEYOND = -2
 
 /** Finds the fair components of some states. */
 export class FairComponents {
   readonly #graph: StepGraph
   readonly #obligations: Obligations
-  /** Per state: the part that it is in, of those that are still looked at; or 0. */
+  /** Per state: its part in the current decomposition, or 0. */
   readonly #part: Int32Array<ArrayBuffer>
-  /** Per state: when it was reached, from 1; then the least that it leads back to. */
+  /** Tarjan's discovery index (from 1) and low-link of each state. */
   readonly #index: Int32Array<ArrayBuffer>
   readonly #low: Int32Array<ArrayBuffer>
-  /** The way to the state that is looked at, and of each state on it the next step. */
+  /** The depth-first stack, and the next step to try from each state on it. */
   readonly #path: Int32Array<ArrayBuffer>
   readonly #next: Int32Array<ArrayBuffer>
   /** States whose component is not known yet. */
   readonly #open: Int32Array<ArrayBuffer>
-  /** A bit per step: whether it needs something that its component does not keep. */
+  /** A bit per step: whether it needs an obligation that its component does not fulfil. */
   readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory
   #goesOn: (state: number) => boolean = () => false
@@ -67,14 +67,14 @@ export class FairComponents {
     this.#removed = memory.words((graph.steps >> 5) + 1)
   }
 
-  /** Gives the memory back. */
+  /** Releases the working arrays. */
   free(): void {
     for (const array of [this.#part, this.#index, this.#low, this.#path, this.#next, this.#open, this.#removed]) {
       this.#memory.free(array)
     }
   }
 
-  /** Whether two states are in the same part: after a component was found, in that component. */
+  /** Whether two states are in the same part; after {@link find}, in the same component. */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
   }
@@ -84,19 +84,19 @@ export class FairComponents {
     return this.isTogether(state, this.#graph.to[step] as number) && this.#mayRecur(state, step)
   }
 
-  /** The fair component of a state among those that were looked at, if it is in one. */
+  /** The fair component that contains a state, if {@link find} found one. */
   of(state: number): Int32Array | undefined {
     const part = this.#part[state] as number
     return part === ALONE ? Int32Array.of(state) : this.#fair.get(part)
   }
 
   /**
-   * Looks for fair components among some states.
+   * Finds the fair components among the given states.
    *
-   * @param isVisited - a component counts only if a behaviour comes to such a state again and again.
-   * @param goesOn - whether something follows on a state that the model does not say: no behaviour stops there.
-   * @param countsPending - whether states owe their pending obligations.
-   * @returns whether there is one.
+   * @param isVisited - a component counts only if it contains such a state.
+   * @param isTruncated - whether a state has successors beyond the model's bounds, so that no behaviour stops there.
+   * @param countsPending - whether pending obligations count as enabled.
+   * @returns whether any fair component exists.
    */
   *find(
     states: Int32Array,
@@ -127,7 +127,10 @@ export class FairComponents {
     return isAny || this.#fair.size > 0
   }
 
-  /** The components of a part that have a cycle, and a state that must be visited. A state in which a behaviour may stop is marked instead. */
+  /**
+   * Tarjan's algorithm: the components of a part that have a cycle and an `isVisited` state. A single state in which a
+   * behaviour may stop is marked `SINGLETON` instead.
+   */
   *#components(
     states: Int32Array,
     part: number,
@@ -177,7 +180,7 @@ export class FairComponents {
     return found
   }
 
-  /** Whether a behaviour may stop in a state: nothing that is enabled there is owed. */
+  /** Whether a fair behaviour may stop in a state, because no obligation is enabled there. */
   mayStop(state: number): boolean {
     if (this.#goesOn(state)) return false
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
@@ -207,12 +210,12 @@ export class FairComponents {
   }
 
   /**
-   * Removes the states and steps of a component that owe or need something that it does not keep.
+   * Removes the states that enable, and the steps that need, an obligation that the component does not fulfil.
    *
-   * @returns the remaining states, or nothing if the component is fair as it is.
+   * @returns the remaining states, or `undefined` if the component is already fair.
    */
   #withoutUnkept(component: Int32Array): Int32Array | undefined {
-    /** Per obligation: in how many states the action is enabled, and whether a step within the component is one of it. */
+    /** Per obligation: the number of states in which it is enabled. */
     const enabled = new Map<number, number>()
     const roles = new Set<number>()
     const conditional: Array<number> = []
@@ -238,7 +241,7 @@ export class FairComponents {
       : component.filter((state) => !this.enabledIn(state).some((obligation) => unkept.has(obligation)))
   }
 
-  /** The obligations that can be kept by a step out of a state, wherever it leads; also where that leads beyond the model. */
+  /** The obligations enabled in a state, including by steps that leave its component or the model's bounds. */
   enabledIn(state: number): ReadonlyArray<number> {
     const enabled: Array<number> = this.#goesOn(state) ? [BEYOND] : []
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {

@@ -7,11 +7,11 @@ import { DISABLED } from "../abi.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
 import { NO_ROLE, type Obligations, type Role } from "./obligations.ts"
 
-/** What fairness sees of a state. */
+/** The obligations and steps of one state. */
 export interface FairSteps {
-  /** The obligations that the state owes. */
+  /** The obligations enabled in the state. */
   readonly owes: ReadonlySet<number>
-  /** The steps that change the state or keep something: their roles, and the fingerprints of their successors. */
+  /** The steps that change the state or fulfil an obligation, with their roles and successor fingerprints. */
   readonly steps: ReadonlyArray<{ readonly role: number; readonly to: string }>
 }
 
@@ -25,7 +25,7 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
   const here = compiled.fingerprint(state)
   const { instances, words } = compiled.look(state)
   const pending = obligations.pendingIn(words, 0)
-  // `words` is overwritten by the next state that is packed, so everything about this one is asked first.
+  // Packing another state overwrites `words`, so finish all evaluation on this one first.
   const enabled = Array.from(instances).flatMap((instance) => {
     const outcome = transitions.outcome(instance, words, 0)
     if (outcome === DISABLED) return []

@@ -1,23 +1,23 @@
 /**
- * Labels: 16 bits per state, or more if needed, that hold the values of some predicates and the kinds of *returns* that
- * enter the state.
+ * Labels: 16 bits per state, or more if needed, that hold the values of some predicates and the kinds of *back edges*
+ * that enter the state.
  *
- * A step is a *return* if it does not lead further from the initial states, so every cycle contains one. If no return
- * connects two states in which a predicate is false, there is no cycle among such states, and the end of the search
- * establishes this without further work.
+ * A step is a *back edge* if it does not lead further from the initial states, so every cycle contains one. If no back
+ * edge connects two states in which a predicate is false, there is no cycle among such states, and the end of the
+ * search establishes this without further work.
  *
  * @module
  */
 import type { Memory } from "../memory.ts"
 
-/** The answers that have room in one word; above them are the returns. */
+/** The number of labels per word. The upper half holds their back-edge bits. */
 const ROOM = 16
 const ANSWERS = 2 ** ROOM - 1
 
-/** The states of a chunk, as a power of two. */
+/** The base-2 logarithm of the number of states per chunk. */
 const LOG2 = 16
 
-/** Keeps labels. */
+/** A chunked bit table of state labels. */
 export class Labels {
   /** How many states have labels. */
   states = 0
@@ -26,14 +26,14 @@ export class Labels {
   readonly #answers: number
   /** Words per state. */
   readonly #width: number
-  /** The labels of the state that gets them. */
+  /** Scratch space for the labels of the next state. */
   readonly #next: Int32Array
   /** The chunks, each of which is filled before the next one is made. */
   readonly #chunks: Array<Int32Array<ArrayBuffer>> = []
-  /** Per combination of answers, where these have no room in a word: a number that no other has. */
+  /** Class numbers for label combinations that span several words. */
   readonly #classes = new Map<string, number>()
 
-  /** @param answers - how many there are per state. */
+  /** @param answers - the number of labels per state. */
   constructor(memory: Memory, answers: number) {
     this.#memory = memory
     this.#answers = answers
@@ -42,9 +42,9 @@ export class Labels {
   }
 
   /**
-   * Gives the next state its answers.
+   * Appends the labels of the next state.
    *
-   * @param answer - whether the answer at a position is true. If it throws, nothing has changed.
+   * @param answer - computes the label at a position. If it throws, the table is unchanged.
    */
   push(answer: (position: number) => boolean): void {
     const next = this.#next
@@ -73,19 +73,19 @@ export class Labels {
     this.states = states
   }
 
-  /** Says of a state that an answer is true. */
+  /** Sets a label of a state. */
   set(state: number, position: number): void {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state) + (position >> 4)
     chunk[at] = (chunk[at] as number) | (1 << (position & 15))
   }
 
-  /** Whether an answer is true. */
+  /** Whether a label of a state is set. */
   is(state: number, position: number): boolean {
     return this.#bit(state, position, 0)
   }
 
-  /** Notes a step that returns. */
+  /** Records a back edge at its target, for each label that is false at both ends. */
   returns(from: number, to: number): void {
     const source = this.#chunks[from >> LOG2] as Int32Array
     const target = this.#chunks[to >> LOG2] as Int32Array
@@ -96,12 +96,12 @@ export class Labels {
     }
   }
 
-  /** Whether a step returns to a state that comes from another one, and in neither the answer is true. */
+  /** Whether a back edge enters the state with this label false at both ends. */
   isReturn(state: number, position: number): boolean {
     return this.#bit(state, position, ROOM)
   }
 
-  /** A number that a state has in common with those alone that have the same answers. */
+  /** A class number that two states share exactly if their labels are equal. */
   classOf(state: number): number {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state)

@@ -15,7 +15,7 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Kept, Numbered, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** A state on the way around, and how it was reached. */
+/** A search node: a state, its fairness account, and the step that reached it. */
 interface Place {
   readonly state: number
   readonly account: bigint
@@ -32,7 +32,7 @@ const stepsTo = (place: Place): ReadonlyArray<number> => {
 /** A string, since V8 hashes only the lowest 64 bits of a bigint. */
 const keyOf = ({ account, state }: Place): string => `${state} ${account.toString(32)}`
 
-/** Extends a path to the nearest wanted place, by breadth-first search over states. */
+/** Extends a path to the nearest wanted node, by breadth-first search over states. */
 const nearest = (accounts: Accounts, start: Place, isWanted: (place: Place) => boolean): Place => {
   const places = new Map([[start.state, start]])
   for (const before of places.values()) {
@@ -52,10 +52,10 @@ export class Cycles {
   readonly #components: FairComponents
   readonly #isVisited: (state: number) => boolean
   readonly #isAlsoVisited: (state: number) => boolean
-  /** Per component: whether it has a state of the second kind. */
+  /** Per component: whether it has an `isAlsoVisited` state. */
   readonly #possible = new Map<Int32Array, boolean>()
   readonly #accounts = new Map<Int32Array, Accounts>()
-  /** The places and the steps of all searches for a shortest cycle. */
+  /** The total nodes and steps examined by all shortest-cycle searches. */
   #looked = 0
   #work = 0
 
@@ -90,9 +90,9 @@ export class Cycles {
   }
 
   /**
-   * The steps of a shortest fair cycle through a state, by their places in the graph; none if a behaviour may stop there.
+   * The step indices of a shortest fair cycle through a state; empty if a behaviour may stop there.
    *
-   * @returns `undefined` if it has `fewer` steps or more, or if the budget runs out.
+   * @returns `undefined` if it has `limit` steps or more, or if the budget runs out.
    */
   *shortest(state: number, fewer: number): Generator<undefined, ReadonlyArray<number> | undefined> {
     if (this.#components.mayStop(state) && this.#isVisited(state) && this.#isAlsoVisited(state)) return []
@@ -132,7 +132,7 @@ export class Cycles {
     return stepsTo(at.state === state ? at : nearest(accounts, at, (place) => place.state === state))
   }
 
-  /** Why a cycle from a state is fair, for all that fairness promises anywhere. Steps are counted from 1, the state itself being 0. */
+  /** Explains how a cycle satisfies each fairness obligation. Steps are counted from 1; 0 is the starting state. */
   fairness(state: number, cycle: ReadonlyArray<number>): ReadonlyArray<KeptFairness> {
     const states = [state, ...cycle.map((step) => this.#graph.to[step] as number)]
     const enabled = states.map((state) => new Set(this.#components.enabledIn(state)))
@@ -157,7 +157,10 @@ export class Cycles {
     return accounts
   }
 
-  /** What a step keeps. In a plain model, every action that leads from the one state to the other counts as taken. */
+  /**
+   * The obligations that a step fulfils. In a plain model, every action that leads from the one state to the other
+   * counts as taken.
+   */
   #taken(from: number, step: number): ReadonlyMap<number, Kept> {
     if (!this.#obligations.areStepsShared) return this.#obligations.keptBy(this.#graph.role(step))
     const taken = new Map<number, Kept>()

@@ -29,26 +29,26 @@ import type { Expander } from "./expander.ts"
 import { Labels } from "./labels.ts"
 import { Obligations } from "./obligations.ts"
 
-/** A liveness property for some arguments. */
+/** A liveness property with its arguments bound. */
 interface Promised {
   readonly name: string
   readonly kind: LivenessKind
   readonly parameters: { readonly [name: string]: unknown }
-  /** The positions of the answers to what must happen, and for `leadsTo` to what comes before. */
+  /** The label positions of the goal and of the trigger (-1 without a trigger). */
   readonly holds: number
   readonly after: number
 }
 
-/** What came of a liveness property that is not known to hold: a lasso, or that what might be one is cut off. */
+/** The evidence against a liveness property: a lasso, or a cut-off that may hide one. */
 export interface Broken {
   readonly property: string
   readonly parameters: { readonly [name: string]: unknown }
   readonly found: Lasso | Cut
 }
 
-/** The states that one search for fair cycles looks at. */
+/** The states that one search for fair cycles covers. */
 export interface Scope {
-  /** Those with lower numbers than this. */
+  /** The scope contains the states numbered below this. */
   readonly states: number
   /** Whether they are all reachable states, and the exploration is over. */
   readonly isWhole: boolean
@@ -57,10 +57,10 @@ export interface Scope {
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/** What labels say besides the answers: nothing, which is never true; whether the state was expanded; whether a step out of it is owed. */
+/** Reserved label positions: always false; expanded; fairness forces a step out of the state. Predicates follow. */
 const [NOTHING, EXPANDED, OWES, FIRST] = [0, 1, 2, 3]
 
-/** What is kept of a state for each refinement, in bytes. */
+/** The memory per state and refinement, in bytes. */
 const ABSTRACT = 8
 
 const withoutRules = (model: Model<any>): Model<any> => {
@@ -68,7 +68,7 @@ const withoutRules = (model: Model<any>): Model<any> => {
   return plain
 }
 
-/** Follows a search, and decides the liveness properties of its model. */
+/** Observes a search, and decides the liveness properties of its model. */
 export class LivenessChecker implements Observer, Labeller {
   readonly #transitions: Transitions
   readonly #promised: Array<Promised> = []
@@ -77,23 +77,23 @@ export class LivenessChecker implements Observer, Labeller {
   /** Whether states are found level by level, and the first one of each level. */
   readonly #isLevelled: boolean
   readonly #levels: Array<number> = [0]
-  /** Where among the labels it is said that something follows on a state which the model does not say; never, where it always does. */
+  /** The label position for states with successors that the model omits; `NEVER` if it omits none. */
   readonly #goesOn: number
-  /** The same of states where a bound ends a behaviour: that, or the budget of a process. */
+  /** The label position for states at any bound, including an exhausted process budget. */
   readonly #isBounded: number
-  /** The same of states from which a bound hides some behaviours. */
+  /** The label position for states from which a bound hides some behaviours. */
   readonly #isPartial: number
-  /** Whether steps that change nothing matter. */
+  /** Whether stuttering steps can fulfil an obligation. */
   readonly countsStutters: boolean
 
   readonly #obligations: Obligations
   readonly #counts: { readonly generated: number }
-  /** What refinements carry over of liveness, and per state of the search, the numbers of their abstract states. */
+  /** The refinements with liveness, and for each, the abstract state number of every state. */
   readonly #abstract: ReadonlyArray<AbstractPromises>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
-   * @param order - that in which states are found.
+   * @param order - the search order.
    * @param counts - the running totals of the search.
    * @throws a ModelError.
    */
@@ -153,20 +153,20 @@ export class LivenessChecker implements Observer, Labeller {
     return this.#levels[depth - 1] ?? this.states
   }
 
-  /** Whether there is nothing to decide, so that nobody need be told of steps. */
+  /** Whether the model has no liveness properties. */
   get isEmpty(): boolean {
     return this.#promised.length + this.#abstract.length === 0
   }
 
-  /** What is asked about states. */
+  /** The calls that are evaluated on each state. */
   get asked(): ReadonlyArray<Question> {
     return [...this.#questions, ...this.#abstract.map(({ question }) => question)]
   }
 
   /**
-   * Asks for all that the properties want to know of a new state.
+   * Computes the labels and abstract states of a new state.
    *
-   * @throws `Paused`; then it is asked again.
+   * @throws `Paused`; the caller retries.
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labels.states) return
@@ -179,7 +179,7 @@ export class LivenessChecker implements Observer, Labeller {
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
   }
 
-  /** Labels the next state, given the answers to {@link asked} in one row of a table. */
+  /** Labels the next state, given the results of {@link asked} in one row of a table. */
   labelled(answers: Int32Array, row: number): void {
     const [asked, refinements] = [this.#questions.length, this.#abstractStates.length]
     const at = row * (asked + refinements)
@@ -193,15 +193,15 @@ export class LivenessChecker implements Observer, Labeller {
     if (from >= (this.#levels.at(-1) as number)) this.#levels.push(state)
   }
 
-  /** A state was expanded, out of which there are steps of these kinds. */
+  /** Records that a state was expanded, and the kinds of its steps. */
   hasSteps(state: number, kinds: number): void {
     this.#labels.set(state, EXPANDED)
-    // A behaviour may keep what it owes without leaving: by a step that the view hides, or by a stutter that counts.
+    // A behaviour may fulfil its obligations without leaving: by a step that the view hides, or a stutter that counts.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
     if ((kinds & OWED) !== 0 && !mayLoop) this.#labels.set(state, OWES)
   }
 
-  /** A step leads to a state that was known. Of states of one class that lie equally deep, one need say so. */
+  /** Records a step to a known state. One call suffices for all sources with the same label class and depth. */
   leads(from: number, to: number): void {
     // At the state limit, the visited set has states that the search has dropped.
     if (to >= this.#labels.states) return
@@ -209,12 +209,12 @@ export class LivenessChecker implements Observer, Labeller {
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.returns(from, to)
   }
 
-  /** See {@link leads}. */
+  /** The label class of a state; see {@link leads}. */
   classOf(state: number): number {
     return this.#labels.classOf(state)
   }
 
-  /** Why a property says nothing, if it does: `p` of a `leadsTo(p, q)` was never true. */
+  /** The reason why a property is vacuous, if it is; for example, the `p` of a `leadsTo(p, q)` was never true. */
   vacuity(name: string): string | undefined {
     const of = this.#promised.filter((promised) => promised.name === name)
     if (of.length === 0) return "its parameters never had a value"
@@ -223,7 +223,7 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Searches for fair cycles, in turns.
+   * Searches for fair cycles, yielding periodically.
    *
    * @param isWanted - selects the properties.
    * @param report - receives each result that is shorter than the last one for its property.
@@ -265,13 +265,13 @@ export class LivenessChecker implements Observer, Labeller {
     escapes.free()
   }
 
-  /** What the checker has recorded of the states, for a checkpoint. */
+  /** The per-state data, for a checkpoint. */
   get recorded() {
     return { labels: this.#labels, levels: this.#levels, abstractStates: this.#abstractStates }
   }
 
   /**
-   * Restores that from a checkpoint.
+   * Restores the per-state data from a checkpoint.
    *
    * @param chunks - the labels, followed by the abstract states of each refinement.
    * @throws a ModelError; LimitReached.
@@ -291,7 +291,7 @@ export class LivenessChecker implements Observer, Labeller {
     this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
     this.#abstract.forEach(({ question }, refinement) => {
       const abstractStates = this.#abstractStates[refinement] as Array<number>
-      // Abstract states are numbered as they turn up, so each is computed again from the first state that has it.
+      // Abstract state numbers depend on discovery order, so recompute each from the first state that maps to it.
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
         for (const stored of chunks.next().value as Int32Array) {
@@ -303,7 +303,7 @@ export class LivenessChecker implements Observer, Labeller {
     this.#labels.states = states
   }
 
-  /** The first function whose answer in a state differs from its label. */
+  /** The first function whose result in a state differs from its label. */
   firstChanged(state: number, words: Int32Array): Asked | undefined {
     const predicate = this.#questions.find((question, at) =>
       (this.#answer(question, words) !== 0) !== this.#labels.is(state, FIRST + at)
@@ -318,7 +318,7 @@ export class LivenessChecker implements Observer, Labeller {
    * Compares the labels with those of another search of some of these states.
    *
    * @param numbers - for each state of the other search, its number here.
-   * @returns a function whose answer differs, or "steps" if only one of the searches has a fair step out of a state.
+   * @returns a function whose result differs, or "steps" if only one of the searches has a fair step out of a state.
    */
   firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): Asked | "steps" | undefined {
     const differs = (position: number): boolean =>
@@ -332,7 +332,7 @@ export class LivenessChecker implements Observer, Labeller {
     return (predicate ?? refinement?.question)?.asked ?? (differs(EXPANDED) || differs(OWES) ? "steps" : undefined)
   }
 
-  /** Whether the labels of a breadth-first search allow for a step: if it is a return, they must say so. */
+  /** Whether the labels of a breadth-first search are consistent with a step: a back edge must have been recorded. */
   accountsFor(from: number, to: number): boolean {
     if (from === to || this.depthOf(to) > this.depthOf(from)) return true
     const labels = this.#labels
@@ -340,7 +340,7 @@ export class LivenessChecker implements Observer, Labeller {
     return isNoted(NOTHING) && this.#questions.every((_, at) => isNoted(FIRST + at))
   }
 
-  /** Asks about a state in a unit of work of its own: within a unit, direct answers are reused. */
+  /** Evaluates a call in a new unit of work, because direct results are reused within a unit. */
   #answer(question: Question, words: Int32Array): number {
     const { questions } = this.#transitions
     questions.slice.done(1)
@@ -362,7 +362,7 @@ export class LivenessChecker implements Observer, Labeller {
     })
   }
 
-  /** The same of what an abstract model promises, where this is the abstract state of each state. */
+  /** Like `#decide`, for a guarantee of an abstract model. `states` maps each state to its abstract state. */
   #decideAbstract(
     promise: AbstractPromise,
     states: ReadonlyArray<number>,
@@ -382,12 +382,12 @@ export class LivenessChecker implements Observer, Labeller {
     return false
   }
 
-  /** The position of the answers to a question. */
+  /** Adds a label computed by a call, and returns its position. */
   #ask(question: Question): number {
     return FIRST + this.#questions.push(question) - 1
   }
 
-  /** The same of a question about the bounds of the model, if it has any. */
+  /** Adds a label for one of the model's bound predicates, if it is defined. */
   #askModel(model: Model<any>, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NOTHING
     const { questions } = this.#transitions
@@ -419,7 +419,7 @@ export class LivenessChecker implements Observer, Labeller {
     })
   }
 
-  /** A shortest lasso that breaks a promise; or that what might be one is cut off. */
+  /** Finds a shortest lasso that violates a property, or else a cut-off that may hide one. */
   *#decide(
     { after, holds, kind }: Promised,
     escapes: Escapes,
@@ -427,7 +427,7 @@ export class LivenessChecker implements Observer, Labeller {
   ): Generator<undefined, Lasso | Cut | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
-    // A state that is cut off leaves `leadsToAlways` open only if it follows the trigger, which the labels do not tell.
+    // A cut-off leaves `leadsToAlways` undecided only if it follows the trigger, which the labels do not record.
     const mayEscape = this.#mayEscape(mustLast ? NOTHING : holds, (state) => !isDone(state), scope) ||
       (kind === "leadsToAlways" && scope.isWhole && escapes.cutOff() !== undefined)
     if (mayEscape) return yield* escapes.decide(kind, isDone, (state) => this.#labels.is(state, after))
@@ -435,9 +435,9 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Whether a behaviour may stay for ever in states without an answer, as far as their labels tell.
+   * A conservative test, from labels alone, of whether a behaviour may stay forever in states where a label is false.
    *
-   * @param isVisited - where it can stop.
+   * @param isVisited - the states in which stopping would be a violation.
    */
   #mayEscape(position: number, isVisited: (state: number) => boolean, { isWhole, states }: Scope): boolean {
     const labels = this.#labels
@@ -451,7 +451,7 @@ export class LivenessChecker implements Observer, Labeller {
     return false
   }
 
-  /** Whether something follows on a state that is not explored: it is outside of the model's constraint, or at the end of a clock. */
+  /** Whether a state has unexplored successors: it is outside the model's constraint, or at a clock's bound. */
   #isCutOff(state: number): boolean {
     return !this.#labels.is(state, EXPANDED) || this.#labels.is(state, this.#goesOn)
   }

@@ -2,10 +2,10 @@
  * Obligations: what fairness requires of a behaviour, and the role that each step plays for it.
  *
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
- * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers given out here.
+ * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers assigned here.
  *
  * **Under a view** an obligation is named by the renumbered arguments of its action. A step that renumbers these
- * arguments hands the obligation over to another name, and so keeps it under the old one. Numbers only decrease, so
+ * arguments hands the obligation over to another name, and so fulfils it under the old one. Numbers only decrease, so
  * every real obligation ends up with a fixed name, under which it is enforced. A strong obligation also has a *family*:
  * the same action with the same or lower numbers must be taken. That is how a request that is resent with ever higher
  * ballots gets through a lossy network.
@@ -25,20 +25,20 @@ import type { Renumbered } from "../step/representation.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { ViewedNumbers } from "./viewed-numbers.ts"
 
-/** How a step keeps an obligation. */
+/** How a step fulfils an obligation. */
 export type Kept = "taken" | "reset" | "renumbered"
 
-/** What a step means for fairness. Obligations are given by their numbers. */
+/** The effect of a step on fairness obligations, which are identified by number. */
 export interface Role {
   /** The instance that makes the step; -1 for the pending obligations of a state, which belong to no step. */
   readonly instance: number
-  /** The obligations that the step's state owes, because the step is enabled. */
+  /** The obligations that this step enables in its source state. */
   readonly owes: ReadonlyArray<number>
   readonly takes: ReadonlyArray<number>
   readonly resets: ReadonlyArray<number>
-  /** The step can happen infinitely often only if these are kept infinitely often. */
+  /** The step can recur infinitely often only if these obligations are fulfilled infinitely often. */
   readonly needs: ReadonlyArray<number>
-  /** False for a fault, where faults end. */
+  /** False for a fault, under the assumption that faults eventually end. */
   readonly mayRecur: boolean
   readonly renumbered?: Renumbered
 }
@@ -49,7 +49,7 @@ type Purpose = "action" | "family" | "supply"
 /** An obligation that has a number. */
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
-/** The number of no role. */
+/** The sentinel for a step without a role. */
 export const NO_ROLE = -1
 
 const NO_RULE: StepFairness = {}
@@ -65,14 +65,14 @@ export class Obligations {
   readonly #view: ViewedNumbers | undefined
   readonly #numbers = new Map<string, number>()
   readonly #roleNumbers = new Map<string, number>()
-  /** The distinct answers of the rules about steps. */
+  /** The distinct results of the fairness rules for steps. */
   readonly #answers: Array<StepFairness> = [NO_RULE]
   readonly #answerNumbers = new Map([[encode(NO_RULE), 0]])
-  /** Per instance: the question for the rules, and its roles by answer and kind of step. */
+  /** Per instance: the memoised call of the rules, and its roles by result and kind of step. */
   readonly #questions = new Map<number, Question>()
   readonly #known: Array<Map<number, number> | undefined> = []
   #pending: Question | undefined
-  /** Per role: what it keeps. Under a view, that grows with the known obligations. */
+  /** Per role: the obligations that it fulfils. Under a view, these grow as obligations are discovered. */
   readonly #kept = new Map<number, ReadonlyMap<number, Kept>>()
   #keptAmong = 0
 
@@ -85,7 +85,7 @@ export class Obligations {
     this.#view = model.numbers && new ViewedNumbers(model, model.numbers)
   }
 
-  /** Whether a step that changes nothing may keep an obligation. */
+  /** Whether a stuttering step may fulfil an obligation. */
   get countsStutters(): boolean {
     return this.rules !== undefined || this.#view?.hasCounters === true
   }
@@ -96,7 +96,7 @@ export class Obligations {
   }
 
   /**
-   * The role of an enabled step out of the state at `words[base]`; {@link NO_ROLE} for a stutter that keeps nothing.
+   * The role of an enabled step out of the state at `words[base]`; {@link NO_ROLE} for a stutter that fulfils nothing.
    *
    * @param changes - whether it changes the state, before the view is applied.
    * @throws a ModelError.
@@ -139,7 +139,7 @@ export class Obligations {
   }
 
   /**
-   * The role that holds what the state at `words[base]` owes without any enabled step; {@link NO_ROLE} if nothing.
+   * The role for the obligations that are pending at `words[base]` without an enabled step, or {@link NO_ROLE}.
    *
    * @throws a ModelError.
    */
@@ -163,7 +163,7 @@ export class Obligations {
     return questions.answer(this.#pending, words, base) - 1
   }
 
-  /** The obligations that a step with this role keeps, and how. */
+  /** The obligations that a step with this role fulfils, and how. */
   keptBy(role: number): ReadonlyMap<number, Kept> {
     if (this.#keptAmong !== this.all.length && this.#view !== undefined) this.#kept.clear()
     this.#keptAmong = this.all.length
@@ -179,7 +179,7 @@ export class Obligations {
     return kept
   }
 
-  /** The numbers of the obligations that reports list, including those that no explored state owes. */
+  /** The numbers of the obligations that reports list, including those that no explored state enables. */
   listed(): ReadonlyArray<number> {
     const declared = this.#transitions.instances.flatMap((_, instance) => this.#declared(instance))
     const numbers = declared.map((one) => this.#number(one, "action"))
@@ -201,11 +201,11 @@ export class Obligations {
     })
   }
 
-  /** The obligations of an instance in every state. */
+  /** The state-independent obligations of an instance. */
   #declared(instance: number): ReadonlyArray<Obligation> {
     const { name: action, parameters: given } = (this.#transitions.instances[instance] as Instance).question.asked
     const argumentsOf = (each: ReadonlyArray<string>) => Object.fromEntries(each.map((name) => [name, given[name]]))
-    // All actions of a group name the same obligation, so any of them owes it, and any of them keeps it.
+    // The actions of a group share one obligation, which any of them can enable or fulfil.
     const shared = groupsOf(this.#model, action).map(([group, { actions, each = [], strength }]) => ({
       action: group,
       actions,
@@ -237,7 +237,7 @@ export class Obligations {
     )
   }
 
-  /** Asks the rules about the steps of an instance. The answers are memoised by their reads, like all others. */
+  /** The memoised call that applies the fairness rules to the steps of an instance. */
   #question(instance: number): Question {
     const known = this.#questions.get(instance)
     if (known !== undefined) return known

@@ -7,28 +7,28 @@
  */
 import type { Memory } from "../memory.ts"
 
-/** What a step leads to that leaves the graph. */
+/** The target of a step that leaves the graph. */
 const OUTSIDE = -1
 
-/** Keeps states, and steps. */
+/** Adjacency arrays for a subset of states. */
 export class StepGraph {
-  /** Per step: the state to which it leads; that of one that leaves the graph is in no part of it. */
+  /** Per step: its target state, or `OUTSIDE`. */
   to: Int32Array<ArrayBuffer>
-  /** How many states there are. */
+  /** The number of states. */
   states = 0
 
   readonly #memory: Memory
-  /** Whether a behaviour may take a step again and again: as who looks for cycles has it. */
+  /** Whether a step may be taken infinitely often. Set by the cycle search. */
   mayRecur: (from: number, step: number) => boolean = () => true
   #steps = 0
-  /** How many states have had steps so far. Until all are ordered, their numbers are noted as they come. */
+  /** The number of source states so far. Until {@link order}, they are stored in insertion order. */
   #sources = 0
   /** Per step: the number of its role. */
   #roles: Int32Array<ArrayBuffer>
-  /** A bit per state of the search: whether it is here. And per word of these, how many are here before. */
+  /** A membership bit per state of the search, and the prefix count per word, for rank queries. */
   readonly #isHere: Int32Array<ArrayBuffer>
   readonly #before: Int32Array<ArrayBuffer>
-  /** Per state: its number in the search, its first step, and where these end. */
+  /** Per state: its number in the search, and the start and end of its steps. */
   #numbers: Int32Array<ArrayBuffer>
   #first: Int32Array<ArrayBuffer>
   #end: Int32Array<ArrayBuffer>
@@ -45,7 +45,7 @@ export class StepGraph {
     this.#end = memory.words(0)
   }
 
-  /** Takes a state up; false if it is here. Until all are {@link order}ed, they are called by their numbers in the search. */
+  /** Adds a state; returns false if it is already present. Until {@link order}, states use the search's numbers. */
   add(state: number): boolean {
     const [at, bit] = [state >> 5, 1 << (state & 31)]
     if (((this.#isHere[at] as number) & bit) !== 0) return false
@@ -54,7 +54,7 @@ export class StepGraph {
     return true
   }
 
-  /** Keeps a step out of a state that is here. Those out of one state come one after the other. */
+  /** Adds a step out of a member state. The steps of one state must be added consecutively. */
   step(from: number, role: number, to: number): void {
     const step = this.#steps++
     if (step >= this.to.length) {
@@ -72,7 +72,7 @@ export class StepGraph {
     }
   }
 
-  /** All are here: from now on, states have the numbers of this graph. */
+  /** Finishes construction, and renumbers the states densely. */
   order(): void {
     for (let word = 1; word < this.#before.length; word++) {
       this.#before[word] = (this.#before[word - 1] as number) + ones(this.#isHere[word - 1] as number)
@@ -96,7 +96,7 @@ export class StepGraph {
     }
   }
 
-  /** Gives the memory back. */
+  /** Releases the arrays. */
   free(): void {
     for (
       const array of [this.to, this.#roles, this.#isHere, this.#before, this.#numbers, this.#first, this.#end]
@@ -113,7 +113,7 @@ export class StepGraph {
     return number >> 5 >= this.#isHere.length ? this.states : this.#rank(number)
   }
 
-  /** How many steps there are. */
+  /** The number of steps. */
   get steps(): number {
     return this.#steps
   }
@@ -128,7 +128,7 @@ export class StepGraph {
     return this.#first[state] as number
   }
 
-  /** Behind the last step out of a state. */
+  /** One past the last step out of a state. */
   end(state: number): number {
     return this.#end[state] as number
   }
@@ -143,7 +143,7 @@ export class StepGraph {
   }
 }
 
-/** How many bits of a word are 1. */
+/** The number of set bits in a word. */
 const ones = (word: number): number => {
   const pairs = word - ((word >>> 1) & 0x5555_5555)
   const fours = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333)

@@ -9,11 +9,11 @@ import { becomes } from "../../../src/model/numbers.ts"
 import { someNumber } from "../../../src/model/renumbering.ts"
 import type { Renumbered } from "../step/representation.ts"
 
-/** Tells which values a view renumbers. */
+/** Determines which values a view renumbers. */
 export class ViewedNumbers {
   /** Whether the view lowers numbers. */
   readonly renumbers: boolean
-  /** Whether it erases some. */
+  /** Whether the view erases some numbers. */
   readonly hasCounters: boolean
   /** Whether renumbering can turn one value into another. */
   readonly becomes: (before: unknown, after: unknown) => boolean
@@ -38,7 +38,7 @@ export class ViewedNumbers {
     return someNumber(value, (_, { kind }) => kind !== "nothing", this.#root)
   }
 
-  /** Whether a value contains a number that was changed. One whose owner the value does not name may be anybody's. */
+  /** Whether a value contains a renumbered number. A number without a named owner matches any owner. */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(
       value,

@@ -48,7 +48,7 @@ export class Backtracking {
     return options[this.index(options.length)] as A
   }
 
-  /** The same, as an index into this many options. */
+  /** Like {@link choose}, but returns an index below `count`. */
   index(count: number): number {
     if (this.#samplesLeft > 0) {
       this.#seed = Math.imul(this.#seed, 1_103_515_245) + 12_345 | 0

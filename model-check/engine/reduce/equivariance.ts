@@ -10,7 +10,7 @@
  * explored one, and satisfies the same properties. Checking transpositions alone is not enough: a function may differ
  * in `π s`, which is never explored.
  *
- * So each answer is checked against the answers in `π s`. Nothing is sampled. Four techniques reduce the work:
+ * So each result is checked against the results in `π s`. Nothing is sampled. Four techniques reduce the work:
  *
  * - *Lazy permutations.* The function reads `π s` through a reader that extends a partial permutation whenever a name
  *   occurs in a field or value. One call covers all completions of it, provided that its writes are invariant under
@@ -60,17 +60,17 @@ export class TooManyPermutations extends NotSymmetric {
   }
 }
 
-/** A question, with what the proof keeps about it. */
+/** A memoised call, with its proof data. */
 interface Subject {
   readonly question: Question
   /** Its node in the memo. */
   readonly root: number
   readonly images: Images<Subject>
-  /** The question to prove in its place, if it is equivariant by construction. */
+  /** The call to prove in its place, if it is equivariant by construction. */
   readonly premise: Subject | undefined
 }
 
-/** Proves each answer equivariant before a decision tree learns it. */
+/** Proves each result equivariant before a decision tree learns it. */
 export class Equivariance implements Prover {
   readonly names: SymmetricNames
   readonly #questions: Questions
@@ -87,10 +87,10 @@ export class Equivariance implements Prover {
   readonly #permutation: LazyPermutation
   readonly #swap: Permutation
 
-  /** The question that is being proved, and its answer. */
+  /** The call being proved, and its result. */
   #question: Question | undefined
   #answer = 0
-  /** The transpositions that are known to fix the answer. */
+  /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
   /** The size of the read set, and the ends of the runs since it last grew: negated, unless the run read all of it. */
   #size = 0
@@ -149,7 +149,7 @@ export class Equivariance implements Prover {
     return answer
   }
 
-  /** Checks every permutation that could change the answer. Starts over whenever further reads split a class. */
+  /** Checks every permutation that could change the result. Starts over whenever further reads split a class. */
   #checkAll(subject: Subject): void {
     const permutation = this.#permutation
     let classifiedAt = 0
@@ -204,7 +204,7 @@ export class Equivariance implements Prover {
     permutation.chooseImages(subject.images.names)
     const { question: other, root } = this.#imageOf(subject, permutation.images)
     const answer = this.#run.answer(other, root, permutation)
-    // The answer must not depend on how the permutation is completed.
+    // The result must not depend on how the permutation is completed.
     permutation.complete(this.#assertFixed)
     if (answer === subject.question.example) throw new PermutedWitness([...permutation.images], other.asked.parameters)
     if (!this.#mapsTo(other, answer, permutation.images)) {
@@ -212,7 +212,7 @@ export class Equivariance implements Prover {
     }
   }
 
-  /** Checks that a transposition fixes the answer. */
+  /** Checks that a transposition fixes the result. */
   readonly #assertFixed = (one: number, other: number): void => {
     const question = this.#question as Question
     const pair = this.names.names.length * one + other
@@ -223,7 +223,7 @@ export class Equivariance implements Prover {
     this.#fixing.add(pair)
   }
 
-  /** The image of a question. An instance over a set's members exists only once its element has a field. */
+  /** The image of a call. An instance over a set's members exists only once its element has a field. */
   #imageOf(subject: Subject, permutation: Permutation): Subject {
     const { images, question } = subject
     const known = images.names.length === 0 ? subject : images.get(permutation)
@@ -281,7 +281,7 @@ export class Equivariance implements Prover {
     return swap
   }
 
-  /** Partitions the names into classes whose transpositions fix all reads. Names in the question stay alone. */
+  /** Partitions the names into classes whose transpositions fix all reads. Names in the call are singletons. */
   #classify({ images: { names: asked } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
@@ -318,7 +318,7 @@ export class Equivariance implements Prover {
     return true
   }
 
-  /** Whether a permutation maps the answer that is being proved to another one. */
+  /** Whether a permutation maps the result being proved to the result of another call. */
   #mapsTo(other: Question, otherAnswer: number, permutation: Permutation): boolean {
     const { says } = this.#question as Question
     const answer = this.#answer

@@ -85,7 +85,7 @@ export class LazyPermutation {
     }
   }
 
-  /** Chooses the images of the names in a question: all candidates are tried. */
+  /** Chooses the images of the names in a call: all candidates are tried. */
   chooseImages(names: ReadonlyArray<number>): void {
     for (let at = 0; at < names.length; at++) {
       const name = names[at] as number

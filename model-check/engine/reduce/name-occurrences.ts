@@ -15,7 +15,7 @@ import type { FactPermutation } from "./fact-permutation.ts"
 /** Marks a fact without names, and one that has not been examined. */
 const NEUTRAL = -1
 const UNKNOWN = 0
-/** The size of an occurrence without that array, in bytes. */
+/** The size of an occurrence without its `dense` array, in bytes. */
 const OCCURRENCE = 400
 /**
  * The header of a content's record: the word's id and the content. Three arrays indexed by name follow: both lanes of

@@ -56,7 +56,7 @@ export class ObsoleteMessages {
   /**
    * Whether a field is that of a message which is obsolete in the state at `words[base]`.
    *
-   * @param locate - sets the subject of the questions, for the trace of an error.
+   * @param locate - sets the current state and step, for the trace of an error.
    * @throws a ModelError.
    */
   isObsolete(field: number, words: Int32Array, base: number, locate: () => void): boolean {
@@ -73,7 +73,7 @@ export class ObsoleteMessages {
   /**
    * A visited set that stores one state per key.
    *
-   * @param locate - makes a state of a batch the subject of the questions.
+   * @param locate - sets a state of the batch as the context for error traces.
    */
   byKey(set: VisitedSet, locate: (batch: Batch, index: number) => void): VisitedSet {
     const layout = this.#layout

@@ -66,14 +66,14 @@ export class ObsoleteTable {
     return this.#messages.push(field) - 1
   }
 
-  /** What is known about a message in a local state. */
+  /** The cached status of a message in a local state. */
   cell(local: number, column: number): number {
     const row = local < this.#rows.length ? this.#rows[local]! : NO_CELLS
     return column < row.length ? row[column]! : UNKNOWN
   }
 
   /**
-   * Fills an unknown cell, for a message that is in flight in the subject of the questions.
+   * Fills an unknown cell, for a message that is in flight in the current state.
    *
    * @throws a ModelError.
    */

@@ -23,7 +23,7 @@ const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
 
 const ascending = (one: number, other: number): number => one - other
 
-/** Answers questions about permuted states, from the memo where it can. */
+/** Evaluates calls on permuted states, using the memo where possible. */
 export class PermutedRun implements Shown {
   /** The node of the memo that the last run reached. */
   node = 0
@@ -63,9 +63,9 @@ export class PermutedRun implements Shown {
   }
 
   /**
-   * The answer to a question in the image of the loaded states.
+   * The result of a call in the image of the loaded states.
    *
-   * @param root - the question's node in the memo.
+   * @param root - the call's node in the memo.
    * @param permutation - is extended to the names that the function meets; the identity if absent.
    */
   answer(question: Question, root: number, permutation?: LazyPermutation): number {

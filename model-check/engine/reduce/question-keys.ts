@@ -1,5 +1,6 @@
 /**
- * Identifies questions by their kind, name and arguments, so that the image of one under a permutation can be found.
+ * Identifies memoised calls by their kind, name and arguments, so that the image of one under a permutation can be
+ * found.
  *
  * @module
  */
@@ -12,7 +13,7 @@ import { Images } from "./images.ts"
 /** The size of a {@link Part} beyond its text, in bytes. */
 const PART = 200
 
-/** A name or an argument, with its encoding and those of its images. Many questions share it. */
+/** A name or an argument, with its encoding and those of its images. Many calls share it. */
 interface Part {
   readonly value: unknown
   readonly listKey: string
@@ -20,7 +21,7 @@ interface Part {
   readonly images: Images<string>
 }
 
-/** The keys of the questions of one model. */
+/** The keys of the memoised calls of one model. */
 export class QuestionKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
@@ -32,7 +33,7 @@ export class QuestionKeys {
     this.#memory = memory
   }
 
-  /** The names that occur in a question. */
+  /** The names that occur in a call. */
   namesIn(question: Question): ReadonlyArray<number> {
     const { name, parameters } = question.asked
     const parts = Object.keys(parameters).map((parameter) => this.#argument(name, parameter, parameters[parameter]))
@@ -40,7 +41,7 @@ export class QuestionKeys {
   }
 
   /**
-   * The key of a question, or of its image under a permutation.
+   * The key of a call, or of its image under a permutation.
    *
    * @throws OrderMatters
    */

@@ -1,10 +1,10 @@
 /**
  * The memo of the equivariance proof: a trie of the runs of each function, proved or not.
  *
- * A decision tree holds only proved answers, under everything that their proofs read. This trie holds each run under
+ * A decision tree holds only proved results, under everything that their proofs read. This trie holds each run under
  * its own reads, so a function is called once per distinct run, as in a search without symmetry reduction. An edge is
- * the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not depend on
- * which elements have been discovered.
+ * the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not depend
+ * on which elements have been discovered.
  *
  * @module
  */
@@ -19,17 +19,17 @@ export const UNRECORDED = 0
 export const UNKNOWN = 0
 /** The function reads here. The datum is the read, in the recorder's format. */
 export const READS = 1
-/** The function returns here. The datum is its answer, as in the next two kinds. */
+/** The function returns here. The datum is its result, as in the next two kinds. */
 export const RETURNS = 2
-/** The answer is equivariant in every state that leads here. */
+/** The result is equivariant in every state that leads here. */
 export const PROVED = 3
-/** The proof of the answer depends on more than the reads that lead here. */
+/** The proof of the result depends on more than the reads that lead here. */
 export const DEPENDENT = 4
 
 /** The words of a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. */
 const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
 
-/** The tries of all questions of one model. */
+/** The tries of all memoised calls of one model. */
 export class RunMemo {
   readonly #memory: Memory
   readonly #children: Children

@@ -1,5 +1,5 @@
 /**
- * A compiled model whose answers are all checked for equivariance, for callers with a search of their own.
+ * A compiled model whose results are all checked for equivariance, for callers with a search of their own.
  *
  * @module
  */

@@ -151,7 +151,7 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // An error in a representative is for the search to report. A domain may hold only the numbers that the view leaves.
+      // The search itself reports errors in a representative. A domain only needs to contain the renumbered values.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#toldApart(node, error.asked as Asked, `it fails (${error.message}), but not in its representative`)
     }
@@ -165,7 +165,7 @@ class ViewAudit {
     return found.steps
   }
 
-  /** The behaviour of a representative; nothing if the constraint ends the search there. */
+  /** The behaviour of a representative; `undefined` if the constraint ends the search there. */
   #expectedOf(representative: CompiledState): Behaviour | undefined {
     const key = this.#key(representative)
     if (!this.#expected.has(key)) {

@@ -5,7 +5,7 @@ import { walks } from "../../../../model-check/engine/walk/walk.ts"
 import { names, range, record, set, variables } from "../../../../src/index.ts"
 
 const { action, always, each, model, reachable, step } = variables({ n: range(0, 4), sent: set(Schema.String) })
-// What is sent last comes first by its name.
+// Messages are sent in reverse alphabetical order.
 const sending = model({
   name: "sending",
   initial: { n: 0, sent: [] },
@@ -20,7 +20,7 @@ const sending = model({
 })
 
 it.each([0, Infinity])(
-  "names the first arguments for which a property is decided, in slices of %d ms",
+  "reports the least arguments that decide a property, in slices of %d ms",
   (milliseconds) => {
     const search = new ExplicitSearch(sending, { keepGoing: true })
     while (!search.run(milliseconds));
@@ -63,7 +63,7 @@ it("checks the same change again if it is made to another state", () => {
   expect(search.report().verdict).toBe("violated")
 })
 
-it("decides the same on every walk, and says of a step what it says of no state", () => {
+it("gives the same result on every walk, and reports a step violation before that of its target state", () => {
   const walk = walks(sending)
   const expected = {
     length: 3,

@@ -5,7 +5,7 @@ import { type Follower, type GraphProperty, range, variables } from "../../../..
 
 const { action, model } = variables({ n: range(0, 3) })
 
-/** Followers of one property, and what they were told. */
+/** A checker for one graph property, and the events that its follower received. */
 const following = (violatedIn: () => number | undefined, holds = (n: number) => n > 0) => {
   const told: Array<unknown> = []
   const follower: Follower = {
@@ -31,7 +31,7 @@ const following = (violatedIn: () => number | undefined, holds = (n: number) => 
   return { followers: new Followers(followedModel, transitions), told, words: transitions.initial(followedModel, 0) }
 }
 
-it("are told of each state with its labels once, also when that is asked again, and of steps and expanded states", () => {
+it("reports each labelled state once, even on a retry, and every step and expansion", () => {
   const { followers, told, words } = following(() => 0)
   followers.label(0, words, 0)
   followers.label(0, words, 0)
@@ -41,7 +41,7 @@ it("are told of each state with its labels once, also when that is asked again, 
   expect(followers.violated()).toEqual([["followed", 0]])
 })
 
-it("cannot blame a state that nobody has found", () => {
+it("rejects a violation in an unknown state", () => {
   for (const state of [7, -1, 0.5]) {
     const { followers, words } = following(() => state)
     followers.label(0, words, 0)
@@ -49,7 +49,7 @@ it("cannot blame a state that nobody has found", () => {
   }
 })
 
-it("are named where they throw", () => {
+it("names the property whose follower throws", () => {
   const { followers } = following(() => {
     throw new Error("lost count")
   })

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, type Property, range, set, variables } from "../../../../src/index.ts"
 
-it("asks a property about an element that no function has looked for", () => {
+it("evaluates a property on an element that no function has read", () => {
   const { action, always, each, model } = variables({ n: Schema.Literals(range(0, 9)), sent: set(Schema.Int) })
   const search = new ExplicitSearch(model({
     name: "sending",
@@ -16,7 +16,7 @@ it("asks a property about an element that no function has looked for", () => {
   expect([small?.verdict, small?.parameters, small?.trace?.steps.length]).toEqual(["violated", { m: 5 }, 7])
 })
 
-it("asks a property about an element that turns up long after the others", () => {
+it("evaluates a property on an element that is discovered late", () => {
   const { action, always, each, model } = variables({ n: range(0, 9), sent: set(Schema.Int) })
   const search = new ExplicitSearch(model({
     name: "sending late",
@@ -29,7 +29,7 @@ it("asks a property about an element that turns up long after the others", () =>
   expect([small?.verdict, small?.parameters, small?.trace?.steps.length]).toEqual(["violated", { m: 7 }, 9])
 })
 
-it("asks a property that comes to read more after another one was decided", () => {
+it("evaluates a property whose read set grows after another one is decided", () => {
   const { action, always, model } = variables({ x: range(0, 4), y: range(0, 9) })
   const search = new ExplicitSearch(
     model({
@@ -40,7 +40,7 @@ it("asks a property that comes to read more after another one was decided", () =
         moreY: action((s) => s.x === 4 && s.y < 9 && { y: s.y + 1 }),
       },
       properties: {
-        // What is asked for is put in order anew when this is decided. The other one has read nothing but `x` by then.
+        // Deciding this one reindexes the predicates, at which point `little` has read only `x`.
         low: always((s) => s.x < 2),
         little: always((s) => s.x < 3 || s.y < 5),
       },
@@ -51,7 +51,7 @@ it("asks a property that comes to read more after another one was decided", () =
   expect(search.report().properties.map(({ trace }) => trace?.steps.length)).toEqual([3, 10])
 })
 
-it("refuses a property that nobody can judge, as a model from another version may have one", () => {
+it("rejects a property of an unknown kind, such as one from another version", () => {
   const { model } = variables({ n: [0, 1] })
   const still = model({ name: "still", initial: { n: 0 }, actions: {} })
   const properties = { odd: { kind: "always", parameters: {}, holds: () => false } as unknown as Property }

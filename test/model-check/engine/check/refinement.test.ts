@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type Model, range, record, variables } from "../../../../src/index.ts"
 
-it("knows all initial states of the abstract model, however many make its vectors grow", () => {
+it("recognises every abstract initial state, even if packing them widens the vectors", () => {
   const { action, model, refines } = variables({ n: Schema.Int })
   const actions = { count: action((s) => s.n < 60 && { n: s.n + 1 }) }
   const abstract = model({ name: "abstract", initial: range(0, 40).map((n) => ({ n })), actions })
@@ -20,8 +20,8 @@ it("knows all initial states of the abstract model, however many make its vector
   }
 })
 
-describe("a step that was allowed before is not taken for allowed", () => {
-  /** By how many steps the first one is reached that the abstract model does not allow. */
+describe("a previously allowed step is still refuted", () => {
+  /** The length of the trace that refutes the refinement. */
   const refutedAfter = (concrete: Model<any>): number | undefined => {
     const search = new ExplicitSearch(concrete)
     while (!search.run(Infinity));
@@ -35,13 +35,13 @@ describe("a step that was allowed before is not taken for allowed", () => {
     actions: { grow: grows((s) => s.v < 9 && { v: s.v + 1 }) },
   })
 
-  it("once the mapping reads what it writes", () => {
+  it("once the mapping reads a field that it writes", () => {
     const { action, model, refines } = variables({ x: range(0, 2), y: [0, 1] })
     const concrete = model({
       name: "toggling",
       initial: { x: 0, y: 0 },
       actions: {
-        // First this means nothing, and later it takes `v` back.
+        // An abstract stutter at first; once `x` is 2, it can decrease `v`.
         toggle: action((s) => ({ y: s.y === 0 ? 1 : 0 })),
         go: action((s) => s.x < 2 && { x: s.x + 1 }),
       },
@@ -50,7 +50,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(5)
   })
 
-  it("because a table knows it of the state before, or of another step", () => {
+  it("if its table has a hit for the previous state or for another step", () => {
     const declared = { row: range(0, 9), column: range(0, 9), to: ["nowhere", "left", "right"] } as const
     const isCorner = (s: { readonly row: number; readonly column: number }) => s.row + s.column === 18
     const field = variables(declared)
@@ -63,7 +63,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
         right: field.action((s) => !isCorner(s) && s.to === "nowhere" && { to: "right" }),
       },
     })
-    // Trees learn in the first rounds, and tables after them. The last round is in another batch, and there it goes right in the corner, too.
+    // The first rounds fill the trees, then the tables. The last, in another batch, also goes right in the corner.
     const { action, model, refines } = variables({ ...declared, round: range(0, 15) })
     const concrete = model({
       name: "careless",
@@ -77,7 +77,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(2)
   })
 
-  it("where the guard that allowed it is closed", () => {
+  it("if the abstract guard has become false", () => {
     const doors = variables({ isOpen: [true, false], v: [0, 1] })
     const abstract = doors.model({
       name: "door",
@@ -100,7 +100,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(3)
   })
 
-  it("where the mapping reads something else after it", () => {
+  it("if the mapping reads different fields in its target state", () => {
     const { action, model, refines } = variables({ isShown: [false, true], n: [1, 2] })
     const concrete = model({
       name: "curtain",
@@ -114,7 +114,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(3)
   })
 
-  it("where something has come to matter after what is known was put into a table", () => {
+  it("if its read set grows after it was tabulated", () => {
     const doors = variables({ v: [0, 1], isShut: [false, true] })
     const abstract = doors.model({
       name: "shutter",
@@ -138,7 +138,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
         walk: action((s) => s.at < 9 && { at: s.at + 1 }),
         climb: action((s) => s.at === 9 && s.floor < 9 && { at: 0, floor: s.floor + 1 }),
         wait: action((s) => s.floor === 9 && s.at === 0 && s.hour < 9 && { hour: s.hour + 1 }),
-        // So everything is seen twice.
+        // Makes the search visit every position twice.
         greet: action((s) => !s.hat && { hat: true }),
         pass: action((s) => s.v === 0 && { v: 1 }),
       },
@@ -149,7 +149,7 @@ describe("a step that was allowed before is not taken for allowed", () => {
     expect(refutedAfter(concrete)).toBe(101)
   })
 
-  it("where the mapping reads so much that it is asked anew about each state", () => {
+  it("if the mapping reads so much that it is evaluated directly", () => {
     const PLACES = range(1, 80)
     const { action, model, refines } = variables({ taken: record(PLACES, Schema.Boolean) })
     const counts = variables({ v: range(0, 80) })

@@ -9,10 +9,10 @@ import { goThrough, makeRoom } from "../../../random-way.ts"
 import { models, replay } from "../../../replay.ts"
 import { lower } from "../../../thresholds.ts"
 
-// Fields widen with nearly every new value, and move. Many read too much for a table.
+// Fields widen and move with nearly every new value, and many predicates read too much for a table.
 beforeEach(() => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, STEP_BITS: 6 }))
 
-it("knows only steps that satisfy all predicates, and comes to know them", () => {
+it("caches steps, and only those that satisfy all predicates", () => {
   let known = 0
   fc.assert(
     fc.property(soundDescription, fc.array(fc.nat(), { minLength: 10, maxLength: 30 }), (description, choices) => {
@@ -25,7 +25,7 @@ it("knows only steps that satisfy all predicates, and comes to know them", () =>
         for (const instance of instances.keys()) {
           const outcome = transitions.outcome(instance, words, 0)
           makeRoom(transitions, outcome, words)
-          // What has turned up just now has no place yet.
+          // A newly interned value has no place in the vector yet.
           if (outcome === DISABLED || !layout.isSettled) continue
           const isKnown = table.knows(steps, outcome, words, 0, state)
           const after = words.slice()

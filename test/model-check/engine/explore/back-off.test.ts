@@ -5,7 +5,7 @@ import { BackOff } from "../../../../model-check/engine/explore/back-off.ts"
 const made = (backOff: BackOff, count: number, hasAdvanced: boolean): number =>
   Array.from({ length: count }).filter(() => !backOff.skips() && (backOff.attempted(hasAdvanced), true)).length
 
-it("makes ever fewer futile attempts, and all again soon after they succeed", () => {
+it("backs off after futile attempts, and recovers soon after a success", () => {
   const backOff = new BackOff()
   expect(made(backOff, 4, false)).toBe(4)
   made(backOff, 10_000, false)

@@ -3,7 +3,7 @@ import { Coverage } from "../../../../model-check/engine/explore/coverage.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { variables } from "../../../../src/index.ts"
 
-it("adds up by action how often instances were enabled, and what they were the first to find", () => {
+it("sums enabled counts and newly found states per action", () => {
   const { action, model } = variables({ n: [0, 1] })
   const transitions = compile(model({
     name: "switches",
@@ -14,7 +14,7 @@ it("adds up by action how often instances were enabled, and what they were the f
   const [first, second] = transitions.instances.flatMap(({ question: { asked } }, instance) =>
     asked.name === "set" ? [instance] : []
   ) as [number, number]
-  // Nobody has found an initial state.
+  // An initial state is credited to no action.
   coverage.found(0, -1, first)
   coverage.found(1, 0, second)
   coverage.found(2, 0, first)

@@ -28,7 +28,7 @@ describe("iterative deepening", () => {
       ["models", soundDescription.map((description) => randomModel(description)), 20],
       ["systems", systemDescription.map((description) => randomSystem(description)), 10],
     ] as const,
-  )("decides every property of random %s as the breadth-first search does, as soon", (_, random, runs) => {
+  )("matches the verdicts and trace lengths of breadth-first search on random %s", (_, random, runs) => {
     let traces = 0
     fc.assert(
       fc.property(random, (model) => {
@@ -54,7 +54,7 @@ describe("iterative deepening", () => {
     expect(traces).toBeGreaterThan(inFull(runs / 4))
   }, 600_000)
 
-  it("ends with the first violation, and none of that property is shorter", () => {
+  it("stops at the first violation, with a shortest trace", () => {
     let traces = 0
     fc.assert(
       fc.property(soundDescription, (description) => {
@@ -76,7 +76,7 @@ describe("iterative deepening", () => {
     expect(traces).toBeGreaterThan(inFull(10))
   }, 600_000)
 
-  it("knows what is reachable and where it ends as soon as it is that deep, and what is not reachable at the end", () => {
+  it("finds examples and deadlocks at their depth, and decides unreachability only on completion", () => {
     const { action, deadlockFree, model, reachable } = variables({ n: Schema.Int })
     const steps = model({
       name: "five steps",
@@ -95,13 +95,13 @@ describe("iterative deepening", () => {
       ["middle", "beyond", "endless"].map((name, index) => [name, ...verdicts[index] ?? []])
     expect(to(3)).toEqual(said(unknown, unknown, unknown))
     expect(to(4)).toEqual(said(reached, unknown, unknown))
-    // A state at this level has not been asked for its steps.
+    // States at the depth limit are not expanded, so the deadlock is not seen yet.
     expect(to(6)).toEqual(said(reached, unknown, unknown))
     expect(to(7)).toEqual(said(reached, missing, stuck))
   })
 
-  it("reports the depth of the deepest state, and not of the longest way there", () => {
-    // The goal of each lane is two steps away, and three by the detour of another lane. Some lanes are gone to their end before others begin.
+  it("reports the depth by shortest paths, not by the paths found first", () => {
+    // Each goal is two steps away, or three by another lane's detour. Some lanes are finished before others start.
     const lanes = range(0, 99)
     const { action, model } = variables({ lane: lanes, place: ["start", "on", "detour", "goal", "beyond"] })
     const ways = model({
@@ -123,7 +123,7 @@ describe("iterative deepening", () => {
     })
   })
 
-  slow("says incomplete where a limit is reached, and does not depend on its slices", () => {
+  slow("reports incomplete at a limit, and is independent of time slices", () => {
     expect(finished(new DeepeningSearch(TwoPhase({ rms: 3 }), { maxDepth: 5 }))).toMatchObject({
       verdict: "incomplete",
       stopped: "max-depth",

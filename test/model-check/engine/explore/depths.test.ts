@@ -4,7 +4,7 @@ import { Depths } from "../../../../model-check/engine/explore/depths.ts"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { replay } from "../../../replay.ts"
 
-it("lets each state count once, and be expanded again whenever it was reached by fewer steps", () => {
+it("counts each state once, and reopens it whenever a shorter path is found", () => {
   const event = fc.record({ state: fc.nat(2_000), depth: fc.integer({ min: 1, max: 9 }), expands: fc.boolean() })
   fc.assert(
     fc.property(fc.array(event), (events) => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { add, range, record, set, variables } from "../../../../src/index.ts"
 
-it("looks at steps to states that it has just seen, also for elements that turn up later", () => {
+it("checks steps to recently seen states, including for elements discovered later", () => {
   const { action, each, model, step } = variables({
     on: Schema.Boolean,
     sent: set(Schema.String),
@@ -28,7 +28,7 @@ it("looks at steps to states that it has just seen, also for elements that turn 
 it.each([
   { what: "whose tree is given up", last: 5_000, flags: 1 },
   { what: "that reads too much for a table", last: 20, flags: 12 },
-])("finds a step that changes nothing of what is read by a predicate $what", ({ flags, last }) => {
+])("finds a violating step that writes outside the read set of a predicate $what", ({ flags, last }) => {
   const { action, model, step } = variables({
     time: Schema.Int,
     flag: record(range(1, flags), Schema.Boolean),

@@ -16,7 +16,7 @@ const counting = {
   milestones: [{ name: "first", otherwise: "nobody came first" }, { name: "last", otherwise: "nobody came last" }],
 }
 
-/** What is said where some properties are decided. */
+/** The findings of a search in which these properties are decided. */
 const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers["violated"]> = []) => {
   const found = new Map(decided.map((name): [string, Found] => [name, { parameters: {}, state: 1, instance: 0 }]))
   const checks = { found, predicates: { vacuity: (name: string) => name === "low" ? "it says nothing" : undefined } }
@@ -33,7 +33,7 @@ const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers
 describe("the verdict", () => {
   it.each([
     { decided: [], complete: true, outside: 0, verdicts: ["holds", "violated"], verdict: "violated" },
-    // What is not reached within the constraint may be reached beyond it.
+    // An example may exist beyond the constraint.
     { decided: [], complete: true, outside: 3, verdicts: ["holds", "incomplete"], verdict: "incomplete" },
     { decided: [], complete: false, outside: 0, verdicts: ["incomplete", "incomplete"], verdict: "incomplete" },
     { decided: ["one"], complete: true, outside: 3, verdicts: ["holds", "holds"], verdict: "holds" },
@@ -48,7 +48,7 @@ describe("the verdict", () => {
   })
 })
 
-it("a trace is rebuilt once, unless states have come to be reached in other ways", () => {
+it("caches a rebuilt trace until paths change", () => {
   const { told, traces } = findings(["low", "one"])
   const first = told.verdicts("partial", 0)
   expect([told.verdicts("complete", 0).properties, traces()]).toEqual([first.properties, 2])
@@ -57,7 +57,7 @@ it("a trace is rebuilt once, unless states have come to be reached in other ways
   expect(traces()).toBe(4)
 })
 
-it("what was never put to the test is told: properties, actions and milestones", () => {
+it("reports vacuous properties, actions and milestones", () => {
   const coverage = [{ name: "go", enabled: 1, fresh: 1 }, { name: "wait", enabled: 0, fresh: 0 }]
   expect(findings([]).told.tested(coverage, new Set(["last"]))).toEqual({
     reached: ["last"],
@@ -69,7 +69,7 @@ it("what was never put to the test is told: properties, actions and milestones",
   })
 })
 
-it("a property of the whole state graph is violated where its follower says so", () => {
+it("reports the violation that a graph property's follower finds", () => {
   const { told } = findings([], [["low", 5]])
   expect([told.hasFollowed, [...told.judge()], told.hasFollowed]).toEqual([false, [], true])
   expect(told.verdicts("complete", 0).properties[0]).toMatchObject({ name: "low", verdict: "violated" })

@@ -14,7 +14,7 @@ const starting = (from: ReadonlyArray<number>) =>
   })
 const anything = { refuseOutside: () => {} }
 
-it("keeps all of them, though each moves those before", () => {
+it("preserves all initial states when packing one relocates the earlier ones", () => {
   const many = range(1, 100)
   const initial = new InitialStates(starting(many), compile(starting(many)))
   initial.pack(anything)
@@ -22,7 +22,7 @@ it("keeps all of them, though each moves those before", () => {
   expect(initial.path(49, [49]).steps.map(({ state }) => state)).toEqual([{ n: 50, sent: [50] }, { n: 100, sent: [] }])
 })
 
-it("goes on where it was interrupted, and looks at none twice", () => {
+it("resumes after a pause without validating a state twice", () => {
   const transitions = compile(starting([1, 2, 3]))
   const initial = new InitialStates(starting([1, 2, 3]), transitions)
   const seen: Array<number> = []
@@ -37,7 +37,7 @@ it("goes on where it was interrupted, and looks at none twice", () => {
   expect(seen).toEqual([0, 1, 2])
 })
 
-it("has no path from one that there is not, and refuses a model without any", () => {
+it("returns an empty path for an unpacked state, and rejects a model without initial states", () => {
   expect(new InitialStates(starting([1]), compile(starting([1]))).path(0, [])).toEqual({ steps: [] })
   expect(() => new InitialStates(starting([]), compile(starting([])))).toThrow(NoInitialState)
 })

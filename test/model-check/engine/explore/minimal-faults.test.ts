@@ -48,21 +48,21 @@ const road = (properties: Properties): Model<any> =>
     properties,
   })
 
-describe("of several shortest traces the one that is shown", () => {
+describe("among shortest traces, the reported one", () => {
   const fewest = ["fall", "walk", "fall", "arrive"]
 
-  it("has the fewest faults, and of as many none in the middle of a step", async () => {
+  it("has the fewest faults, and on a tie avoids faults in the middle of a step", async () => {
     expect(await actionsOf(road({ never: always((s) => !s.end) }))).toEqual(fewest)
     expect(await actionsOf(road({ stays: step((before, after) => before.end === after.end) }))).toEqual(fewest)
     expect(await actionsOf(road({ ends: reachable((s) => s.end) }))).toEqual(fewest)
   })
 
-  it("does not end where only a fault would go on", async () => {
+  it("does not end in a deadlock that the fault budget creates", async () => {
     expect(await actionsOf(road({ goesOn: deadlockFree(() => false, { faults: "allowed" }) }))).toEqual(fewest)
     expect(await actionsOf(road({ goesOn: deadlockFree((s) => s.end) }))).toEqual([])
   })
 
-  it("is of the same model: what counts the faults is not in it", async () => {
+  it("does not contain the fault counter", async () => {
     const { properties } = await Effect.runPromise(check(road({ never: always((s) => !s.end) })))
     expect(properties[0]?.trace?.steps.map(({ state }) => state)).toEqual([
       { faults: 0, end: false },
@@ -93,14 +93,14 @@ describe("of several shortest traces the one that is shown", () => {
     expect(await actionsOf(upwards)).toEqual(["up", "slip", "slip"])
   })
 
-  it("is any where the search is not breadth-first, or must not go on", async () => {
+  it("is not minimised after a depth-first search or an abort", async () => {
     const never = road({ never: always((s) => !s.end) })
     expect(await actionsOf(never, { search: "dfs" })).not.toEqual(fewest)
     const aborted = new AbortController()
     expect(await actionsOf(never, { signal: aborted.signal, onCall: () => aborted.abort() })).not.toEqual(fewest)
   })
 
-  it("is looked for among the least that may go wrong, then among more", () => {
+  it("is searched for under increasing fault budgets", () => {
     expect(fewer({ count: 0, inSteps: false })).toEqual([])
     expect(fewer({ count: 1, inSteps: false })).toEqual([{ count: 0, inSteps: false }])
     expect(fewer({ count: 2, inSteps: true })).toEqual([
@@ -113,7 +113,7 @@ describe("of several shortest traces the one that is shown", () => {
 })
 
 describe("in random models", () => {
-  it("each trace that is shown is a behaviour, and shows at its end what it is shown for", async () => {
+  it("each reported trace is a real behaviour that decides its property", async () => {
     let traces = 0
     const random = fc.oneof(soundDescription.map(randomModel), systemDescription.map(randomSystem))
     await fc.assert(
@@ -136,7 +136,7 @@ describe("in random models", () => {
     to: fc.array(fc.constantFrom(...places, null), { minLength: places.length, maxLength: places.length }),
   })
 
-  it("nothing as short has fewer faults", async () => {
+  it("no trace of the same length has fewer faults", async () => {
     const { action, always, model } = variables({ at: places })
     const [start, end] = [places[0] as number, places.at(-1) as number]
     const least = (
@@ -178,7 +178,7 @@ describe("in random models", () => {
   })
 })
 
-describe("of a system", () => {
+describe("in a system", () => {
   const Ping = Schema.TaggedStruct("Ping", {})
   const { input, next, process, send } = machine({ durable: { sent: Schema.Boolean }, messages: Ping })
   const sending = process({
@@ -193,7 +193,7 @@ describe("of a system", () => {
     faults: { crashRecovery: 1 },
   })
 
-  it("a crash alone explains what a crash in the middle of a step does", async () => {
+  it("a crash in the middle of a step is reported only if it shortens the trace", async () => {
     expect(await actionsOf(model({ isUp: always((s) => s.status.a === "up") }))).toEqual(["crash"])
     expect(await actionsOf(model({ arrives: always((s) => !s.state.a.sent || s.status.a === "up") }))).toEqual([
       "a.pingAndCrash",

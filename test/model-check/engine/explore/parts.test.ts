@@ -24,7 +24,7 @@ const explored = (model: Model<any>, parts: Parts, options: ConstructorParameter
   return search.report()
 }
 
-/** A frontier that keeps each record by itself, as the numbers of its fields: nothing in it ever moves. */
+/** A frontier that stores each record as an array of field values, so stored records never need relocation. */
 class Unpacked implements Frontier {
   readonly #layout: Layout
   readonly #order: "bfs" | "dfs"
@@ -88,7 +88,7 @@ class Unpacked implements Frontier {
   }
 }
 
-/** Numbers values by looking through a list of them, and always knows more than was asked for: it numbers the next natural number, too. */
+/** An interner that uses linear search. With each number it also interns the next, which was not requested. */
 const listing = (slots: ReadonlyArray<Slot>): Interner => {
   const encode = slotEncoder(slots)
   const known = slots.map((): Array<unknown> => [])
@@ -144,7 +144,7 @@ const plainly: Stores = {
 }
 
 describe("a search", () => {
-  slow("finds the same, and by the same paths, wherever it keeps that", () => {
+  slow("finds the same states and paths with custom stores", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
@@ -154,7 +154,7 @@ describe("a search", () => {
             explored(model, {}, options),
             explored(model, { stores: plainly }, options),
           ]
-          // Depth-first, how many are taken at once decides on the paths.
+          // In depth-first search, the paths depend on the page size.
           const { coverage, depth, properties, queue, userCalls, ...counts } = usual
           expect(theirs).toMatchObject("search" in options ? counts : { ...usual, userCalls: theirs.userCalls })
           expect(theirs.properties.map(({ verdict }) => verdict)).toEqual(properties.map(({ verdict }) => verdict))
@@ -165,7 +165,7 @@ describe("a search", () => {
     )
   }, 7_200_000)
 
-  /** Two processes that count to two, and a number of steps that nobody reads. */
+  /** Three processes that count to two, and the total number of steps. */
   const { action, always, deadlockFree, model, reachable } = variables({
     count: record(names("p", 3), Schema.Literals(range(0, 2))),
     steps: Schema.Literals(range(0, 6)),
@@ -186,9 +186,9 @@ describe("a search", () => {
     },
   })
 
-  it.each([{}, { exact: true }])("counts states that are alike once: %j", (options) => {
+  it.each([{}, { exact: true }])("counts equivalent states once: %j", (options) => {
     expect(explored(counting, {}, options).distinct).toBe(3 ** 3)
-    // Whoever counts which number is all the same.
+    // The processes are interchangeable, so sort their counts.
     const sorted = (layout: Layout): Representative => (words, base) => {
       const representative = words.slice(base, base + layout.stride)
       const fields = [0, 1, 2].map((slot) => layout.valueField[slot] as number)
@@ -200,16 +200,16 @@ describe("a search", () => {
     expect([report.verdict, report.distinct]).toEqual(["holds", 10])
   })
 
-  /** Steps of different processes do not depend on each other: of all of them one will do. */
+  /** Steps of different processes are independent, so taking one suffices. */
   const one = (): Selection => (instances) => new Set(instances.slice(0, 1))
 
-  it.each([{}, { exact: true }, { search: "dfs" }] as const)("may take only some steps at first: %j", (options) => {
+  it.each([{}, { exact: true }, { search: "dfs" }] as const)("takes only the selected steps: %j", (options) => {
     const { distinct, generated, properties } = explored(counting, { selection: one }, options)
     expect([distinct, generated]).toEqual([7, 1 + 3 + 3 + 2 + 2 + 1 + 1])
     expect(properties.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
   })
 
-  it("takes the others where these lead to nothing new, so that none is put off for ever", () => {
+  it("expands a state fully if the selected steps reach no new state", () => {
     const turning = variables({ turn: record(names("p", 2), Schema.Literals([0, 1])) })
     const turns = turning.model({
       name: "turning",

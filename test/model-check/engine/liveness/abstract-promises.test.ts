@@ -12,7 +12,7 @@ const PHASES = range(0, 2)
 const pairs = (of: ReadonlyArray<number>) =>
   fc.uniqueArray(fc.tuple(fc.constantFrom(...of), fc.constantFrom(...of)), { maxLength: 5, selector: String })
 
-/** A model whose actions are lists of steps, the first of which may be fair. */
+/** A model whose actions are lists of steps, each with optional fairness. */
 const modelOf = (name: string, states: ReadonlyArray<number>, actions: ReadonlyArray<SmallAction>, properties = {}) => {
   const { action, model } = variables({ at: states })
   return model({
@@ -29,8 +29,8 @@ const modelOf = (name: string, states: ReadonlyArray<number>, actions: ReadonlyA
   })
 }
 
-describe("a refinement that carries liveness over", () => {
-  it("is violated by a fair behaviour that is not fair to an abstract action, as by definition", () => {
+describe("a refinement with liveness", () => {
+  it("is violated by a fair behaviour that is unfair to an abstract action, in agreement with brute force", () => {
     const seen = { holds: 0, violated: 0 }
     fc.assert(
       fc.property(
@@ -70,7 +70,7 @@ describe("a refinement that carries liveness over", () => {
             },
           })
           const trace = refined?.trace
-          // Judged by itself, it breaks the same promise.
+          // Replaying the lasso must violate the same property.
           const again = trace && replayed(refining, trace).violation?.property
           const found = trace && trace.steps.length - (trace.loop === trace.steps.length - 1 ? 0 : 1)
           const expected = length === undefined ? ["holds", undefined] : ["violated", "refines"]
@@ -83,7 +83,7 @@ describe("a refinement that carries liveness over", () => {
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(inFull(20))
   })
 
-  it("is violated where what must happen in the abstract model does not, and says which promise is broken", () => {
+  it("is violated if an abstract liveness property fails, and names that property", () => {
     const light = variables({ on: [true, false] })
     const lamp = light.model({
       name: "lamp",
@@ -124,7 +124,7 @@ describe("a refinement that carries liveness over", () => {
     expect(replayed(same, "press/press").violation).toBeUndefined()
   })
 
-  it("is refused where it is misspelt", () => {
+  it("rejects a misspelt option", () => {
     const { model, refines } = variables({ at: STATES })
     const abstract = model({ name: "abstract", initial: { at: 0 }, actions: {} })
     expect(() => refines(abstract, { at: (s) => s.at }, { livenes: true } as {})).toThrow("unknown key livenes in")

@@ -1,6 +1,6 @@
 /**
- * Liveness by definition, for small state graphs. Whether a behaviour that goes round and round is fair depends only on the states that it comes
- * to and on the steps that it takes: so all combinations of these are tried.
+ * Brute-force liveness checking for small state graphs. The fairness of a cycle depends only on the states that it
+ * visits and the actions that it takes, so all combinations of these are tried.
  *
  * @module
  */
@@ -10,35 +10,35 @@ export interface SmallAction {
   readonly name: string
   readonly fairness: "none" | "weak" | "strong"
   readonly steps: ReadonlyArray<readonly [from: number, to: number]>
-  /** Whether it is a fault, which is never owed. */
+  /** Whether it is a fault, to which fairness never applies. */
   readonly isFault?: boolean
 }
 
-/** What is claimed not to be put off for ever, though nobody is told to see to that: it is enabled in some states, and some steps take it. */
+/** A fairness condition to check rather than assume: the states that enable it, and the steps that take it. */
 export interface SmallPromise {
   readonly strength: "weak" | "strong"
   readonly isEnabled: (state: number) => boolean
   readonly isTaken: (from: number, to: number) => boolean
 }
 
-/** A state graph, and what is claimed of it. */
+/** A state graph with a liveness property. */
 export interface SmallGraph {
   readonly states: number
   readonly initial: ReadonlyArray<number>
   readonly actions: ReadonlyArray<SmallAction>
   readonly kind: "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways" | "leadsToAlways"
-  /** The states in which what must happen is true, and for `leadsTo` those after which it must. */
+  /** The goal states; `after` lists the trigger states of `leadsTo`. */
   readonly holds: ReadonlyArray<number>
   readonly after: ReadonlyArray<number>
-  /** Whether no fault happens again and again. */
+  /** Whether faults occur only finitely often. */
   readonly faultsEnd?: boolean
-  /** What is claimed instead of all that, if it is given. */
+  /** A fairness condition to check instead of the liveness property. */
   readonly promise?: SmallPromise
 }
 
 const bit = (number: number): number => 1 << number
 
-/** The shortest ways from a start by which one comes to each place. */
+/** Breadth-first distances from the start nodes. */
 const distances = <A>(
   starts: ReadonlyArray<A>,
   next: (place: A) => ReadonlyArray<A>,
@@ -46,7 +46,7 @@ const distances = <A>(
   const reached = new Map<string, readonly [A, number]>(
     starts.map((place) => [JSON.stringify(place), [place, 0] as const]),
   )
-  // What is added on the way has its turn too.
+  // The iterator also visits entries added during the loop.
   for (const [place, length] of reached.values()) {
     for (const to of next(place)) {
       const key = JSON.stringify(to)
@@ -56,10 +56,7 @@ const distances = <A>(
   return reached
 }
 
-/**
- * How many steps a shortest behaviour has that is fair and breaks the claim, until it is where it has been before; to stop counts as
- * one. Nothing if there is none.
- */
+/** The length of a shortest fair lasso that violates the property, if one exists. Stopping counts as one step. */
 export const shortestLasso = (
   { actions, after, faultsEnd = false, holds, initial, kind, promise, states }: SmallGraph,
 ): number | undefined => {
@@ -74,7 +71,7 @@ export const shortestLasso = (
       const here = Array.from({ length: states }, (_, state) => state).filter((state) => (visited & bit(state)) !== 0)
       return fairness === "weak" ? !here.every(isEnabled) : !here.some(isEnabled)
     })
-  /** Whether a behaviour breaks the claim that goes round in these states, if before that something was asked for, or had happened. */
+  /** Whether a cycle violates the property, given whether its stem left a trigger pending or reached the goal. */
   const isBroken = (visited: number, taken: number, isAsked: boolean, hasHappened: boolean, as = kind): boolean => {
     if (promise !== undefined) {
       const { isEnabled, strength } = promise

@@ -138,7 +138,7 @@ it("resumes both phases, and does not repeat a safety phase that is complete", a
   expect(fs.existsSync(join(folder, "safety"))).toBe(false)
 })
 
-it("rejects a checkpoint whose labels the model no longer gives, and leaves it usable", async () => {
+it("rejects a checkpoint whose labels no longer match the model, and leaves it usable", async () => {
   const base = counters(4, 3)
   const reaching = (goal: number, order = ["first", "second"]) =>
     variant(base, base.name, ({ eventually }) => ({

@@ -5,7 +5,7 @@
  */
 import { fair, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
 
-/** Each counter counts up to `most`, and eventually all have. */
+/** Each counter counts up to `max`, and eventually all have. */
 export const counters = (count: number, most: number): Model<any> => {
   const all = symmetric(names("c", count))
   const { action, always, eventually, model } = variables({ count: record(all, range(0, most)) })

@@ -1,4 +1,6 @@
-/** Fair groups and `leadsToAlways`, in everything that reads fairness. `random-promises.test.ts` checks the verdicts. */
+/**
+ * Fair groups and `leadsToAlways`, in everything that reads fairness. `random-liveness.test.ts` checks the verdicts.
+ */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
@@ -52,7 +54,7 @@ const reportOf = (model: Model<any>) => Effect.runSync(check(model, { keepGoing:
 const verdictOf = (model: Model<any>) => reportOf(model).verdict
 
 describe("a fair group", () => {
-  it("makes a process progress whose actions are enabled in turns, for each argument if it says so", () => {
+  it("guarantees progress if its actions are enabled alternately, per argument if so declared", () => {
     expect([perProcess, together, apart].map(verdictOf)).toEqual(["holds", "violated", "violated"])
   })
 
@@ -75,7 +77,7 @@ describe("a fair group", () => {
     ])
   })
 
-  it("is not denied by a walk that stops where the group is disabled", () => {
+  it("is reported as disabled, not absent, when a walk stops", () => {
     const stopping = variant(perProcess, "stopping", ({ action }) => ({
       actions: { ifUp: action({ p: ps }, () => false), ifDown: action({ p: ps }, () => false) },
     }))
@@ -201,7 +203,7 @@ describe("leadsToAlways", () => {
 describe("the identity of a search", () => {
   const changed = (before: Model<any>, after: Model<any>) => difference(identityOf(before, {}), identityOf(after, {}))
 
-  it("has the fairness and the triggers that liveness depends on", () => {
+  it("includes the fairness and the triggers that liveness depends on", () => {
     const waving = (strength: "weak" | "strong") => workers({}, {}, { wave: fair(actions.wave, strength) })
     for (
       const [one, other] of [[perProcess, together], [together, faultsEnd(together)], [

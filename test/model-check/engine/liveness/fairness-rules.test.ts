@@ -89,7 +89,7 @@ const isViolated = ({ doFaultsEnd, edges, goal, pending }: Graph): boolean => {
   return [...reached(0, edges)].some((start) => subsets.some((taken) => isFair(start, taken)))
 }
 
-it("fairness rules are judged as by definition: self-loops, pending obligations, resets and conditional steps", () => {
+it("fairness rules agree with brute force: self-loops, pending obligations, resets and conditional steps", () => {
   const seen = { holds: 0, violated: 0 }
   fc.assert(
     fc.property(graph, (given) => {

@@ -37,7 +37,7 @@ const graphs = (nodes: number) => {
 }
 type Graph = ReturnType<typeof graphs> extends fc.Arbitrary<infer A> ? A : never
 
-/** A walker on a graph. Values are interned as they turn up, so a resumed search meets some that have no bits yet. */
+/** A walker on a graph. Values are interned on discovery, so a resumed search meets some that have no bits yet. */
 const graphModel = ({ actions, bad, endsFaults, goal, trigger }: Graph, colours: number): Model<any> => {
   const language = variables({ at: Schema.Int, colour: Schema.Int })
   const among = (nodes: ReadonlyArray<number>) => (s: { readonly at: number }) => nodes.includes(s.at)
@@ -70,7 +70,7 @@ const graphModel = ({ actions, bad, endsFaults, goal, trigger }: Graph, colours:
 /** Models that are small enough for `naive-liveness.ts`. Their state is the variable `at`. */
 export const smallGraphs: fc.Arbitrary<Model<any>> = modelsOf(graphs(8), (graph) => graphModel(graph, 1))
 
-/** Models of up to some hundred states, in which the same steps recur, as tables need it. */
+/** Models of up to a few hundred states, whose steps recur often enough to be tabulated. */
 export const paintedGraphs: fc.Arbitrary<Model<any>> = modelsOf(graphs(24), (graph) => graphModel(graph, 12))
 
 /** Systems, whose fairness has rules, with a constraint and a refinement that includes liveness. */
@@ -79,7 +79,7 @@ export const liveSystems: fc.Arbitrary<Model<any>> = modelsOf(liveSystem, (descr
   return modelOf(described, made, propertiesOf(described, made))
 })
 
-/** Models with symmetric names. One liveness property singles a name out, as only a safety property must not. */
+/** Models with symmetric names. One liveness property singles out a name, which only safety properties may not do. */
 export const symmetricModels: fc.Arbitrary<Model<any>> = modelsOf(
   fc.tuple(symmetricDescription, strength),
   ([described, strength]) => {
@@ -107,7 +107,7 @@ export const finished = (search: Search, slice = Infinity): Report => {
   }
 }
 
-/** A report without what depends on time and memory. */
+/** A report with its time and memory figures zeroed. */
 export const timeless = (report: Report): Report => ({ ...report, memoryBytes: 0, peakMemoryBytes: 0, seconds: 0 })
 
 /** The verdict on each property, and the length of its trace up to the end of the first cycle. */

@@ -35,7 +35,7 @@ const graphs: fc.Arbitrary<SmallGraph & { readonly each: boolean }> = fc.integer
   },
 )
 
-/** The model of a graph. With `each`, fairness is promised for each state to which an action leads. */
+/** The model of a graph. With `each`, fairness applies separately to each target state of an action. */
 const modelOf = (graph: SmallGraph & { readonly each: boolean }) => {
   const { actions, each, initial, states } = graph
   const all = range(0, states - 1)
@@ -58,7 +58,7 @@ const modelOf = (graph: SmallGraph & { readonly each: boolean }) => {
 
 type Promise = Pick<SmallGraph, "after" | "holds" | "kind">
 
-/** What is claimed, as a property of a model whose variable `at` says which state it is. */
+/** Builds the liveness property for a model whose variable `at` is the graph state. */
 const propertyOf = ({ after, holds, kind }: Promise) => {
   const language = variables({ at: Schema.Int })
   const of = (labels: ReadonlyArray<number>) => (s: { readonly at: number }) => labels.includes(s.at)
@@ -67,7 +67,7 @@ const propertyOf = ({ after, holds, kind }: Promise) => {
     : language[kind](of(holds))
 }
 
-/** The same graph, where each way to take an action is an action of its own. */
+/** The same graph, with each action split by target state. */
 const apart = (graph: SmallGraph): SmallGraph => ({
   ...graph,
   actions: graph.actions.flatMap((action) =>
@@ -81,8 +81,8 @@ const promiseOf = (model: Model<any>, options: CheckOptions = {}): PropertyResul
 const lengthOf = ({ trace }: PropertyResult): number | undefined =>
   trace && trace.steps.length - (trace.loop === trace.steps.length - 1 ? 0 : 1)
 
-describe("what must happen in the end", () => {
-  it("is decided as by definition, and the counterexample is a shortest one", () => {
+describe("liveness checking", () => {
+  it("agrees with brute force, and finds a shortest counterexample", () => {
     const seen = { holds: 0, violated: 0 }
     fc.assert(
       fc.property(graphs, (graph) => {
@@ -91,7 +91,7 @@ describe("what must happen in the end", () => {
         const found = promiseOf(model)
         expect([found.verdict, lengthOf(found)]).toEqual([length === undefined ? "holds" : "violated", length])
         seen[found.verdict as keyof typeof seen]++
-        // The behaviour is one of the model, comes back to where it was, is fair, and breaks the promise.
+        // Replay checks that the trace is a fair lasso of the model that violates the property.
         const again = found.trace && replayed(model, found.trace).violation?.property
         expect(again).toBe(length === undefined ? undefined : "promise")
       }),
@@ -100,7 +100,7 @@ describe("what must happen in the end", () => {
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(0)
   })
 
-  it("is decided for many promises at once", () => {
+  it("decides many properties in one search", () => {
     const promises = fc.array(
       fc.record({
         kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
@@ -122,7 +122,7 @@ describe("what must happen in the end", () => {
     )
   })
 
-  it("is decided in the same way in other orders, and with interruptions", () => {
+  it("gives the same verdict in other search orders, and when paused", () => {
     fc.assert(
       fc.property(graphs, fc.constantFrom("dfs", "dfid"), (graph, search) => {
         const model = modelOf(graph)

@@ -1,6 +1,4 @@
-/**
- * Mistakes with which other checkers have said the opposite, each with a graph that shows it.
- */
+/** Mistakes that have given other liveness checkers the wrong verdict, each with a graph that exposes it. */
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
@@ -19,10 +17,10 @@ const steps = (fairness: Fairness | "none", ...pairs: ReadonlyArray<readonly [fr
   )
   return fairness === "none" ? step : fair(step, fairness, [])
 }
-/** Goes round between the first states. */
+/** Cycles between states 0 and 1. */
 const around = steps("weak", [0, 1], [1, 0])
 
-/** The mistake, what is promised, the actions, and how many steps a shortest counterexample has, from state 0 until it is where it was: to stop is one. */
+/** A mistake, a property, the actions, and the length of a shortest lasso from state 0 (stopping counts as a step). */
 type Shown = readonly [
   mistake: string,
   promise: ReturnType<typeof eventually>,
@@ -74,7 +72,7 @@ const shown: ReadonlyArray<Shown> = [
   ["who asks is not answered at the same moment", leadsTo(at(0), at(0)), [steps("weak", [0, 1])]],
 ]
 
-describe("it is a mistake to say that", () => {
+describe("the checker avoids the mistake:", () => {
   it.each(shown.map(([mistake, ...graph]) => ({ mistake, graph })))(
     "$mistake",
     ({ graph: [promise, actions, length] }) => {

@@ -37,7 +37,7 @@ const violatedWithin = (model: Model<any>, expanded: ReadonlyArray<unknown>): Re
   Object.entries(naivePromises({ ...model, constraint: (s) => expanded.includes(s.at) }, { most: 9 }) ?? {})
     .flatMap(([name, verdict]) => verdict === "violated" ? [name] : [])
 
-/** The properties with a lasso, each of which is judged by itself in the whole model. */
+/** The properties with a lasso. Each lasso is validated independently against the whole model. */
 const lassosIn = (model: Model<any>, { properties }: Report): ReadonlyArray<string> => {
   const lassos = properties.filter(({ trace }) => trace?.loop !== undefined)
   expect(lassos.flatMap((result) => naiveLasso(model, result) ?? [])).toEqual([])
@@ -52,7 +52,7 @@ const withoutInvariant = (model: Model<any>): Model<any> => {
 }
 
 describe("a partial graph of a random model", () => {
-  it("has the lassos of the definition at a depth limit, and at least these at a state limit", () => {
+  it("has exactly the brute-force lassos at a depth limit, and at least those at a state limit", () => {
     const seen = { early: 0, hidden: 0 }
     fc.assert(
       fc.property(smallGraphs, fc.integer({ min: 1, max: 7 }), (model, limit) => {
@@ -208,7 +208,7 @@ describe("a livelock in a search that never ends", () => {
     expect([report.stopped, lengths(report)]).toEqual(["memory", LIVELOCK])
   })
 
-  it("is not looked for in a graph whose steps change when they are listed again", () => {
+  it("fails the check if a state's successors change on re-expansion", () => {
     const search = new ExplicitSearch(endless(), {}, { cycles: { first: 8 } })
     const { insert } = FingerprintSet.prototype
     vi.spyOn(FingerprintSet.prototype, "insert").mockImplementation(function(this: FingerprintSet, batch) {

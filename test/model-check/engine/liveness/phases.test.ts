@@ -95,7 +95,7 @@ describe("a symmetric model with a liveness property", () => {
       .toMatchObject({ verdict: "incomplete", stopped: "max-states", verdicts: ["holds", "incomplete"], remarks })
   })
 
-  it("keeps it if the check is interrupted after the safety phase", () => {
+  it("keeps the verdict of its invariant if interrupted after the safety phase", () => {
     const controller = new AbortController()
     const onProgress: CheckOptions["onProgress"] = ({ distinct }) => distinct > 8_000 && controller.abort()
     expect(checked(model, { slice: 0, signal: controller.signal, onProgress }))
@@ -123,7 +123,7 @@ describe("a symmetric model with a liveness property", () => {
     expect(report.remarks?.at(-1)).toContain("the safety properties were checked without symmetry reduction: ")
   })
 
-  it("takes only a violation of a refinement with liveness from the safety phase", () => {
+  it("leaves a refinement with liveness incomplete if only the safety phase finishes", () => {
     const refining = variant(model, "refining", ({ refines }) => ({
       properties: { same: refines(model, { count: (s) => s.count }, { liveness: true }) },
     }))

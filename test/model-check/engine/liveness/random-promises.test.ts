@@ -1,6 +1,4 @@
-/**
- * Random models of all of the language, of which random actions are fair, and random promises.
- */
+/** Random models that use the whole language, with random fairness and liveness properties. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
@@ -24,7 +22,7 @@ import { condition, holds, randomModel, soundDescription } from "../../../random
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 
-/** All sets of so many states can be tried. */
+/** The largest state count for which brute force can try every subset. */
 const MOST = 9
 
 const fairness = fc.record({
@@ -59,9 +57,9 @@ const promising = fc.record({
   conditions: fc.array(condition, { minLength: 6, maxLength: 6 }),
   faultsEnd: fc.boolean(),
   constraint: fc.option(fc.nat(), { freq: 3 }),
-  /** Where something follows that the model does not say. */
+  /** The states with successors that the model omits. */
   goesOn: fc.option(condition, { freq: 3 }),
-  /** Where a process could do something if it had a larger budget. */
+  /** The states in which a process has exhausted its budget. */
   isSpent: fc.option(condition, { freq: 3 }),
 })
 type Promising = typeof promising extends fc.Arbitrary<infer A> ? A : never
@@ -103,7 +101,7 @@ const modelOf = (
 }
 
 /**
- * What the engine says of a model, each counterexample judged by itself.
+ * The engine's verdicts for a model. Each counterexample is validated independently.
  *
  * @param partOf - the part of the model that a property is about.
  */
@@ -123,7 +121,7 @@ const verdictsOf = (
 
 const orders = fc.constantFrom("bfs" as const, "bfs" as const, "bfs" as const, "dfs" as const)
 
-it("what must happen in the end does, or there is a behaviour that is fair and breaks the promise, as by definition", () => {
+it("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
   const seen = new Set<string>()
   fc.assert(
     fc.property(promising, orders, (description, order) => {
@@ -138,7 +136,7 @@ it("what must happen in the end does, or there is a behaviour that is fair and b
   expect([...seen].toSorted()).toEqual(["holds", "incomplete", "violated"])
 })
 
-/** A graph with a few states, and what is promised of it. */
+/** A small graph with liveness properties. */
 const graph = fc.integer({ min: 2, max: 7 }).chain((states) => {
   const state = fc.nat({ max: states - 1 })
   const some = fc.subarray([...range(0, states - 1)])
@@ -152,13 +150,13 @@ const graph = fc.integer({ min: 2, max: 7 }).chain((states) => {
       }),
       { minLength: 1, maxLength: 4 },
     ),
-    /** Whether all actions are fair: then behaviours go round, and seldom stop. */
+    /** Whether all actions are fair, so that behaviours mostly cycle instead of stopping. */
     isFair: fc.boolean(),
     promises: fc.array(
       fc.record({
         kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
         after: some,
-        // Often it never happens: then every way to go round matters, and all states look the same.
+        // The goal is often empty, so that every cycle matters and all states have the same labels.
         holds: fc.oneof(fc.constant<Array<number>>([]), some),
       }),
       { minLength: 1, maxLength: 5, size: "max" },
@@ -167,7 +165,7 @@ const graph = fc.integer({ min: 2, max: 7 }).chain((states) => {
 })
 type Graph = typeof graph extends fc.Arbitrary<infer A> ? A : never
 
-/** One model of several graphs that have nothing to do with each other. */
+/** The disjoint union of several graphs, as one model. */
 const together = (graphs: ReadonlyMap<number, Graph>): Model<any> => {
   const [of, at] = [[...graphs.keys()], range(0, 6)]
   const language = variables({ of, at })
@@ -199,7 +197,7 @@ const together = (graphs: ReadonlyMap<number, Graph>): Model<any> => {
   })
 }
 
-it("so it is in graphs of all shapes, many of them at a time", () => {
+it("liveness verdicts agree with brute force on disjoint unions of random graphs", () => {
   const seen = { holds: 0, violated: 0, incomplete: 0 }
   fc.assert(
     fc.property(
@@ -266,7 +264,7 @@ const grouped = fc.record({
   holds: places,
   inTurns: fc.boolean(),
 }).map(({ inTurns, ...given }) =>
-  // By chance, actions are seldom enabled in turns: let each lead out of its own state of a cycle of the environment.
+  // Random actions are seldom enabled alternately, so give each its own state on a cycle of the environment.
   inTurns
     ? {
       ...given,
@@ -317,7 +315,7 @@ const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apa
   })
 }
 
-slow("fair groups are decided as by definition, also where fairness of each action gives another verdict", () => {
+slow("fair groups agree with brute force, even where per-action fairness gives another verdict", () => {
   const seen = { onlyTogether: 0, onlyApart: 0, unlikeLeadsTo: 0, unlikeEventuallyAlways: 0, violated: 0, walked: 0 }
   fc.assert(
     fc.property(grouped, orders, (described, order) => {

@@ -38,7 +38,7 @@ describe("a step that changes only what the view hides", () => {
     },
   )
 
-  it("does so too if it resets a counter", () => {
+  it("satisfies strong fairness if it resets a counter", () => {
     expect(resultOf(view(door(() => 0), { nothing: ["knocks"] }))?.verdict).toBe("violated")
   })
 
@@ -78,7 +78,7 @@ describe("fairness for arguments that the view renumbers", () => {
     },
   )
 
-  slow("does not take successive tickets with the same rank for one that waits forever", () => {
+  slow("does not mistake successive tickets of the same rank for one that waits forever", () => {
     const replace = action({ ticket: each("waiting") }, (_, { ticket }) => ({
       waiting: [{ id: ticket.id + 1 }],
       first: { id: ticket.id + 1 },

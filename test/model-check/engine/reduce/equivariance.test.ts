@@ -135,7 +135,7 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
   expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(4))
 }, 7_200_000)
 
-it("tells apart names that looked interchangeable until another permutation read more", () => {
+it("distinguishes names that seemed interchangeable until another permutation extended the read set", () => {
   const P = symmetric(names("p", 5))
   const { action, model } = variables({ up: set(P), seen: set(P), phase: [0, 1, 2] })
   const late = model({
@@ -182,7 +182,7 @@ slow("tries each subset of a set once, not each order of its members", () => {
   expect(userCalls).toBeLessThan(2 ** 9 + 100)
 })
 
-it("does not call a function asymmetric that only has too many permutations to verify", () => {
+it("reports too many permutations as unverifiable, not as asymmetric", () => {
   const model = jobQueue({ workers: 1, jobs: 4, kind: "array" })
   const { compiled } = new SymmetricModel(model, [names("j", 4)], { most: 10, isExhaustive: true })
   expect(() => compiled.enabled(compiled.state({ queue: ["j2", "j1", "j3"], runs: { w1: "idle" } }))).toThrow(

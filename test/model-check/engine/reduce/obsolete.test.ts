@@ -62,7 +62,7 @@ const ballots = (a = acceptor(), more: object = {}, p = proposer(1, 2, 3, 4)): a
 const report = (model: Model<any>, options?: CheckOptions) => Effect.runSync(check(model, options))
 const failure = (model: Model<any>) => Effect.runSync(Effect.flip(check(model))).reason
 
-describe("a right declaration", () => {
+describe("a correct declaration", () => {
   const { always, deadlockFree, model, reachable, step } = ballots()
 
   it("merges the states that differ only in obsolete messages", () => {

@@ -10,20 +10,20 @@ import { slots } from "../../../../src/model/slot.ts"
 import { models, replay } from "../../../replay.ts"
 import { lower } from "../../../thresholds.ts"
 
-// What words say is forgotten now and then, and with it what that comes to.
+// Small caches, so that signatures and deltas are evicted often.
 beforeEach(() => lower({ SIGNATURE_CACHE: 64, DELTA_CACHE: 1_024 }))
 
 const P = ["p1", "p2", "p3"] as const
 const ORDERS = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] as const
 
-/** Many values, so that their fields move while states are looked at; what nobody has seen has no place at first. */
+/** Many distinct values, so that fields widen and move between look-ups. */
 const state = fc.record({
   count: fc.tuple(fc.nat(40), fc.nat(40), fc.nat(40)),
   seen: fc.subarray([0, 1, 2]),
   told: fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { maxLength: 2 }),
 })
 
-it("is known by one fingerprint whoever is who, whatever was looked at before and wherever that lay", () => {
+it("gives all permutations of a state one fingerprint, regardless of cache contents and layout", () => {
   fc.assert(
     fc.property(fc.array(state, { minLength: 1, maxLength: 20 }), (states) => {
       const layout = new Layout(

@@ -209,7 +209,7 @@ describe("a wrong declaration of owners", () => {
   })
 })
 
-slow("leaves the counters that per does not list on one shared scale", () => {
+slow("keeps counters that are not listed in `per` on one shared scale", () => {
   const { action, always, model } = variables({ id: record(C, Schema.Int), epoch: record(C, Schema.Int) })
   const epochs = model({
     name: "epochs",
@@ -261,7 +261,7 @@ const callers = (): Model<any> => {
   return model({ told: leadsTo((s) => s.waits.c1 === true, (s) => !s.waits.c1) })
 }
 
-slow("makes two callers finite that each count their own calls", () => {
+slow("makes the state space finite for two callers that number their own calls", () => {
   const { assumptions, verdict } = checked(
     view(callers(), { difference: ["id"], per: { owners: C, fields: ["caller"] } }),
   )
@@ -269,7 +269,7 @@ slow("makes two callers finite that each count their own calls", () => {
   expect(assumptions?.map(({ description }) => description).join()).toContain("each of c1, c2 counts id independently")
 })
 
-slow("blames their numbers if the view has no owners, and not their replies", () => {
+slow("reports call ids, not replies, as growing if the view has no owners", () => {
   const search = new ExplicitSearch(view(callers(), { difference: ["id"] }), { maxStates: 1_500 })
   while (!search.run(60_000));
   const growing = growingIn(callers(), search.samples())

@@ -14,7 +14,7 @@ import { slow } from "../../../slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 
-it("finds the same in models that treat names alike as by brute force, with one state for each orbit", () => {
+it("agrees with brute force on symmetric models, with one state per orbit", () => {
   fc.assert(
     fc.property(symmetricDescription, order, (description, order) => {
       const refused = isRefused(symmetricModel(description), processesOf(description), order)
@@ -25,7 +25,7 @@ it("finds the same in models that treat names alike as by brute force, with one 
   )
 }, 7_200_000)
 
-/** Whether one of them is special from the start: in an initial state, or since something happens to him alone, whoever he is. */
+/** Whether a name is obviously special: in an initial state, or through an unguarded effect on it alone. */
 const isPlainlySpecial = ({ rules, starts }: Description): boolean =>
   starts === "special" ||
   rules.some(({ effects: [effect, ...others], guard, over }) =>
@@ -33,7 +33,7 @@ const isPlainlySpecial = ({ rules, starts }: Description): boolean =>
     ["first", "last"].includes(effect.who)
   )
 
-it("refuses models in which a name is special, unless that makes no difference", () => {
+it("rejects models that single out a name, unless that makes no difference", () => {
   let refused = 0
   fc.assert(
     fc.property(nearlySymmetricDescription, order, (description, order) => {

@@ -6,7 +6,7 @@ import { isLinearizable, type Model, NotSymmetric, register, system } from "../.
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 
-/** The same where nobody is sent anything by his place: who has heard from somebody may answer. */
+/** Removes sends to a fixed process from a description. In message handlers, they become replies to the sender. */
 const answering = (part: unknown, mayAnswer: boolean): unknown => {
   if (typeof part !== "object" || part === null) return part
   if (Array.isArray(part)) return part.map((item) => answering(item, mayAnswer))
@@ -18,7 +18,7 @@ const answering = (part: unknown, mayAnswer: boolean): unknown => {
   return { ...Object.fromEntries(others) as object, ...(kept !== undefined && { commands: kept }) }
 }
 
-/** A system of processes that all do the same; but for faults, timers and ghosts, which may single one out. */
+/** A system of identical processes. Faults, timers and ghosts may still single one out. */
 const alikeSystem = (description: SystemDescription): Model<any> => {
   const [first] = description.behaviours
   const same = answering(first, false) as SystemDescription["behaviours"][number]
@@ -50,7 +50,7 @@ const explored = (model: Model<any>, options: SearchOptions) => {
 }
 
 it(
-  "says the same of systems whose processes are alike, whatever the network, the faults and the recording, or refuses them",
+  "agrees with the full search on systems of identical processes, or rejects them, for any network and faults",
   () => {
     let counted = 0
     fc.assert(

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { names, record, symmetric, variables } from "../../../../src/index.ts"
 
-it("gets on in the shortest slices where an example is found under other names", () => {
+it("makes progress in zero-length slices when an example is found under a permutation", () => {
   const PROCESSES = symmetric(names("p", 2))
   const { action, always, model, reachable } = variables({ isUp: record(PROCESSES, Schema.Boolean) })
   const search = new ExplicitSearch(model({

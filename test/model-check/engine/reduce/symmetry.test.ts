@@ -27,30 +27,30 @@ const explored = (model: Model<any>, options: SearchOptions = {}) => {
   return search.report()
 }
 
-/** A model of which others have published how many states there are up to names. */
+/** Declares symmetric names on a model whose orbit counts are published. */
 const upTo = (model: Model<any>, ...symmetric: ReadonlyArray<ReadonlyArray<string>>): Model<any> => ({
   ...model,
   symmetric,
 })
 
-describe("one state for each orbit", () => {
+describe("the number of orbits", () => {
   it.each([
     { rms: 3, distinct: 80, generated: 318, depth: 11 },
     { rms: 5, distinct: 314, generated: 2_048, depth: 17 },
-  ])("is what TwoPhase has with $rms resource managers, also as a refinement", ({ rms, ...counts }) => {
+  ])("matches for TwoPhase with $rms resource managers, including its refinement", ({ rms, ...counts }) => {
     expect(explored(upTo(TwoPhase({ rms }), names("rm", rms)))).toMatchObject({ verdict: "holds", ...counts })
   })
 
   it.each([
     { rms: 7, distinct: 920, generated: 8_410 },
     { rms: 10, distinct: 3_300, generated: 43_298 },
-  ])("is what TwoPhase has with $rms of them, of which there are too many orders to try", ({ rms, ...counts }) => {
+  ])("matches for TwoPhase with $rms resource managers, too many to try every permutation", ({ rms, ...counts }) => {
     const { consistent, mayCommit } = TwoPhase({ rms }).properties
     const model = variant(TwoPhase({ rms }), "TwoPhase", () => ({ properties: { consistent, mayCommit } as {} }))
     expect(explored(upTo(model, names("rm", rms)))).toMatchObject({ verdict: "holds", ...counts })
   })
 
-  slow("is what Voting and Paxos have, up to acceptors and values", () => {
+  slow("matches for Voting and Paxos, with symmetric acceptors and values", () => {
     const constants = { acceptors: 3, values: 2, ballots: 2 }
     const lists = [names("a", 3), names("v", 2)]
     expect(explored(upTo(Voting(constants), ...lists)))
@@ -71,7 +71,7 @@ const fail = action({ p: P }, (s, { p }) => s.leader !== p && { up: { remove: [p
 const elect = action({ p: P }, (s, { p }) => s.leader === "none" && s.up.has(p) && { leader: p })
 const usual = { name: "election", initial: start, actions: { fail, elect } }
 
-describe("who is special is named", () => {
+describe("asymmetry is reported if a name is singled out", () => {
   it.each<readonly [what: string, model: Model<any>, message: string]>([
     [
       "by an initial state",
@@ -110,14 +110,14 @@ describe("who is special is named", () => {
     expect(explored(special, { symmetry: false }).distinct).toBeGreaterThan(0)
   })
 
-  it("by an action that looks at one of them, where another has moved first", () => {
+  it("by an action that reads one process, after another has moved first", () => {
     const { action, always, model } = variables({ moved: record(P, [false, true]), won: [false, true] })
     const race = model({
       name: "race",
       initial: { moved: () => false, won: false },
       actions: {
         move: action({ p: P.toReversed() }, (_, { p }) => ({ moved: { [p]: true } })),
-        // Nothing is wrong with the first answer: nobody has moved.
+        // The first result is symmetric, because no process has moved yet.
         win: action((s) => s.moved.p1 && !s.moved.p2 && { won: true }),
       },
       properties: { nobodyWins: always((s) => !s.won) },
@@ -126,7 +126,7 @@ describe("who is special is named", () => {
     expect(() => explored(race)).toThrow("action win is not symmetric")
   })
 
-  it("by a process that does something else than the others", () => {
+  it("by a process that behaves differently from the others", () => {
     const { next, process, send } = machine({
       volatile: { heard: Schema.Boolean },
       messages: Schema.TaggedStruct("Hello", {}),
@@ -235,7 +235,7 @@ it.each([
   expect(explored(upTo(workers, ...lists))).toMatchObject({ distinct, symmetric: merged })
 })
 
-it("finds an example that is about one of them, whichever state stands for it", () => {
+it("finds an example about a specific name, whichever state represents its orbit", () => {
   const properties = Object.fromEntries(P.map((p) => [p, reachable((s) => s.leader === p && s.up.size === 1)]))
   const never = reachable((s) => s.leader === "p2" && s.term.p1 < 0)
   const each = model({ ...usual, properties: { ...properties, never } })
@@ -246,7 +246,7 @@ it("finds an example that is about one of them, whichever state stands for it", 
   expect(reduced.properties.map(({ trace }) => trace?.steps.at(-1)?.state["leader"])).toEqual([...P, undefined])
 })
 
-it("does not mind whether a process keeps what is observed, or puts an equal value in its place", () => {
+it("treats keeping an observed value and writing an equal one as symmetric", () => {
   const Note = Schema.Struct({ text: Schema.String })
   const { input, next, process, send } = machine({
     volatile: { note: Note },
@@ -265,7 +265,7 @@ it("does not mind whether a process keeps what is observed, or puts an equal val
   expect(explored(model(), { symmetry: true }).symmetric).toEqual([["p1", "p2"]])
 })
 
-it("tells states apart where it must, and says why", () => {
+it("turns the reduction off where necessary, and reports the reason", () => {
   const ends = model({ ...usual, properties: { ends: eventually((s) => s.leader !== "none") } })
   const all = explored(model(usual), { symmetry: false })
   expect(all.symmetric).toBeUndefined()
@@ -284,7 +284,7 @@ it("tells states apart where it must, and says why", () => {
   }
 })
 
-slow("counts participants of a protocol as alike where it is asked to, but for those whom a fault may hit", () => {
+slow("treats participants as symmetric on request, except those that a fault singles out", () => {
   const states = (of: ReadonlyArray<string>, symmetry: boolean) => {
     const faults = of.length === 0 ? {} : { crashStop: { total: 1, of } }
     const { model } = twoPhaseCommit({ participants: 3, maxDecisionRequests: 0, network: unordered(), faults })

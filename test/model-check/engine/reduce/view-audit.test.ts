@@ -141,7 +141,7 @@ describe("the search without the view", () => {
     expect(Effect.runSync(Effect.flip(check(unsound))).report.verdict).toBe("incomplete")
   })
 
-  it("accepts a domain that holds only the numbers which the view leaves", () => {
+  it("accepts a domain that contains only the renumbered values", () => {
     const { action, model } = variables({ n: range(0, 3) })
     const small = model({ name: "small", initial: { n: 0 }, actions: { next: action((s) => ({ n: s.n + 1 })) } })
     expect(outcomeOf(view(small, { difference: ["n"] }))).toBe("holds")
