@@ -116,11 +116,11 @@ export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
   }
 }
 
-/** Milliseconds. A call that takes longer is waited for. */
+/** The default time slice, in milliseconds. A model function that runs longer is not interrupted. */
 const SLICE = 100
-/** The least that a search needs, in bytes. */
+/** The minimum memory that a search needs, in bytes. */
 const LEAST = 16 * 2 ** 20
-/** The part of the memory left, and of the heap that JavaScript allows itself, that a search takes before it ends. */
+/** The fraction of the free memory, and of the JavaScript heap limit, that a search may use. */
 const MOST = 0.9
 
 /** The empty report of a check that failed to start or finish. */
@@ -156,7 +156,7 @@ export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Rep
     }
   })
 
-/** What comes of something that the engine has thrown. */
+/** Classifies an exception from the engine as a {@link CheckFailed} or a defect. */
 const failure = (model: Model<any>, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
   if (
     isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed ||
@@ -171,17 +171,17 @@ const failure = (model: Model<any>, error: unknown, report: () => Report): Effec
   return new CheckFailed({ reason, report: report() })
 }
 
-/** Lets a search work for a slice; says whether it is over. */
+/** Runs a search for one time slice, and returns whether it has finished. */
 const worked = (model: Model<any>, search: Search, slice: number): Effect.Effect<boolean, CheckFailed> =>
   Effect.flatMap(attempt(model, () => search.run(slice), () => search.report()), (over) =>
     typeof over === "boolean"
       ? Effect.succeed(over)
       : Effect.catch(Effect.tryPromise(() => over), ({ cause }) => failure(model, cause, () => search.report())))
 
-/** What ended a check that is not to be prolonged. */
+/** Stop reasons after which the follow-up searches (fewest faults, obligations) are skipped. */
 const HURRIED: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
 
-/** The limits at which a search may have no end. */
+/** Stop reasons that may indicate an infinite state space. */
 const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
   "max-states",
   "max-depth",
@@ -190,14 +190,14 @@ const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
   "interrupted",
 ])
 
-/** What a search has found; where a limit ended it, with what grows. */
+/** The report of a search. If it hit a limit, the report also lists the variables that keep growing. */
 const withGrowth = (model: Model<any>, search: Search): Report => {
   const found = search.report()
   const growing = LIMITS.has(found.stopped) ? growingIn(model, search.samples()) : []
   return growing.length === 0 ? found : { ...found, growing }
 }
 
-/** Milliseconds that a slice may take. */
+/** Validates the `slice` option, and returns it in milliseconds. */
 const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
   if (typeof slice === "number" && slice >= 0) return slice
   throw new InvalidDefinition({ reason: `slice must be a non-negative number of milliseconds, but is ${show(slice)}` })
@@ -215,7 +215,7 @@ const audited = Effect.fnUntraced(function*(model: Model<any>, { generated }: Re
   while (options.signal?.aborted !== true && !(yield* attempt(model, isOver, report))) yield* Effect.yieldNow
 })
 
-/** Explores other models in the same way, within other limits. */
+/** Returns a function that runs follow-up searches: the same strategy, on another model and with other limits. */
 const exploredAgain = (options: CheckOptions) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.

@@ -178,11 +178,11 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
   "cluster",
 ]
 
-/** What is only for walks, and what is for none. */
+/** The options that only random walks accept, and those that random walks reject. */
 const OF_WALKS = ["walks", "depth", "replay", "scheduler"] as const
 const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
 
-/** A search by several threads, or by several processes one after the other. */
+/** A search that uses several threads, checkpoints, or both. */
 const parallelSearch = (
   model: Model<any>,
   options: SearchOptions,
@@ -196,7 +196,6 @@ const parallelSearch = (
     ...(checkpoint && { folder: openFolder(checkpoint.folder, storedIdentityOf(model, options, checkpoint.given)) }),
   })
 
-/** One thread searches alone. */
 const ALONE: ThreadOptions = { count: 1, module: "" }
 
 /** A breadth-first or depth-first search of a model without liveness properties. */
@@ -218,7 +217,9 @@ const isShared = (
   threads: ThreadOptions | undefined,
 ): threads is ThreadOptions => threads !== undefined && threads.count > 1 && onlyAlone(model, options) === undefined
 
-/** The same with liveness properties. The safety properties get a search of their own only if a reduction applies. */
+/**
+ * A search of a model with liveness properties. Safety properties get a separate search only if a reduction applies.
+ */
 const livenessSearch = (
   model: Model<any>,
   options: SearchOptions,
@@ -244,7 +245,7 @@ const livenessSearch = (
   })
 }
 
-/** What the compiler would say, for those who have none; and what it cannot say of numbers. */
+/** Validates the `threads` option: its type, for JavaScript callers, and the range of `count`. */
 const refuseWrong = (threads: unknown): void => {
   if (typeof threads !== "object" || threads === null) {
     const count = Number.isInteger(threads) ? threads : 2
@@ -264,7 +265,7 @@ const refuseWrong = (threads: unknown): void => {
   }
 }
 
-/** Refuses to keep a search of which it is not enough to know the states that were found. */
+/** Rejects an invalid checkpoint folder, and a search that cannot be resumed from its visited states. */
 const refuseUnkept = (
   model: Model<any>,
   options: Omit<SearchOptions, "search"> & { readonly search: string },

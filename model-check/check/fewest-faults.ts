@@ -10,17 +10,17 @@ import { withoutLiveness } from "../engine/explore/safety-model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
 
-/** So many states at most are looked at once more, for traces in which less goes wrong. */
+/** The total state budget of the searches for traces with fewer faults. */
 const MOST_AGAIN = 1_000_000
 
-/** How far a search has come, and how it can be done again. */
+/** A finished search, and the means to repeat it. */
 interface Searched {
   readonly report: Report
-  /** What goes wrong on the way to what has decided a property. */
+  /** The faults in the trace that decided a property. */
   readonly faults: (property: string) => Faults
-  /** The seconds that all searches together may take. */
+  /** The total time limit of all searches. */
   readonly maxSeconds?: number | undefined
-  /** Explores another model within other limits; what goes wrong there is in the report. */
+  /** Explores another model with other limits. An error yields a partial report instead of a failure. */
   readonly again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>
 }
 
@@ -36,9 +36,9 @@ export const withFewestFaults = Effect.fnUntraced(function*(
     Effect.fnUntraced(function*(property: PropertyResult) {
       const { name, trace } = property
       const about = model.properties[name]?.about
-      // What is true of the whole state graph may be false of one in which less goes wrong.
+      // A result about the whole state graph does not carry over to the subgraph with fewer faults.
       if (trace === undefined || about === "graph" || about === "cycles") return property
-      // Whether a state is stuck is seen when it is expanded.
+      // A deadlock is detected only when the state is expanded, which takes one more level.
       const maxDepth = trace.steps.length + (about === "ends" ? 1 : 0)
       for (const fewerFaults of fewer(faults(name))) {
         const limits = { keepGoing: false, maxDepth, maxStates: states, maxSeconds: Math.max(0, maxSeconds - seconds) }

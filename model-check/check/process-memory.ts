@@ -4,13 +4,13 @@
  * @module
  */
 
-/** Nothing in a browser, where some bundlers put something else under this name. */
+/** `undefined` in a browser, even if a bundler supplies a `process` shim. */
 const node = globalThis.process?.getBuiltinModule === undefined ? undefined : globalThis.process
 
-/** The part of V8's heap that is kept for young objects. */
+/** The bytes of V8's heap that are reserved for the young generation. */
 const YOUNG = 192 * 2 ** 20
 
-/** Bytes that a search takes at most where nobody knows what there is. */
+/** The free memory that is assumed if it cannot be measured, in bytes. */
 const UNKNOWN = 2 ** 30
 
 /** The largest result of {@link usedMemory} in this thread. Its reader may reset it. */
@@ -29,11 +29,11 @@ export const usedMemory = (): number => {
  * @param read - returns the contents of a file, or `undefined` if it does not exist.
  */
 export const cachedFiles = (read: (path: string) => string | undefined): number => {
-  // `0::/path` in a system with one tree of control groups, `4:memory:/path` in one where memory has a tree of its own.
+  // The line is `0::/path` with cgroup v2, and `4:memory:/path` with cgroup v1.
   const groups = read("/proc/self/cgroup") ?? ""
   const [, controllers = "", group = ""] = /^\d+:(memory):(.*)$/m.exec(groups) ?? /^0:():(.*)$/m.exec(groups) ?? []
   const root = ["/sys/fs/cgroup", controllers].filter((part) => part !== "").join("/")
-  // Within a container its own group is the root, whatever it is called outside.
+  // Inside a container, its own cgroup is mounted at the root, whatever its path on the host.
   const counts = read(`${root}${group}/memory.stat`) ?? read(`${root}/memory.stat`) ?? ""
   const [, bytes = 0] = /^total_inactive_file (\d+)$/m.exec(counts) ?? /^inactive_file (\d+)$/m.exec(counts) ?? []
   return Number(bytes)

@@ -17,7 +17,7 @@ import type { CheckOptions } from "./chosen-search.ts"
 const FIRST_WINDOW = 20
 /** The length of a window, in seconds. */
 const WINDOW = 1
-/** A bottleneck takes at least this share of a window, in at least this many calls: one slow call is none. */
+/** A bottleneck takes at least this share of a window, in at least this many calls: one slow call does not count. */
 const DOMINANT_SHARE = 1 / 3
 const DOMINANT_CALLS = 20
 

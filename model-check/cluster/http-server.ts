@@ -14,7 +14,7 @@ import { ClusterFailed } from "../engine/cluster/runners.ts"
 
 /** The address of a runner. */
 export interface Address {
-  /** As it was given: `host:port`. */
+  /** The `host:port` string as the user wrote it. */
   readonly name: string
   readonly host: string
   readonly port: number
@@ -33,10 +33,10 @@ export interface Transport {
 /** The maximum message size, in bytes. */
 export const LARGEST = 2 ** 28
 
-/** Milliseconds of silence after which TCP probes a connection, and for which a connection may take to open. */
+/** The idle time before TCP keep-alive probes, and the connect timeout, in milliseconds. */
 export const [KEEP_ALIVE, CONNECT_TIMEOUT] = [5_000, 5_000]
 
-/** Milliseconds for which the last answers may be on their way. */
+/** How long shutdown waits for in-flight responses, in milliseconds. */
 const LAST_ANSWERS = 2_000
 
 const SOCKETS = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE }
@@ -60,7 +60,7 @@ const serverFor = ({ tls, warn }: Transport, listener: RequestListener): Server 
   })
 }
 
-/** The host by which this machine reaches a server of its own. */
+/** The host at which a local server can be reached: loopback if it is bound to all interfaces. */
 const ownHost = ({ address, family }: AddressInfo): string =>
   family === "IPv6" ? `[${address === "::" ? "::1" : address}]` : address === "0.0.0.0" ? "127.0.0.1" : address
 
@@ -80,7 +80,7 @@ export const serve = Effect.fnUntraced(
   function*(transport: Transport, handler: (request: Request) => Promise<Response>) {
     const { listen: { host, name, port }, tls, warn } = transport
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-      // A page in a browser says from where it is, and is no runner.
+      // Browsers send an `Origin` header and runners do not, so this also rejects requests from web pages.
       if (!(Number(request.headers["content-length"]) <= LARGEST) || request.headers.origin !== undefined) {
         return void response.writeHead(400, { connection: "close" }).end("this is a Touchstone cluster runner\n")
       }

@@ -45,16 +45,16 @@ export interface ClusterOptions extends SecurityOptions {
   readonly onNotice?: (sentence: string) => void
 }
 
-/** Milliseconds after which a runner that waits asks who the others are, and for which it waits for their answers. */
+/** The interval and the timeout of the heartbeats that poll the other runners' incarnations, in milliseconds. */
 const [ASK_EVERY, PATIENCE] = [500, 5_000]
 
-/** Milliseconds after which a letter is sent again: its connection may lead to a machine that is gone. */
+/** Milliseconds after which an unacknowledged message is resent: its connection may lead to a dead machine. */
 const SEND_AGAIN = 60_000
 
-/** Milliseconds for which a runner that has its result waits for runners that do not answer. */
+/** How long a runner that has its result waits for unresponsive runners, in milliseconds. */
 const LINGER = 10_000
 
-/** The most warnings that are remembered, so that each is given once. Later ones are dropped. */
+/** Warnings are remembered, so that each is emitted once. Beyond this number, new ones are dropped. */
 const MOST_WARNINGS = 1_000
 
 const MOST_RUNNERS = 1_024
@@ -103,7 +103,7 @@ const transportOf = (options: ClusterOptions): Transport => {
   return { listen: listenAddress(options.listen, addressOf(options.self)), tls: tlsSettings("cluster", options), warn }
 }
 
-/** The letters that have come, until they are read. */
+/** Buffers received messages until they are read. */
 class Inbox {
   readonly #letters = new Map<string, Map<string, PromiseWithResolvers<Uint8Array>>>()
 
@@ -156,7 +156,7 @@ class Inbox {
  * @category Clusters
  */
 export const joinCluster = (options: ClusterOptions): Effect.Effect<Runners, ClusterFailed, Scope.Scope> =>
-  // What Effect Cluster would log of a runner that is away, `onNotice` is told.
+  // Effect Cluster's logging is off, because unreachable runners are reported through `onNotice`.
   Effect.provideService(joined(options), References.MinimumLogLevel, "None")
 
 const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
@@ -180,7 +180,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const run = yield* FiberSet.makeRuntimePromise()
   const together = { concurrency: "unbounded" } as const
 
-  /** Asks until there is an answer. */
+  /** Retries a request until it succeeds, with a timeout for each attempt. */
   const insisting = <A, E>(asked: Effect.Effect<A, E>, milliseconds: number, onSilence = () => {}) =>
     Effect.timeout(asked, milliseconds).pipe(
       Effect.sandbox,
@@ -189,7 +189,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     )
 
   const away = new Set<string>()
-  /** Per runner: how often it has answered again after a silence. */
+  /** How many times each runner has become reachable again. */
   const returns = new Map<string, number>()
   const notePresence = (name: string, isThere: boolean): void => {
     if (!isThere) {
@@ -223,14 +223,14 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       return Effect.fail(new Regrouped())
     })
 
-  /** Fails once the view is another one. */
+  /** Polls the membership, and fails when the view changes. */
   const watched = Effect.fnUntraced(function*(view: string) {
     do yield* Effect.sleep(ASK_EVERY)
     while ((yield* currentView) === view)
     return yield* regroup(view)
   })
 
-  /** Fails a while after a runner is back from a silence: a letter that is still unconfirmed is on a dead connection. */
+  /** Fails a while after a runner becomes reachable again: a message still unacknowledged is on a dead connection. */
   const reconnected = Effect.fnUntraced(function*(name: string) {
     const before = returns.get(name)
     do yield* Effect.sleep(ASK_EVERY)
@@ -267,8 +267,8 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   })
 
   /**
-   * The closing exchange, in which each runner says that it has the result. No exchange can end for all or for none, so
-   * this one does not insist: a runner stays only while one that answers still lacks the result.
+   * The closing exchange, in which each runner announces that it has the result. It cannot end atomically (the Two
+   * Generals problem), so retries are bounded: a runner stays only while a responsive peer still lacks the result.
    */
   const finished = Effect.gen(function*() {
     const { exchange, view } = yield* nextExchange
@@ -292,7 +292,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       for (let neededAt = performance.now(); performance.now() - neededAt < LINGER;) {
         yield* Effect.sleep(ASK_EVERY)
         const all = yield* Effect.forEach(others, ask, together)
-        // That runner will not go back, so nobody can.
+        // A runner that has finished will not roll back, so no other runner can.
         if (all.some(({ answer }) => answer?.finished === closing)) return
         if (all.every(({ answer }) => answer) && all.some(({ isSame }) => !isSame)) return yield* regroup(view)
         for (const { answer, name, runner } of all) {

@@ -46,7 +46,7 @@ const Mailbox = Entity.make("Mailbox", [Rpc.make("Who", { success: Identity }), 
   .annotate(ClusterSchema.ShardGroup, groupOf)
   .annotateRpcs(ClusterSchema.ClientTracingEnabled, false)
 
-/** All runners are there for ever, and each has the shard of its own group. */
+/** Static membership: every runner is always listed as healthy, and owns the shard of its own group. */
 const givenRunners = (runners: ReadonlyArray<Address>, self: Address) =>
   Layer.succeed(RunnerStorage.RunnerStorage, {
     getRunners: Effect.succeed(runners.map(({ host, name, port }) =>

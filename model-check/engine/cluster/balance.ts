@@ -5,21 +5,21 @@
  * @module
  */
 
-/** So many states go from one runner to another. */
+/** A transfer of a number of states from one runner to another. */
 export interface Move {
   readonly from: number
   readonly to: number
   readonly states: number
 }
 
-/** A runner may have so much more than the mean: to send a state takes longer than to expand it. */
+/** The tolerated ratio of a runner's load to the mean. Sending a state takes longer than expanding it. */
 const TOLERATED = 1.1
 
 /**
- * What moves in one exchange. It is asked again until nothing does.
+ * Plans the transfers of one exchange. The caller repeats this until the plan is empty.
  *
  * @param sizes - how many states each runner has.
- * @param gift - the fewest and the most states that one gives at once.
+ * @param transferSize - the minimum and maximum number of states in one transfer.
  */
 export const movesFor = (
   sizes: ReadonlyArray<number>,
@@ -27,7 +27,7 @@ export const movesFor = (
 ): ReadonlyArray<Move> => {
   const mean = sizes.reduce((sum, size) => sum + size, 0) / sizes.length
   const sorted = [...sizes.entries()].toSorted(([, one], [, other]) => other - one)
-  // The one that has most gives to the one that has least, the second to the second …
+  // Pair the most loaded runner with the least loaded, the second most with the second least, and so on.
   return sorted.slice(0, sizes.length >> 1).flatMap(([from, more], rank) => {
     const [to, less] = sorted.at(-1 - rank) as readonly [number, number]
     const states = Math.min(most, Math.floor(more - mean), Math.ceil(mean - less))

@@ -37,7 +37,7 @@ import { type ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
 import { isLeaving, Session } from "./session.ts"
 
-/** Who searches, and where this runner keeps its part. */
+/** The runners of a search, and this runner's checkpoint folder. */
 export interface Cluster {
   readonly runners: Runners
   readonly checkpoint?: { readonly folder: string; readonly given?: Searched } | undefined
@@ -47,7 +47,7 @@ export interface Cluster {
 /** Milliseconds for which a runner that is leaving waits for the others to agree on a last checkpoint. */
 const LAST_CHECKPOINT = 10_000
 
-/** By this name, a checkpoint says whose it is. */
+/** The key of the identity entry that records which runner owns a checkpoint. */
 export const RUNNER = "the runner"
 
 const BETWEEN_RUNNERS: Wording = {
@@ -57,10 +57,10 @@ const BETWEEN_RUNNERS: Wording = {
   both: (there, here) => `is ${there} there but ${here} here`,
 }
 
-/** Nobody waits for the search any more. */
+/** Unwinds the session after the caller has ended the search. */
 class Left extends Error {}
 
-/** One search of a model, as one of its runners does it. */
+/** One runner's part of a distributed search. */
 export class ClusterSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
@@ -68,13 +68,13 @@ export class ClusterSearch implements Search {
   #runner: Runner
   #session: Session
   #hasBegun = false
-  /** How many exchanges there were in this session. */
+  /** The number of exchanges in this session so far. */
   #exchanges = 0
   #thrown: { readonly error: unknown } | undefined
   #isOver = false
-  /** Ends the wait of who has asked whether it is. */
+  /** Wakes the pending call of `run` when the search ends. */
   #wake = (): void => {}
-  /** What the others have found out, once that is entered. */
+  /** The other runners' results, once they have been merged. */
   #others: ReadonlyArray<PartialReport> | undefined
   readonly #began = performance.now()
   readonly #upgrade: (() => void) | undefined
@@ -119,7 +119,8 @@ export class ClusterSearch implements Search {
   }
 
   /**
-   * Waits until the search is over, or `milliseconds` have passed. It goes on meanwhile, and afterwards, until it is over or {@link end | ended}.
+   * Waits until the search is over, or `milliseconds` have passed. The search continues in the background between
+   * calls, until it finishes or is {@link end | ended}.
    *
    * @returns a promise of whether it is over, rejected with a ModelError, CheckpointFailed or {@link ClusterFailed}.
    */
@@ -157,7 +158,7 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** One session. */
+  /** Runs one session: handshake, recovery from a checkpoint, exploration, and merging of results. */
   async #together(): Promise<void> {
     const [session, { exploration, set }] = [this.#session, this.#runner]
     const { checkpoint } = this.#cluster
@@ -187,7 +188,7 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** Makes sure that all search the same; gives the name of the session, and the checkpoint from which this runner goes on. */
+  /** Checks that all runners have the same search. Returns the session's name, and the checkpoint to resume from. */
   async #greet(parts: ReadonlyArray<Part>): Promise<{ readonly name: string; readonly part: Part | undefined }> {
     const { checkpoint, runners: { exchange, given, names, self } } = this.#cluster
     const { maxDepth = Infinity, maxStates = Infinity } = this.#options
@@ -218,7 +219,7 @@ export class ClusterSearch implements Search {
     return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
   }
 
-  /** All have ended: what the others have found out is entered as if this runner had. */
+  /** Merges the other runners' results into this runner's search, once all have stopped exploring. */
   async #conclude(ending: Stopped | undefined): Promise<void> {
     const { exploration, frontier, search, traces } = this.#runner
     const { exchange, names, self } = this.#cluster.runners
@@ -260,7 +261,10 @@ export class ClusterSearch implements Search {
     if (failed >= 0) throw new ClusterFailed(`${names[failed]} cannot continue: ${all[failed]?.reason}`)
   }
 
-  /** Ends the search, after a last checkpoint if it has a folder. Where memory is the reason, all end; else the others wait until this runner is back. */
+  /**
+   * Ends the search, after a last checkpoint if it has a folder. A memory limit stops all runners; otherwise the others
+   * wait for this runner to return.
+   */
   stop(why: Stopped): void {
     const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"
     if (!canSuspend || !isSuspension(why)) return this.#stopNow(why)
@@ -274,7 +278,7 @@ export class ClusterSearch implements Search {
     this.#isOver = why !== "memory"
   }
 
-  /** Nothing more is explored, or written. */
+  /** Stops exploring and writing, and unlocks the checkpoint folder. */
   end(): void {
     this.#stopNow("interrupted")
     if (this.#cluster.checkpoint !== undefined) release(this.#cluster.checkpoint.folder)
@@ -289,7 +293,7 @@ export class ClusterSearch implements Search {
     return (performance.now() - this.#began) / 1000
   }
 
-  /** Where all runners together stand. */
+  /** The combined progress of all runners. */
   progress(): Progress {
     const own = this.#runner.search.progress()
     const all = [own, ...this.#session.told.filter((_, runner) => runner !== this.#cluster.runners.self)]
@@ -307,7 +311,7 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** What has been found so far. While others search too, it says nothing of what is decided by a path that they know. */
+  /** The results so far. Until they are merged, a finding whose trace crosses runners is omitted. */
   report(): Report {
     const { search, traces } = this.#runner
     const report = this.#others === undefined ? interim(search, traces) : search.report()
@@ -320,12 +324,12 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** States of some levels. */
+  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#runner.search.samples()
   }
 
-  /** What goes wrong on the path to what has decided a property. */
+  /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
     return this.#runner.search.faults(property)
   }

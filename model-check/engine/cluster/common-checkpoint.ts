@@ -10,13 +10,13 @@
 import { Part, runsIn, working } from "../threads/checkpoint.ts"
 import { ClusterFailed } from "./runners.ts"
 
-/** A checkpoint, as a runner names it to the others. */
+/** Identifies a checkpoint across runners. */
 export interface Named {
   readonly session: string | undefined
   readonly number: number
 }
 
-/** What a runner has in its folder, the last one first. They are to be closed. */
+/** Opens the checkpoints in a runner's folder, newest first. The caller must close them. */
 export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
   working(
     { folder },
@@ -28,10 +28,10 @@ export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
   )
 
 /**
- * Which of its checkpoints each runner goes on from; nothing where they begin anew.
+ * For each runner, the index of the checkpoint from which it resumes; `undefined` if all start from scratch.
  *
- * @param all - per runner: those that it has, the last one first.
- * @throws ClusterFailed where a runner has lost its folder: to begin anew would remove the work of the others.
+ * @param all - the checkpoints of each runner, newest first.
+ * @throws ClusterFailed if a runner has lost its folder, because starting over would discard the others' work.
  */
 export const inCommon = (
   all: ReadonlyArray<ReadonlyArray<Named>>,

@@ -14,16 +14,16 @@ import { BATCH } from "../thresholds.ts"
 /** Fingerprints for one owner: their first lanes, and then their second ones. */
 export type Lanes = Int32Array
 
-/** A bit for each, which is set if it is new; nothing where the owner has no room. */
+/** One bit per fingerprint, set if it is new; `undefined` if the owner's table is full. */
 export type Fresh = Uint8Array | undefined
 
-/** The set, as one of the runners has it. */
+/** One runner's partition of the visited set. */
 export class PartitionedSet implements VisitedSet {
-  /** Whether it is asked about initial states. All runners look at all of them, and each is new to its owner alone. */
+  /** Whether initial states are being inserted. Every runner enumerates them all, and each is new only to its owner. */
   isBeginning = true
-  /** The batch for which the search waits. */
+  /** The batch whose remote look-up is pending. */
   asked: Batch | undefined
-  /** Notes what this runner has found, if the search is kept. */
+  /** Journals this runner's new states, if checkpoints are enabled. */
   writer: CheckpointWriter | undefined
   readonly #own: FingerprintSet
   readonly #runners: number
@@ -51,13 +51,13 @@ export class PartitionedSet implements VisitedSet {
     this.writer?.note(batch)
   }
 
-  /** The batch for which the search waits has its answers. */
+  /** Completes the pending look-up, once its results have arrived. */
   answered(): void {
     if (this.asked !== undefined) this.writer?.note(this.asked)
     this.asked = undefined
   }
 
-  /** By the first lane: the second one gives the place in the owner's table. */
+  /** Partitions by the first lane, because the second lane selects the slot in the owner's table. */
   #ownerOf(lo: number): number {
     return ((lo >>> 12) * this.#runners) >>> 20
   }
@@ -91,7 +91,7 @@ export class PartitionedSet implements VisitedSet {
     return fresh
   }
 
-  /** Enters what the owners have said of a batch. */
+  /** Writes the owners' responses into a batch. */
   join({ count, found, lo }: Batch, answers: ReadonlyArray<Fresh>): void {
     const read = new Int32Array(this.#runners)
     for (let index = 0; index < count; index++) {

@@ -18,31 +18,33 @@ import type { Suspension } from "../threads/suspension.ts"
 import { PartitionedSet } from "./partitioned-set.ts"
 import type { Runners } from "./runners.ts"
 
-/** How much goes from runner to runner at once. Tests make all of this so small that models with few states are shared too. */
+/** Batch sizes and intervals of a cluster. Tests shrink them, so that small models are distributed too. */
 export interface ClusterSizes {
-  /** The states that are expanded between two exchanges, and the successors that are listed, at most. */
+  /** The maximum numbers of states expanded (`page`) and of successors generated (`batch`) between two exchanges. */
   readonly page: number
   readonly batch: number
-  /** The fewest and the most states that one runner gives to another at once. */
+  /** The minimum and maximum number of states in one transfer between runners. */
   readonly gift: readonly [fewest: number, most: number]
-  /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
+  /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
   readonly rest: number
-  /** The states that a runner expands before its kernel begins; as many as a search by itself, unless given. */
+  /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */
   readonly kernel?: number
-  /** The states of a probe, and the first states of an audit; see there for the defaults. */
+  /**
+   * The number of states in a probe, and of leading states in an audit. Defaults: see `probe.ts`, `audit-sample.ts`.
+   */
   readonly probe?: number
   readonly audit?: number
 }
 
-/** The states that a runner has found, or was given. */
+/** The unexpanded states that a runner has found or received. */
 class RunnerFrontier extends LevelFrontier {
-  /** Whether the runner has nothing left to expand in this level; and whether no runner has, in any level. */
+  /** `isIdle`: this runner has nothing left to expand in this level. `isClosed`: all runners have stopped exploring. */
   isResting = false
   isClosed = false
-  /** Why this runner wants the search to be suspended, and whether another one wants that. It takes no page then. */
+  /** This runner's reason to suspend the search, and whether any runner has one. Either stops it from taking pages. */
   suspension: Suspension | undefined
   isHeld = false
-  /** The depth at which it asks for that itself: the exploration would drop such states. */
+  /** The depth at which it requests a suspension, because the exploration would drop the states at the depth limit. */
   suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */
@@ -60,7 +62,7 @@ class RunnerFrontier extends LevelFrontier {
   }
 
   /**
-   * Takes so many states out of the next level, for another runner.
+   * Removes the given number of states from the next level, and packs them for another runner.
    *
    * @throws NotPortable
    */
@@ -69,7 +71,7 @@ class RunnerFrontier extends LevelFrontier {
   }
 }
 
-/** One of the searches of a cluster. */
+/** The local search of one process in a cluster. */
 export class Runner implements CheckpointedSearch {
   readonly model: Model<any>
   readonly options: SearchOptions
@@ -115,9 +117,9 @@ export class Runner implements CheckpointedSearch {
   readonly counts = (): Counts => countsOf(this.exploration, this.search.progress())
 
   /**
-   * Explores for a slice at most.
+   * Explores for at most one time slice.
    *
-   * @returns whether it can do no more without the others.
+   * @returns whether it needs an exchange to make progress.
    * @throws a ModelError.
    */
   run(milliseconds: number): boolean {

@@ -28,36 +28,36 @@ import type { Fresh, Lanes } from "./partitioned-set.ts"
 import type { ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, type Runners } from "./runners.ts"
 
-/** What each runner tells all others in each round. */
+/** The status that each runner broadcasts in each round. */
 interface Told extends Progress {
   readonly stopped: Stopped | undefined
   /** Why it wants all to write a checkpoint now. */
   readonly suspension: Suspension | undefined
   readonly isViolated: boolean
-  /** Whether it has a batch to look up. Who has none is done with the level. */
+  /** Whether it has a batch to look up. A runner without one has finished the level. */
   readonly asks: boolean
-  /** Whether its last checkpoint is long ago. */
+  /** Whether its next checkpoint is due. */
   readonly isDue: boolean
-  /** Where names are alike: which lists of them stand for sets. Fingerprints depend on that. */
+  /** Under symmetry reduction: which lists of names are treated as sets. Fingerprints depend on this. */
   readonly areSets: ReadonlyMap<string, boolean> | undefined
 }
 
 const NO_BATCH: Batch = { count: 0, lo: new Int32Array(0), hi: new Int32Array(0), found: new Int32Array(0) }
 
-/** The states that one runner may find: the numbers of those that it is given lie above. */
+/** The maximum number of states that one runner may find. Higher numbers refer to states received from others. */
 const MOST_STATES = FAR - 2 ** 24
 
-/** Milliseconds for which a runner explores before it looks at the world. */
+/** Milliseconds for which a runner explores before it yields to the event loop. */
 const SLICE = 50
 
-/** Whether only the runner that is suspended for this reason leaves. The others wait until it is back. */
+/** Whether this stop reason ends only the local runner. The others then wait for it to return. */
 export const isLeaving = (why: Stopped | undefined): boolean => why === "max-seconds" || why === "interrupted"
 
 /** The rounds of one runner. */
 export class Session {
-  /** What all have told in the last round. */
+  /** The status of each runner in the last round. */
   told: ReadonlyArray<Told> = []
-  /** What was thrown here, and what was asked about then. */
+  /** The first local error, and the state and action instance that were being evaluated. */
   failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
   readonly #runner: Runner
   readonly #runners: Runners
@@ -67,7 +67,7 @@ export class Session {
   #checkpoints = 0
   #due = 0
 
-  /** @param breathe - lets the rest of the process have its turn; its promise is rejected once nobody waits for the search. */
+  /** @param yieldNow - yields to the event loop; rejects once the caller has ended the search. */
   constructor(runner: Runner, runners: Runners, sizes: ClusterSizes, breathe: () => Promise<void>) {
     this.#breathe = breathe
     this.#runner = runner
@@ -75,7 +75,9 @@ export class Session {
     this.#sizes = sizes
   }
 
-  /** Does something that may go wrong with this runner alone. Then its search is over, which the others hear in the next round. */
+  /**
+   * Runs work that may fail on this runner only. A failure stops its search; the others learn of it in the next round.
+   */
   locally<A>(work: () => A): A | undefined {
     const { exploration, search } = this.#runner
     try {
@@ -93,19 +95,19 @@ export class Session {
     }
   }
 
-  /** Explores until the others are needed. */
+  /** Explores until an exchange is needed. */
   async #explore(): Promise<void> {
     while (this.locally(() => this.#runner.run(SLICE)) === false) await this.#breathe()
   }
 
-  /** Looks at the initial states. */
+  /** Visits the initial states. Only runner 0 counts them as generated. */
   async begin(): Promise<void> {
     await this.#explore()
     this.#runner.set.isBeginning = false
     if (this.#runners.self > 0) this.#runner.exploration.counts.generated = 0
   }
 
-  /** Takes what is in a checkpoint in the place of the initial states. The owners are told once more of all states that this runner has found. */
+  /** Loads a checkpoint in place of the initial states, and resends all its fingerprints to their owners. */
   async resume(part: Part): Promise<void> {
     const { exploration, frontier, set, traces } = this.#runner
     const writer = set.writer as CheckpointWriter
@@ -138,7 +140,7 @@ export class Session {
     return result
   }
 
-  /** Paths cross runners, so all put the sample together. Each then audits its own model against all of it. */
+  /** Paths cross runners, so they build the sample jointly. Each then audits its own model against the whole sample. */
   async #audit(writer: CheckpointWriter, firstUses: ReadonlyArray<number>): Promise<void> {
     const { model, options } = this.#runner
     const { exchange, names, self } = this.#runners
@@ -177,8 +179,8 @@ export class Session {
   /**
    * Explores level by level.
    *
-   * @param name - what all runners call this session.
-   * @returns why it has ended before all was explored, if it has.
+   * @param name - the session's name, which all runners share.
+   * @returns the stop reason, if the exploration is incomplete.
    */
   async explore(name: string, maxStates: number): Promise<Stopped | undefined> {
     const { exploration, frontier, search, set, traces } = this.#runner
@@ -215,12 +217,14 @@ export class Session {
     }
   }
 
-  /** Why a runner has said that it cannot go on. */
+  /** The first stop reason that any runner reported in the last round. */
   get #stopped(): Stopped | undefined {
     return this.told.find(({ stopped }) => stopped !== undefined)?.stopped
   }
 
-  /** Looks a batch up, if there is one. Says whether any runner had one, and all can go on. */
+  /**
+   * Runs a round that looks up `batch`, if given. Returns whether some runner had a batch and no runner has stopped.
+   */
   async #round(batch: Batch | undefined): Promise<boolean> {
     const { exploration: { checks, names }, frontier, search, set } = this.#runner
     const own: Told = {
@@ -237,7 +241,8 @@ export class Session {
     if (this.#stopped !== undefined) return false
     this.locally(() => this.#learnSets())
     if (!this.told.some(({ asks }) => asks)) return false
-    // Of two that find a state in the same round it stays with the first, so they take turns at being that.
+    // If two runners find a state in the same round, the one served first keeps it. Rotate the order to spread the
+    // load.
     const first = this.#rounds++ % asked.length
     const answers = asked.map((): Fresh => undefined)
     for (const turn of asked.keys()) {
@@ -260,7 +265,7 @@ export class Session {
     }
   }
 
-  /** Moves states of the next level to those who have few. */
+  /** Moves states of the next level to underloaded runners. */
   async #balance(): Promise<void> {
     const { frontier, search, traces } = this.#runner
     const { names, self } = this.#runners
@@ -283,7 +288,7 @@ export class Session {
   }
 
   #writeCheckpoint(writer: CheckpointWriter, session: string, isMidLevel = false): void {
-    // One that has failed may have lost states. Without its checkpoint, those of the others count for nothing.
+    // A failed runner may have lost states. By writing no part, it invalidates the others' parts of this checkpoint.
     if (this.#runner.search.stopped !== undefined) return
     const began = performance.now()
     this.locally(() =>
@@ -292,7 +297,7 @@ export class Session {
     this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - began)
   }
 
-  /** Ways from an initial state on: each runner is asked for the parts that it knows. */
+  /** Extends each path back to an initial state, by requesting the missing segments from the runners that hold them. */
   async whole(paths: ReadonlyArray<PortableTrace>): Promise<ReadonlyArray<PortableTrace>> {
     const { exploration, traces } = this.#runner
     const { exchange, names } = this.#runners

@@ -146,7 +146,7 @@ export class CaseAnalysis {
   }
 
   /**
-   * Calls `ask` with a packed state of the current case, and with its successor if `writes` is given.
+   * Calls `evaluate` with a packed state of the current case, and with its successor if `writes` is given.
    *
    * @throws a ModelError.
    */
@@ -175,7 +175,7 @@ export class CaseAnalysis {
     }
   }
 
-  /** Teaches a question's tree one path that extends the current case. */
+  /** Adds to a memoised call's tree one path that extends the current case. */
   learn(question: Question, writes?: Written): void {
     const { questions } = this.#transitions
     this.call(

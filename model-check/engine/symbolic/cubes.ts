@@ -54,7 +54,7 @@ export class Cubes {
     return instances.reduce((sum, { question }) => sum + this.#versionOf(question), layout.fieldCount)
   }
 
-  /** The learned paths of a question about states. */
+  /** The learned paths of a memoised function of one state. */
   paths(question: Question): ReadonlyArray<Path> {
     return this.#convert(question).paths
   }

@@ -167,7 +167,7 @@ export class Examiner {
     return this.predicates.ends.filter(({ property }) => this.isOpen(property))
   }
 
-  /** Evaluates a deadlock property on the states that have no way out. */
+  /** Evaluates a deadlock property on the states that have no outgoing step. */
   *end(stuck: number, predicate: EndPredicate): Task {
     yield* this.#run(stuck, [this.#stateCheck(predicate)])
   }
@@ -254,7 +254,7 @@ export class Examiner {
     if (!isLast) this.postponed.add(property)
   }
 
-  /** A check that depends on the trees of these questions, on behalf of a property if one is given. */
+  /** A check that depends on the trees of these memoised calls, on behalf of a property if one is given. */
   #check(questions: ReadonlyArray<Question>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.questions
     const fields = new Set<number>()
@@ -282,9 +282,9 @@ export class Examiner {
   }
 
   /**
-   * The answer to a question about states in the current case; -1 if its property was abandoned.
+   * The result of a memoised state function in the current case; -1 if its property was abandoned.
    *
-   * @throws {@link TreeAbandoned} if the question belongs to no property.
+   * @throws {@link TreeAbandoned} if the function belongs to no property.
    */
   #answer(question: Question, property?: string): number {
     for (;;) {
@@ -312,7 +312,7 @@ export class Examiner {
     })
   }
 
-  /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` refuses a call. */
+  /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
   #answerStep({ property, question }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
       if (question.direct) {

@@ -31,7 +31,7 @@ const predecessors = (state: State, cube: Cube, fields: number): State | undefin
   return pattern
 }
 
-/** The layers that a search has left behind. The states being examined are one step beyond the last. */
+/** The completed layers of a search. The states being examined are one step beyond the last. */
 export class Layers {
   /** Per depth, from the initial states: the states that were expanded. */
   readonly expanded: Array<number> = []

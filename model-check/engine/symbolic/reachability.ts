@@ -62,7 +62,10 @@ export class Reachability {
   readonly examiner: Examiner
   readonly evidence = new Map<string, Evidence>()
   readonly totals = new Totals()
-  /** The properties that nothing in the whole state space decides. Their verdicts stand if a limit comes later. */
+  /**
+   * The properties with no counterexample or witness in the whole state space. A later limit leaves their verdicts
+   * valid.
+   */
   readonly cleared = new Set<string>()
 
   readonly #model: Model<any>
@@ -147,7 +150,7 @@ export class Reachability {
     }
   }
 
-  /** Stops evaluating the properties that were examined on all that is explored, without a finding. */
+  /** Stops evaluating the properties that were examined on all explored states without a finding. */
   #clear(isExamined: (property: Property) => boolean): void {
     const { examiner, totals: { outside, stopped } } = this
     for (const [name, property] of Object.entries(this.#model.properties)) {
@@ -158,7 +161,7 @@ export class Reachability {
     }
   }
 
-  /** Examines the postponed properties on all that is explored. Returns false if there are none. */
+  /** Examines the postponed properties on all explored states. Returns false if there are none. */
   *#retry(): Task<boolean> {
     if (!this.examiner.retry()) return false
     this.#isInLayer = false
@@ -196,7 +199,7 @@ export class Reachability {
       this.examiner.findings.keys().some((name) => this.#model.properties[name].sought === "counterexample")
   }
 
-  /** Orders all fields anew, which invalidates all sets. */
+  /** Recomputes the order of all fields, which invalidates all sets. */
   #reorder(): void {
     this.#reached = EMPTY
     this.examiner.forgetSets()

@@ -161,7 +161,7 @@ export class SymbolicSearch implements Search {
     return this.#reachability.evidence.get(property)?.faults ?? NONE
   }
 
-  /** It holds only memory. */
+  /** There is nothing to release but memory. */
   end(): void {}
 
   *#explore(): Task {

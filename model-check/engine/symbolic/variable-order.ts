@@ -19,8 +19,8 @@ interface Edge {
 }
 
 /**
- * The order by process has each local state above the observed fields that it determines. That is worth more than lowering
- * the steps by less than this fraction.
+ * The minimum relative gain for which the order by process is reversed. That order has each local state above the
+ * observed fields that it determines, which outweighs a smaller gain.
  */
 const WORTH_REVERSING = 0.15
 

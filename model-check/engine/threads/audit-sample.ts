@@ -2,7 +2,7 @@
  * The sample of a checkpoint's states that `audit.ts` explores again. It includes the ancestors of its states, so it is
  * a subtree of the search tree.
  *
- * A state's *id* is its number, plus `FAR` times the runner that found it.
+ * A state's *id* is its number, plus `REMOTE_BASE` times the runner that found it.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { nameOf } from "./portable-trace.ts"
 /** A stored state, and the name of the instance that first led to it. The parent of an initial state is -1. */
 export type SampledState = readonly [lo: number, hi: number, parent: number, step: string]
 
-/** What one search contributes to an audit. */
+/** One search's contribution to an audit. */
 export interface AuditSample {
   readonly states: ReadonlyMap<number, SampledState>
   /** The decided properties, each with the state that decides it, or whose step does. */

@@ -2,9 +2,9 @@
  * The audit of a checkpoint: does the model still behave as it did when the checkpoint was written? Source text cannot
  * show that: a function may depend on the environment, on a file, or on a package that has changed.
  *
- * The audit explores a sample of the stored states again, and compares all that the checkpoint says of them: their paths,
- * successors and decided properties here, and their labels in `stored-labels.ts`. If the sample has all states, the
- * counts are compared too, and a resumed search reports what a fresh one would.
+ * The audit explores a sample of the stored states again, and compares everything that the checkpoint stores about
+ * them: their paths, successors and decided properties here, and their labels in `stored-labels.ts`. If the sample has
+ * all states, the counts are compared too, and a resumed search reports what a fresh one would.
  *
  * @module
  */

@@ -46,7 +46,7 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     const { objectId } = post("Runtime.evaluate", { expression: HANDLE }).result
     const { internalProperties = [] } = post("Runtime.getProperties", { objectId, ownProperties: true })
     const location = internalProperties.find(({ name }: { name: string }) => name === "[[FunctionLocation]]")
-    // A native or bound function has none.
+    // A native or bound function has no source location.
     if (location === undefined) return false
     const { scriptId } = location.value.value as { readonly scriptId: string }
     if (!scripts.has(scriptId)) {

@@ -76,7 +76,7 @@ class Distance {
     }
   }
 
-  /** The distance, or any number above `most` if it is greater. */
+  /** The distance, or any number above `limit` if it is greater. */
   between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, most: number): number {
     let distance = 0
     for (let at = 0; at < this.#top.length && distance <= most; at++) {
@@ -175,7 +175,9 @@ export class CanonicalPaths {
     }
   }
 
-  /** The number here of an instance of a thread. It exists once a state in which it is enabled has been rebuilt. */
+  /**
+   * Translates a thread's instance number to the local one, which exists once a state that enables it has been rebuilt.
+   */
   #instanceOf(thread: number, there: number): number {
     const known = this.#instances[thread] as Int32Array
     if (thread === 0) return there

@@ -37,7 +37,7 @@ export const safetyFolderIn = (folder: string): string => node().join(folder, "s
 
 const UNFINISHED = "search.json.unfinished"
 
-/** What an unused folder may contain. A fresh volume has `lost+found`. */
+/** The entries that an unused folder may contain. A fresh volume has `lost+found`. */
 const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 
 /** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
@@ -48,7 +48,7 @@ export interface OpenFolder {
   readonly upgrade: () => void
 }
 
-/** What is searched in a folder; nothing where that has no checkpoint. */
+/** The search identity stored in a folder; `undefined` if it has no `search.json`. */
 export const searchedIn = (folder: string): Searched | undefined => descriptionIn(folder)?.search
 
 const descriptionIn = (folder: string): { readonly format: number; readonly search: Searched } | undefined =>
@@ -82,7 +82,10 @@ const isRunning = (pid: number): boolean => {
   }
 }
 
-/** Keeps other processes out, which would remove the checkpoints of this one. The lock of one that has ended, or of which nothing can be known here, is taken over. */
+/**
+ * Locks out other processes, which would delete this one's checkpoints. A lock is taken over if its process has exited,
+ * or is on another host and so cannot be checked.
+ */
 const lock = (folder: string): void => {
   const { fs, hostname, join } = node()
   const [path, own] = [join(folder, "lock"), { host: hostname(), pid: globalThis.process.pid }]
@@ -96,13 +99,13 @@ const lock = (folder: string): void => {
   fs.writeFileSync(path, JSON.stringify(own), { mode: PRIVATE_FILE })
 }
 
-/** Lets other processes in. */
+/** Unlocks the folder. */
 export const release = (folder: string): void => {
   const { fs, join } = node()
   try {
     fs.rmSync(join(folder, "lock"))
   } catch {
-    // A lock that stays is taken over once this process has ended.
+    // A leftover lock is taken over once this process has exited.
   }
 }
 
@@ -116,9 +119,10 @@ const writeDescription = (folder: string, search: Searched, format: number): voi
 /**
  * Locks a folder for a search, and creates it and its parents if necessary.
  *
- * @returns a function that brings `search.json` to the current format. Call it once the checkpoint has passed its audit,
- *   and before writing another: a rejected model must leave the folder usable.
- * @throws CheckpointFailed where it cannot be written, is in use, or is of another search: that names what is different.
+ * @returns a function that brings `search.json` to the current format. Call it once the checkpoint has passed its
+ * audit, and before writing another: a rejected model must leave the folder usable.
+ * @throws CheckpointFailed if the folder is unwritable, is in use, or belongs to another search; the error then names
+ * the difference.
  */
 export const takeFolder = (folder: string, search: Searched, format = FORMAT): () => void => {
   const stored = descriptionIn(folder)
@@ -159,9 +163,9 @@ export const hadAnyCheckpoint = (folder: string): boolean =>
   working({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
 
 /**
- * Makes the place where this process writes.
+ * Creates the `run-N` folder of this process.
  *
- * @param from - the checkpoint from which it goes on: those of other processes are removed.
+ * @param from - the checkpoint from which it resumes. All other runs are deleted.
  */
 export const placeIn = (folder: string, from: Part | undefined): Place =>
   working({ folder }, () => {
@@ -173,7 +177,7 @@ export const placeIn = (folder: string, from: Part | undefined): Place =>
     return place
   })
 
-/** Takes a folder, to go on from its last checkpoint: see {@link takeFolder}. */
+/** Locks a folder and opens its latest checkpoint; see {@link takeFolder}. */
 export const openFolder = (folder: string, search: Searched, format = FORMAT): OpenFolder => {
   const upgrade = takeFolder(folder, search, format)
   const parts = working({ folder }, () => runsIn(folder).values().map((run) => lastOf({ folder, run })).find(Boolean))

@@ -19,7 +19,7 @@ import { nameOf } from "./portable-trace.ts"
 import { knownIn, NotPortable, portable } from "./portable.ts"
 import { pack, type StateTransfer } from "./state-transfer.ts"
 
-/** Said where a class cannot be written: nothing but itself says how to make its instances. */
+/** The error text for a class without a Schema, whose instances could not be reconstructed. */
 const WITHOUT_SCHEMA = "cannot store class instances that are not described by a Schema of the model's variables"
 
 /** The search whose checkpoints are written. */
@@ -30,7 +30,7 @@ export interface CheckpointedSearch {
   readonly counts: () => Counts
 }
 
-/** Which checkpoint it is. */
+/** The header fields that identify a checkpoint. */
 export type CheckpointId = Pick<PartHeader, "helpers" | "liveness" | "number" | "session"> & {
   /** Whether other states of the current level may have been expanded, by any thread. */
   readonly isMidLevel?: boolean
@@ -41,7 +41,7 @@ export class CheckpointWriter {
   readonly #thread: number
   readonly folder: string
   readonly #journal: Journal
-  /** The fingerprints of the states that are not written yet: there are so many, after those that are. */
+  /** The buffered fingerprints. They belong to the `#buffered` states that follow the first `#written`. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
   #noted = 0
   #written = 0
@@ -52,7 +52,7 @@ export class CheckpointWriter {
     this.#journal = new Journal(place, thread)
   }
 
-  /** Notes the new states of a batch that was looked up. */
+  /** Buffers the new states of a batch that was looked up. */
   note(batch: Batch): void {
     const { count, found, hi, lo } = batch
     if (2 * (this.#noted + count) > this.#lanes.length) {
@@ -68,7 +68,7 @@ export class CheckpointWriter {
   }
 
   /**
-   * Writes the noted states if there are many. The trace store must have all of them.
+   * Writes the buffered states once they fill a batch. The trace store must have all of them.
    *
    * @throws CheckpointFailed
    */
@@ -90,7 +90,7 @@ export class CheckpointWriter {
     }
   }
 
-  /** Writes the states that were noted. */
+  /** Appends the buffered states to the journal. */
   flush(traces: FarTraces): void {
     const records = new Int32Array(RECORD * this.#noted)
     for (let index = 0; index < this.#noted; index++) {
@@ -154,7 +154,7 @@ export class CheckpointWriter {
     )
   }
 
-  /** Nothing more is written. */
+  /** Closes the journal. */
   close(): void {
     this.#journal.close()
   }

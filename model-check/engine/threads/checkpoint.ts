@@ -13,24 +13,24 @@ import { CheckpointFailed } from "./checkpoint-failed.ts"
 import type { Counts } from "./partial-report.ts"
 import type { StateTransfer } from "./state-transfer.ts"
 
-/** What is written of a state: the lanes of its fingerprint, the state from which it was reached, and the instance. */
+/** The words per stored state: the two fingerprint lanes, the parent state, and the action instance. */
 export const RECORD = 4
-/** The offsets of these four. They are part of the file format. */
+/** The offsets of the words in a record. They are part of the file format. */
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
 /** The error for a checkpoint whose model turns out to differ. */
 export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>
   new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
-/** The same if only its behaviour shows the difference. */
+/** The error for a checkpoint whose model has the same identity but behaves differently. */
 export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>
   ofAnotherSearch(folder, `the model behaves differently now (${how})`)
 
-/** The error for files that are not as they were written. */
+/** The error for corrupt checkpoint files. */
 export const damaged = (folder: string): CheckpointFailed =>
   new CheckpointFailed(folder, "is damaged; delete it to start over")
 
-/** What a search with liveness properties stores besides its labels. The field names are stored. */
+/** The data that a search with liveness properties stores besides its labels. The field names are stored. */
 export interface StoredLiveness {
   /** Identifies the predicates whose answers the labels hold. */
   readonly meaning: string
@@ -42,39 +42,39 @@ export interface StoredLiveness {
   readonly safety?: SafetyResults
 }
 
-/** What a thread knows at the end of a level, besides its states and its frontier. The field names are stored. */
+/** A thread's part of a checkpoint, apart from its states and its frontier. The field names are stored. */
 export interface PartHeader {
   /** The number of the checkpoint. */
   readonly number: number
-  /** The threads that have joined the first one, a bit for each; it is the first one that says so. */
+  /** A bit mask of the worker threads that have joined. Only the header of thread 0 is authoritative. */
   readonly helpers: number
-  /** In a cluster: what tells the checkpoints of runners that have begun together from all others. */
+  /** In a cluster: the name of the session, shared by the checkpoints of runners that started together. */
   readonly session?: string
   /** How many of the frontier's transfers, from the first on, belong to a level that is half expanded. Since format 3. */
   readonly unfinished?: number
-  /** How many states it has found. */
+  /** The number of states that the thread has found. */
   readonly states: number
   readonly counts: Counts
   readonly found: ReadonlyMap<string, Found>
-  /** Per state that came from another thread: that one, and the number there. */
+  /** For each state received from another thread: that thread, and the state's number in it. */
   readonly far: ReadonlyArray<number>
   /** The elements of sets and bags, with their slots. */
   readonly elements: ReadonlyArray<readonly [slot: number, element: unknown]>
   /** The names of the instances, and those of their actions. */
   readonly instances: ReadonlyArray<readonly [name: string, action: string]>
-  /** Where names are alike: which lists of them stand for sets. */
+  /** Under symmetry reduction: which lists of names are treated as sets. */
   readonly areSets: ReadonlyMap<string, boolean>
   /** Since format 4. */
   readonly liveness?: StoredLiveness
 }
 
-/** Where a process writes: in a folder of its own within the one that was given. */
+/** The checkpoint folder, and the `run-N` subfolder to which one process writes. */
 export interface Place {
   readonly folder: string
   readonly run: string
 }
 
-/** Node's own modules, which this one does not import: it is loaded in browsers too. */
+/** Loads Node's modules lazily, because browsers load this module too. */
 export const node = () => {
   const { process } = globalThis
   return {
@@ -88,7 +88,7 @@ export const node = () => {
   }
 }
 
-/** Works with files. What the operating system refuses is said in its words: no space left on device. */
+/** Runs file operations, and turns system errors, such as "no space left on device", into {@link CheckpointFailed}. */
 export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A => {
   try {
     return work()
@@ -99,13 +99,13 @@ export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A 
   }
 }
 
-/** Bytes that are read at once; those of a check sum, and of the length before a value. */
+/** The sizes in bytes of one read, of a checksum, and of a value's length prefix. */
 const [CHUNK, SUM, LENGTH] = [2 ** 22, 4, 8]
 
-/** The sum of bytes that end with the check sum of those before it. */
+/** The CRC-32 residue: the checksum of any data followed by its own checksum. */
 const WHOLE = 0x2144_df1c
 
-/** States may hold anything that the model knows, so only the owner can read files and folders. */
+/** States may contain sensitive data, so only the owner can read the files and folders. */
 export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
 
 /** Makes the entries of a folder durable: until then, a power failure can undo a rename. */
@@ -140,7 +140,7 @@ export const replaceFile = (path: string, unfinished: string, write: (file: Writ
   syncFolder(dirname(path))
 }
 
-/** Some bytes of a file; fewer where it ends. */
+/** Reads a range of a file. The result is shorter if the file ends first. */
 const bytesAt = (descriptor: number, from: number, length: number): Uint8Array<ArrayBuffer> => {
   const bytes = new Uint8Array(length)
   for (let at = 0; at < length;) {
@@ -151,7 +151,7 @@ const bytesAt = (descriptor: number, from: number, length: number): Uint8Array<A
   return bytes
 }
 
-/** A file that is written from its beginning on, and the check sum of that. */
+/** Writes a new file sequentially, and keeps a running checksum. */
 class Written {
   readonly #descriptor: number
   sum = 0
@@ -166,7 +166,7 @@ class Written {
     this.sum = crc32(bytes, this.sum)
   }
 
-  /** Writes a value, after its length. */
+  /** Writes a length-prefixed value. */
   value(value: unknown): void {
     const bytes = node().v8.serialize(value)
     this.write(new Uint8Array(Float64Array.of(bytes.length).buffer))
@@ -178,7 +178,6 @@ class Written {
     return bytesAt(this.#descriptor, from, length)
   }
 
-  /** Waits until the disk has it. */
   sync(): void {
     node().fs.fsyncSync(this.#descriptor)
   }
@@ -188,7 +187,7 @@ class Written {
   }
 }
 
-/** What one thread writes. */
+/** Writes the checkpoint files of one thread. */
 export class Journal {
   readonly #place: Place
   readonly #thread: number
@@ -207,7 +206,7 @@ export class Journal {
     })
   }
 
-  /** Reads a state that was added, also once the journal is closed. */
+  /** Reads a journalled state. This also works after the journal is closed. */
   record(state: number): Int32Array {
     return working(this.#place, () => {
       const file = this.#states ?? new Opened(pathOf(this.#place, this.#thread, "states"))
@@ -219,7 +218,7 @@ export class Journal {
     })
   }
 
-  /** Writes where the thread stands, and the states that wait. */
+  /** Fsyncs the journal, then atomically writes the header, the attachments and the frontier. */
   checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>, attachments: Iterable<Int32Array> = []): void {
     this.add(new Int32Array(0))
     working(this.#place, () => {
@@ -233,7 +232,7 @@ export class Journal {
         file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
       })
     })
-    // All threads have written the one before.
+    // All threads have now written this run's first checkpoint, so earlier runs are obsolete.
     if (this.#thread === 0 && header.number === 2) removeOthers(this.#place.folder, this.#place.run)
   }
 
@@ -246,7 +245,7 @@ export class Journal {
 const pathOf = ({ folder, run }: Place, thread: number, what: number | string): string =>
   node().join(folder, run, `${thread}.${what}`)
 
-/** A file that is read. It stays open, so that it is the same file even if another one is put in its place meanwhile. */
+/** Reads a file through one descriptor, so that a concurrent rename over its path has no effect. */
 class Opened {
   readonly #descriptor: number
   readonly size: number
@@ -257,17 +256,17 @@ class Opened {
     this.size = fs.fstatSync(this.#descriptor).size
   }
 
-  /** Some bytes; fewer where it ends. */
+  /** Reads a range. The result is shorter if the file ends first. */
   at(from: number, length: number): Uint8Array<ArrayBuffer> {
     return bytesAt(this.#descriptor, from, length)
   }
 
-  /** The first bytes, some at a time. */
+  /** The first `length` bytes, in chunks. */
   *bytes(length: number): Generator<Uint8Array<ArrayBuffer>> {
     for (let at = 0; at < length; at += CHUNK) yield this.at(at, Math.min(CHUNK, length - at))
   }
 
-  /** The values, one after the other. */
+  /** The length-prefixed values, in order. */
   *values(): Generator<unknown> {
     for (let at = 0; at < this.size - SUM;) {
       const [length = 0] = new Float64Array(this.at(at, LENGTH).buffer)
@@ -281,7 +280,7 @@ class Opened {
   }
 }
 
-/** What one thread has written at the end of a level. */
+/** One thread's part of a checkpoint, open for reading. */
 export class Part {
   readonly thread: number
   readonly header: PartHeader
@@ -298,11 +297,11 @@ export class Part {
     this.header = header as PartHeader
   }
 
-  /** What is in a file; nothing where it is not there, or not whole. */
+  /** Opens a part; `undefined` if it is missing or its checksum is wrong. */
   static read(place: Place, thread: number, parity: number): Part | undefined {
     const { crc32, fs } = node()
     const path = pathOf(place, thread, parity)
-    // Who removes a checkpoint may be killed before all of it is gone.
+    // A crash during the deletion of a checkpoint may leave only some of its files.
     if (![path, pathOf(place, thread, "states")].every((path) => fs.existsSync(path))) return undefined
     const file = new Opened(path)
     let sum = 0
@@ -313,9 +312,9 @@ export class Part {
   }
 
   /**
-   * The states that were found, some at a time, each as {@link RECORD} numbers.
+   * The journalled states in chunks, each state as {@link RECORD} numbers.
    *
-   * @throws CheckpointFailed in the end, unless they are as they were written.
+   * @throws CheckpointFailed after the last chunk, if the checksum is wrong.
    */
   *states(): Generator<Int32Array> {
     const [, sum] = this.#rest.values()
@@ -332,7 +331,7 @@ export class Part {
     return (this.#rest.values() as Generator<Int32Array>).drop(2).take(this.header.liveness?.attached ?? 0)
   }
 
-  /** The states that waited. */
+  /** The stored frontier. */
   *waiting(): Generator<StateTransfer> {
     yield* (this.#rest.values() as Generator<StateTransfer>).drop(2 + (this.header.liveness?.attached ?? 0))
   }
@@ -343,7 +342,7 @@ export class Part {
   }
 }
 
-/** The last checkpoint of a process that all its threads have written; nothing where there is none. */
+/** The latest checkpoint of a run for which every thread has written its part, if any. */
 export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
   const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
     .toSorted((one, other) => other.header.number - one.header.number)
@@ -372,12 +371,12 @@ export const hadCheckpoint = (place: Place): boolean => {
 
 const RUN = /^run-\d+$/
 
-/** The folders of processes that have searched, the last one first. */
+/** The `run-N` folders, newest first. */
 export const runsIn = (folder: string): ReadonlyArray<string> =>
   node().fs.readdirSync(folder).filter((name) => RUN.test(name))
     .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
 
-/** Removes the folders of all processes but one. */
+/** Deletes all `run-N` folders except `kept`. */
 export const removeOthers = (folder: string, kept: string | undefined): void => {
   const { fs, join } = node()
   for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })

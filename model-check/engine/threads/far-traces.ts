@@ -5,7 +5,7 @@
  */
 import { ChunkedTraceStore } from "../state/trace-store.ts"
 
-/** From here on, numbers of states stand for those that other threads have found. */
+/** State numbers from this value upwards refer to states that other threads found. */
 export const FAR = 2 ** 30
 
 /** A path to a state: the instances that are taken, from an initial state or from one that another thread knows. */
@@ -14,12 +14,12 @@ export interface TraceSegment {
   readonly instances: ReadonlyArray<number>
 }
 
-/** Where the states of one thread come from. */
+/** The parent pointers of one thread's states. */
 export class FarTraces extends ChunkedTraceStore {
-  /** Per state that came from another thread: that one, and the number there. */
+  /** For each state received from another thread: that thread, and the state's number in it. */
   readonly origins: Array<number> = []
 
-  /** The number by which a state of another thread is known here. */
+  /** Allocates a local number for a state of another thread. */
   far(thread: number, state: number): number {
     return FAR + this.origins.push(thread, state) / 2 - 1
   }
@@ -40,14 +40,14 @@ export class FarTraces extends ChunkedTraceStore {
     }
   }
 
-  /** Enters a path from an initial state that is known whole, and gives the number of the state to which it leads. */
+  /** Appends a complete path from an initial state, and returns the number of its last state. */
   enter(initial: number, instances: ReadonlyArray<number>): number {
     this.push(-1, initial)
     for (const instance of instances) this.push(this.count - 1, instance)
     return this.count - 1
   }
 
-  /** While threads search, nobody is asked for the beginning of a path. */
+  /** A path that starts in another thread is returned as empty: threads are not queried during the search. */
   override path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {
     const { instances, start } = this.segment(state)
     return "initial" in start ? { initial: start.initial, instances } : { initial: 0, instances: [] }

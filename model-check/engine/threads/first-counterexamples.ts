@@ -9,13 +9,13 @@ import type { Faults } from "../explore/minimal-faults.ts"
 import { LimitReached } from "../memory.ts"
 import type { Report, Stopped } from "../report.ts"
 
-/** Looks with one thread for what several have found. Whatever ends that takes nothing from what they have. */
+/** Repeats the threads' findings on one thread. If it is stopped early, their counterexamples are reported instead. */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
   /** Creates the search; absent once it has, or has been stopped. */
   #preparing: Iterator<undefined, ExplicitSearch | undefined> | undefined
   #search: ExplicitSearch | undefined
-  /** Whether it has them all. */
+  /** Whether all counterexamples have been found. */
   #isDone = false
 
   /** @param preparing - returns a new search of these properties, or none if that would take too long. */
@@ -33,7 +33,7 @@ export class FirstCounterexamples {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
-    // For which arguments a state violates a property is known when the search has gone on from it.
+    // The arguments for which a state violates a property are known only once the search has advanced past that state.
     const before = hasAll() ? search.progress().generated : Infinity
     const isOver = search.run(milliseconds)
     this.#isDone = isOver ? hasAll() : search.progress().generated > before
@@ -59,7 +59,7 @@ export class FirstCounterexamples {
     this.#search?.stop(why)
   }
 
-  /** The report of the threads, with these counterexamples in the place of theirs. */
+  /** The threads' report, with their counterexamples replaced by the deterministic ones. */
   enteredIn(report: Report): Report {
     if (!this.#isDone) {
       const remark =
@@ -75,7 +75,7 @@ export class FirstCounterexamples {
     }
   }
 
-  /** As {@link ExplicitSearch.faults}; nothing where the counterexample is none of these. */
+  /** As {@link ExplicitSearch.faults}; `undefined` if the property's counterexample was not replaced. */
   faults(property: string): Faults | undefined {
     return this.#isDone && this.#properties.includes(property) ? this.#search?.faults(property) : undefined
   }

@@ -1,5 +1,5 @@
 /**
- * The identity of a search: what it depends on, as named texts. Threads and runners compare theirs with each other, and
+ * The identity of a search: its inputs, as named strings. Threads and runners compare theirs with each other, and
  * a resumed search with that of its checkpoint.
  *
  * No text shows what a function closes over, so `probe.ts` and `audit.ts` compare behaviour too.
@@ -16,11 +16,11 @@ import { slotEncoder } from "../state/interner.ts"
 import { builtInAmong } from "./built-in.ts"
 import { livenessFunctions, livenessTexts } from "./liveness-identity.ts"
 
-/** What a search is, by the names of what it depends on: whether any of that is different now is seen by comparing texts. A text that begins so is a digest. */
+/** The inputs of a search by name, as strings that can be compared. A string that starts with `#` is a digest. */
 export type Searched = { readonly [name: string]: string }
 const DIGEST = "#"
 
-/** How it is said that something is different. */
+/** The phrases that describe a difference between two identities. */
 export interface Wording {
   readonly added: string
   readonly removed: string
@@ -35,7 +35,7 @@ const IN_TIME: Wording = {
   both: (before, after) => `changed from ${before} to ${after}`,
 }
 
-/** What is different, in words; nothing if nothing is. */
+/** Describes the first difference between two identities; `undefined` if they are equal. */
 export const difference = (then: Searched, now: Searched, words = IN_TIME): string | undefined => {
   const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
   if (name === undefined) {
@@ -49,7 +49,7 @@ export const difference = (then: Searched, now: Searched, words = IN_TIME): stri
   return `${name} ${after.startsWith(DIGEST) ? words.changed : words.both(before, after)}`
 }
 
-/** A short text for a long one: another one has another. */
+/** A 64-bit hash of a text, in hexadecimal. */
 export const digest = (text: string): string =>
   DIGEST + key(0, [], text).map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("")
 
@@ -89,7 +89,7 @@ const innerFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Func
   }),
 ]
 
-/** The version of this package; empty where there are no files. */
+/** The version of this package; empty if its `package.json` cannot be located. */
 const version = (): string => {
   const { process } = globalThis
   // Bun does not have this function.
@@ -102,7 +102,7 @@ const version = (): string => {
 const NOT_GIVEN = "not given"
 const [KEEP_GOING, SEED, SYMMETRY] = ["the option keepGoing", "the seed", "the option symmetry"] as const
 
-/** The options of a search, from what it depends on. */
+/** Recovers the options of a search from its identity. */
 export const optionsIn = (search: Searched): Pick<SearchOptions, "keepGoing" | "seed" | "symmetry"> => ({
   keepGoing: search[KEEP_GOING] === "true",
   seed: Number(search[SEED]),
@@ -146,9 +146,9 @@ const identity = (
 }
 
 /**
- * The identity that threads and runners compare. Limits are no part of it.
+ * The identity that threads and runners compare. It excludes limits.
  *
- * @param given - what else the search depends on.
+ * @param given - further inputs of the search.
  */
 export const identityOf = (model: Model<any>, options: SearchOptions, given: Searched = {}): Searched => ({
   [VERSION]: version(),

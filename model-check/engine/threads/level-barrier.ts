@@ -12,25 +12,27 @@ import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
 import { type Suspension, SUSPENSIONS } from "./suspension.ts"
 
-/** How a thread stands; from 1 on, it rests in the level of that number. Who has not come yet is left alone, like one that is busy. */
+/** The status of a thread. A positive value means idle in that level. A thread that has not arrived counts as busy. */
 const [BUSY, CLAIMED, FED, WAITS] = [0, -1, -2, -3] as const
 
-/** Milliseconds after which one that rests looks at the world. */
+/** Milliseconds after which a blocked thread wakes to check for limits and cancellation. */
 const LOOK_EVERY = 20
 
-/** One thread at the barrier. */
+/** One thread's handle on the barrier. */
 export class LevelBarrier {
   readonly #words: Int32Array<SharedArrayBuffer>
   readonly #alone: number
-  /** In a level of fewer states there is nothing to give away, and all would only wait for each other. */
+  /**
+   * The minimum level width for admitting workers. A narrower level has no work to share, and would only add waiting.
+   */
   readonly #narrow: number
   readonly #hasCheckpoints: boolean
-  /** The word that says how this thread stands. */
+  /** The index of this thread's status word. */
   readonly #own: number
   #level = 1
   #isResting = false
 
-  /** @param thread - its number; that of the one which begins is 0. */
+  /** @param thread - the thread's number; the main thread is 0. */
   constructor({ place, sizes: { alone, gift, page }, words }: SharedMemory, thread: number) {
     this.#hasCheckpoints = place !== undefined
     this.#words = words
@@ -44,13 +46,13 @@ export class LevelBarrier {
     return ENDINGS[Atomics.load(this.#words, Word.over)] as Ending
   }
 
-  /** Ends the search. Who does so first says why. */
+  /** Ends the search. The first reason wins. */
   end(why: Ending): void {
     Atomics.compareExchange(this.#words, Word.over, 0, ENDINGS.indexOf(why))
     for (let at = Word.threads; at < this.#words.length; at++) Atomics.notify(this.#words, at)
   }
 
-  /** Asks all threads to rest before their next page. The first reason counts. */
+  /** Asks all threads to go idle before their next page. The first reason wins. */
   suspend(why: Suspension): void {
     Atomics.compareExchange(this.#words, Word.suspension, 0, 1 + SUSPENSIONS.indexOf(why))
   }
@@ -61,7 +63,10 @@ export class LevelBarrier {
     return word === 0 ? undefined : SUSPENSIONS[word - 1]
   }
 
-  /** Comes late, and waits until a level is over, or the search; says whether it is to help. */
+  /**
+   * Blocks a new worker until it is admitted at the end of a level, or the search ends. Returns whether it was
+   * admitted.
+   */
   come(): boolean {
     Atomics.store(this.#words, this.#own, WAITS)
     Atomics.notify(this.#words, this.#own)
@@ -72,57 +77,57 @@ export class LevelBarrier {
     return Atomics.load(this.#words, this.#own) === BUSY
   }
 
-  /** Whether this thread has yet to hear what there is to do. The others may be in the next level already. */
+  /** Whether this thread has yet to see its wake-up. The others may already be in the next level. */
   get isResting(): boolean {
     return this.#isResting
   }
 
-  /** Whether a thread was let in. */
+  /** Whether a worker was admitted. */
   hasHelped(thread: number): boolean {
     return (Atomics.load(this.#words, Word.helpers) & (1 << thread)) !== 0
   }
 
-  /** How many threads have come and wait. */
+  /** The number of workers that are waiting for admission. */
   get waiting(): number {
     return this.#words.subarray(Word.threads).filter((_, at) => Atomics.load(this.#words, Word.threads + at) === WAITS)
       .length
   }
 
-  /** Lets others go on for a moment. */
+  /** Sleeps for a millisecond, so that other threads can run. */
   pause(): void {
     Atomics.wait(this.#words, Word.over, Atomics.load(this.#words, Word.over), 1)
   }
 
-  /** Claims a thread that rests in this level, so that nobody else feeds it; -1 if there is none. It must be {@link feed | fed}. */
+  /** Reserves a thread that is idle in this level, or returns -1. The caller must then {@link feed} it. */
   claim(): number {
     const words = this.#words
     if (Atomics.load(words, Word.resting) <= 0) return -1
     for (let at = Word.threads; at < words.length; at++) {
       if (Atomics.compareExchange(words, at, this.#level, CLAIMED) !== this.#level) continue
-      // It is no longer among those who rest before it can be back there.
+      // Decrement the idle count before waking the thread, which could otherwise go idle again and be counted twice.
       Atomics.sub(words, Word.resting, 1)
       return at - Word.threads
     }
     return -1
   }
 
-  /** Wakes one that was claimed: it has its transfer. */
+  /** Wakes a claimed thread, once its transfer is in place. */
   feed(thread: number): void {
     Atomics.store(this.#words, Word.threads + thread, FED)
     Atomics.notify(this.#words, Word.threads + thread)
   }
 
   /**
-   * Has nothing left to expand in this level, and waits.
+   * Goes idle, because this thread has nothing left to expand in this level.
    *
    * @param isViolated - whether this thread has found a counterexample that ends the search.
-   * @returns what there is to do: expand what it was given, or the next level, or nothing more.
-   * @throws Paused now and then; it still rests, and is to say so again.
+   * @returns `fed` if it has received states, `next` if the next level has started, or `over`.
+   * @throws Paused periodically. The thread stays idle, and must call this again.
    */
   rest(isViolated: boolean): "fed" | "next" | "over" {
     const words = this.#words
     if (!this.#isResting) {
-      // What all must know when the level is over comes first.
+      // Publish the violation before going idle, so that the thread that ends the level sees it.
       if (isViolated) Atomics.store(words, Word.violated, 1)
       Atomics.store(words, this.#own, this.#level)
       this.#isResting = true
@@ -136,13 +141,13 @@ export class LevelBarrier {
         this.#level = Atomics.load(words, Word.level)
         return stands === FED ? "fed" : this.ending === "" ? "next" : "over"
       }
-      // Somebody may have ended the search at any time.
+      // Any thread may end the search at any time.
       if (this.ending !== "") return "over"
       if (Atomics.wait(words, this.#own, stands, LOOK_EVERY) === "timed-out") throw new Paused()
     }
   }
 
-  /** All others stand still: decides for all, and wakes them. */
+  /** Run by the last thread to go idle: decides whether the search continues, and wakes the others. */
   #conclude(): void {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
@@ -154,7 +159,7 @@ export class LevelBarrier {
     else if (this.#hasCheckpoints && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
       Atomics.add(words, Word.checkpoint, 1)
     }
-    // Who waits when all is over may have left already.
+    // Admit no worker once the search has ended, because it may already have stopped waiting.
     const letsIn = distinct >= this.#alone && width >= this.#narrow && this.ending === ""
     Atomics.store(words, Word.before, distinct)
     Atomics.store(words, Word.resting, 0)

@@ -9,14 +9,14 @@ import { type Frontier, type Page, PagedFrontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { type Numbered, type See, type StateTransfer, unpack } from "./state-transfer.ts"
 
-/** States of this level, and of the next one. Who takes from it knows when a level is over. */
+/** The states of the current level and of the next one. A subclass's `take` decides when a level ends. */
 export abstract class LevelFrontier implements Frontier {
   protected readonly layout: Layout
   protected now: PagedFrontier
   protected next: PagedFrontier
   readonly #see: See
 
-  /** @param room - the states on a page. */
+  /** @param room - the number of states per page. */
   constructor(layout: Layout, room: number, see: See) {
     this.layout = layout
     this.#see = see
@@ -46,7 +46,7 @@ export abstract class LevelFrontier implements Frontier {
 
   abstract take(): boolean
 
-  /** Begins the next level. */
+  /** Starts the next level. */
   turn(): void {
     this.now.current.count = 0
     ;[this.now, this.next] = [this.next, this.now]
@@ -60,7 +60,7 @@ export abstract class LevelFrontier implements Frontier {
     return this.next.waiting
   }
 
-  /** The least depth of the states that wait; infinite if there are none. */
+  /** The minimum depth of the unexpanded states; infinite if there are none. */
   get depth(): number {
     return (this.now.size > 0 ? this.now : this.next).waiting[0]?.words[DEPTH] ?? Infinity
   }
@@ -75,7 +75,7 @@ export abstract class LevelFrontier implements Frontier {
     this.next.remove(this.next.waiting.length)
   }
 
-  /** Adds states to a level, by the numbers that they have here. */
+  /** Adds transferred states to a level, under their local numbers. */
   refill(transfer: StateTransfer, numbered: Numbered, level: "now" | "next" = "next"): void {
     this.unpack(transfer, this[level], numbered)
   }

@@ -1,6 +1,6 @@
 /**
- * What only liveness verdicts depend on, as a part of the identity of a search (`identity.ts`). A model without a
- * liveness property has none of it, so its checkpoints stay valid when its fairness changes.
+ * The part of a search's identity (`identity.ts`) on which only liveness verdicts depend. It is empty for a model
+ * without liveness properties, whose checkpoints therefore stay valid when its fairness changes.
  *
  * @module
  */

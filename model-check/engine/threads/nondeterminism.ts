@@ -11,7 +11,7 @@ const FRAMES = 30
 
 const EFFECT = /[/\\]node_modules[/\\]effect[/\\]/
 
-/** The user's place from which a source is being read. Effect reads clocks for spans, and draws hash codes. */
+/** The location in user code of the current read. Effect's own reads, for spans and hash codes, are ignored. */
 const userPlace = (): string | undefined => {
   const { getCallSites } = globalThis.process.getBuiltinModule("node:util")
   const frames = getCallSites(FRAMES).filter(({ scriptName }) => scriptName !== "" && scriptName !== import.meta.url)

@@ -32,7 +32,7 @@ import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } f
 import { isSuspension } from "./suspension.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
 
-/** What keeps a search from being done by several threads, or by one process after the other: each knows a part of the states. Nothing if it can be. */
+/** Why a search cannot be split across threads, runners or checkpointed runs; `undefined` if it can. */
 export const onlyAlone = (
   model: Model<any>,
   { exact = false, search = "bfs" }: { readonly exact?: boolean; readonly search?: string },
@@ -47,9 +47,9 @@ export const onlyAlone = (
   return endless === undefined ? undefined : `${endless} needs the whole state graph`
 }
 
-/** Who helps a search, and where it is kept. */
+/** The worker threads and the checkpoint folder of a search. */
 export interface Help {
-  /** None, where one thread is to search alone. */
+  /** The pool is empty for a single-threaded search. */
   readonly threads: Threads
   /** How many threads may run now, including this one. Default: all. */
   readonly available?: (() => number) | undefined
@@ -67,22 +67,21 @@ export class ParallelSearch implements Search {
   readonly #options: SearchOptions
   readonly #help: Help
   readonly #shared: SharedMemory
-  /** The thread that begins. */
   readonly #main: SearchThread
-  /** The task of the other threads, once one has been asked to help, and how many have been. */
+  /** The workers' task, created when the first one is recruited, and the number recruited so far. */
   #task: Task | undefined
   #asked = 0
-  /** What the others have found out, when all is over. */
+  /** The workers' results, by thread, once the search has ended. */
   readonly #partials = new Map<number, PartialReport | undefined>()
-  /** Does everything again where a thread comes upon an error: alone, it comes upon the same one each time. */
+  /** After an error in any thread, this repeats the search on one thread, so that the error is deterministic. */
   #alone: ExplicitSearch | undefined
-  /** The counterexamples that one thread finds, where several have found others. */
+  /** Replaces the threads' counterexamples with deterministic ones. */
   #first: FirstCounterexamples | undefined
-  /** Why the search can no longer be kept. What it has found is entered first. */
+  /** A checkpoint error, which is thrown only after the results have been merged. */
   #failed: CheckpointFailed | undefined
-  /** Why nobody has helped, if that should not be. */
+  /** The error that prevented the workers from joining, if any. */
   #refusal: string | undefined
-  /** The most bytes that finding the canonical paths has taken. */
+  /** The peak memory of the search for canonical paths, in bytes. */
   #pathBytes = 0
   #isOver = false
   #seconds = 0
@@ -180,7 +179,7 @@ export class ParallelSearch implements Search {
     return queue >= gift * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }
 
-  /** Asks as many threads to help as are available. */
+  /** Sends the task to as many further workers as are available. */
   #ask(): void {
     const { available = () => Infinity, source, threads } = this.#help
     const wanted = threads.numbers.slice(this.#asked, available() - 1)
@@ -199,7 +198,7 @@ export class ParallelSearch implements Search {
     this.#asked += wanted.length
   }
 
-  /** The threads that have joined this one. */
+  /** The workers that have joined the search. */
   get #helpers(): ReadonlyArray<number> {
     return this.#help.threads.numbers.filter((thread) => this.#main.barrier.hasHelped(thread))
   }
@@ -209,12 +208,12 @@ export class ParallelSearch implements Search {
     return false
   }
 
-  /** All threads have ended: what the others have found out is entered as if this one had. */
+  /** Merges the workers' results into the main search. Returns false if it must be repeated on one thread. */
   #conclude(): boolean {
     const { barrier, search } = this.#main
     const { stopped } = this
     const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
-    // Without what one of them has found, the others would say that all is well.
+    // If one thread's results are missing, the merged verdict could wrongly be `holds`.
     const isLacking = barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)
     const found = isLacking ? undefined : this.#found()
     if (found === undefined) {
@@ -277,7 +276,7 @@ export class ParallelSearch implements Search {
     return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#left, expectedStates }) : undefined
   }
 
-  /** The options of a search that begins now, with the time and the memory that are left. */
+  /** The options for a follow-up search, with the remaining time and memory. */
   get #left(): SearchOptions {
     const { maxSeconds = Infinity, memory = Infinity } = this.#options
     return {
@@ -291,7 +290,7 @@ export class ParallelSearch implements Search {
     return [...this.#partials.values()].filter((partial) => partial !== undefined)
   }
 
-  /** What all threads have found, with the whole paths there; nothing if one of them is lost. */
+  /** The findings of all threads, with complete paths; `undefined` if a thread is lost. */
   #found(): PartialReport["found"] | undefined {
     this.#main.search.exploration.memory.lift()
     const all = []
@@ -303,7 +302,7 @@ export class ParallelSearch implements Search {
     return all
   }
 
-  /** A path from an initial state on: each thread is asked for the part that it knows. */
+  /** Extends a path back to an initial state, by requesting each segment from the thread that holds it. */
   #whole({ start, steps }: PortableTrace): PortableTrace | undefined {
     if ("initial" in start) return { start, steps }
     const { state, thread } = start
@@ -333,7 +332,7 @@ export class ParallelSearch implements Search {
     try {
       while (this.#alone === undefined && performance.now() < deadline && !this.#run(LAST_PAGES / 50));
     } catch {
-      // Nobody is left to tell, and the previous checkpoint is intact.
+      // There is no caller to report to, and the previous checkpoint is intact.
     }
   }
 
@@ -361,7 +360,7 @@ export class ParallelSearch implements Search {
     return this.#main.loading
   }
 
-  /** How many threads have searched: one, where that had to do everything again. */
+  /** The number of threads that took part; 1 if the search was repeated on one thread. */
   get threads(): number {
     return this.#alone === undefined ? 1 + this.#helpers.length : 1
   }
@@ -382,7 +381,7 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /** As {@link Search.report}. While others search too, it says nothing of what is decided by a path that they know. */
+  /** As {@link Search.report}. Until the search ends, a finding whose trace crosses threads is omitted. */
   report(): Report {
     if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
     const { search, traces } = this.#main
@@ -402,12 +401,12 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /** States of some levels. */
+  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return (this.#alone ?? this.#main.search).samples()
   }
 
-  /** What goes wrong on the path to what has decided a property. */
+  /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
     return this.#first?.faults(property) ?? (this.#alone ?? this.#main.search).faults(property)
   }

@@ -12,7 +12,7 @@ import type { FarTraces } from "./far-traces.ts"
 import { nameOf, type PortableTrace, portableTraceTo, retrace } from "./portable-trace.ts"
 import { knownIn, type portable } from "./portable.ts"
 
-/** What a search has counted, and what it has put to the test. */
+/** The counts and the coverage of a search. */
 export interface Counts
   extends
     Pick<Progress, "distinct" | "generated" | "depth" | "userCalls" | "seconds">,
@@ -26,22 +26,22 @@ export interface Counts
   readonly orders?: PortableOrders
 }
 
-/** What decides a property, as every thread understands it. */
+/** A counterexample or witness, independent of any thread's numbering. */
 export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
   readonly path: PortableTrace
-  /** The step out of the last state, where that decides it. */
+  /** The step from the last state, if a step decides the property. */
   readonly step?: string
 }
 
-/** What one thread has found out. */
+/** The results of one thread or runner. */
 export interface PartialReport extends Counts {
   readonly peakMemoryBytes: number
   readonly stopped: Stopped | undefined
   readonly found: ReadonlyArray<FarFound>
 }
 
-/** What a search has counted. */
+/** Collects the counts and the coverage of a search. */
 export const countsOf = (exploration: Exploration, progress: Progress): Counts => {
   const { checks: { predicates: { premises, tested } }, counts: { outside, stuttering }, findings, transitions } =
     exploration
@@ -50,7 +50,7 @@ export const countsOf = (exploration: Exploration, progress: Progress): Counts =
   return { ...progress, stuttering, outside, coverage: exploration.coverage(), milestones, tested, premises, orders }
 }
 
-/** What it has found out. */
+/** Collects the results of a search in portable form. */
 export const partialReportOf = (exploration: Exploration, traces: FarTraces, progress: Progress): PartialReport => ({
   ...countsOf(exploration, progress),
   peakMemoryBytes: exploration.memory.peak,
@@ -64,7 +64,7 @@ export const partialReportOf = (exploration: Exploration, traces: FarTraces, pro
 })
 
 /**
- * A partial report with other arguments of properties: `portable` ones before it is sent, and `revived` ones where it arrives.
+ * Converts the property arguments in a partial report: with `portable` before sending, and `revived` on receipt.
  *
  * @throws NotPortable
  */
@@ -78,7 +78,7 @@ export const withArguments = (
   return { ...partial, found: partial.found.map(converted) }
 }
 
-/** Enters what decides each property, by a shortest path. All paths begin at an initial state. */
+/** Records the shortest finding for each property. All paths must start at an initial state. */
 export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {
   const shortest = new Map<string, FarFound>()
   const lengthOf = ({ step, path }: FarFound): number => path.steps.length + (step === undefined ? 0 : 1)
@@ -94,7 +94,9 @@ export const enterFound = (exploration: Exploration, traces: FarTraces, found: R
   }
 }
 
-/** What one search can say while others go on: what it has decided by a path that it knows whole. */
+/**
+ * The report of one search while others are still running. It includes only findings whose paths are entirely local.
+ */
 export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()
   const isKnown = (name: string): boolean => {
@@ -108,7 +110,7 @@ export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
   return { ...report, properties, verdict: isViolated ? "violated" : "incomplete" }
 }
 
-/** Enters what another search has counted, as if this one had. */
+/** Adds another search's counts and coverage to an exploration. */
 export const enter = (
   exploration: Exploration,
   { coverage, depth, milestones, orders, premises, tested, ...counts }: Counts,

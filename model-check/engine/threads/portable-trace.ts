@@ -26,10 +26,13 @@ export const portableTraceTo = (exploration: Exploration, traces: FarTraces, sta
   return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
 }
 
-/** A path has a step that there is not. */
+/** A path names a step that the model does not have. */
 export class NoSuchStep extends Error {}
 
-/** Where a path leads from an initial state. The layout settles: what is new in a state has its place only then, and until then the path ends before it. */
+/**
+ * The state at the end of a path from an initial state. Replay stops at a value for which the layout has no room, so
+ * this settles the layout and retries until the whole path fits.
+ */
 export const leadsTo = (
   { initial, transitions }: Exploration,
   from: number,
@@ -42,7 +45,7 @@ export const leadsTo = (
   }
 }
 
-/** Goes a path from an initial state, and gives the numbers of the instances that it takes here. The layout settles. */
+/** Replays named steps from an initial state, and returns their local instance numbers. The layout settles. */
 export const retrace = (
   exploration: Exploration,
   initial: number,
@@ -52,7 +55,7 @@ export const retrace = (
   const numbers = new Map<string, number>()
   const taken: Array<number> = []
   for (const step of steps) {
-    // An element that turns up on the path brings new instances.
+    // An element discovered along the path adds instances.
     for (let number = numbers.size; number < transitions.instances.length; number++) {
       numbers.set(nameOf(exploration, number), number)
     }

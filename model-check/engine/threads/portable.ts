@@ -8,13 +8,13 @@ import { UnencodableValue } from "../../../src/model/errors.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import { define } from "../state/snapshot.ts"
 
-/** Only its class says how to make an instance again, and a class cannot be written. */
+/** A class instance cannot be serialised, because no Schema says how to reconstruct it. */
 export class NotPortable extends Error {}
 
-/** How the instances in a slot are known. */
+/** Encodes and decodes the class instances in a slot. */
 type Known = Pick<Slot, "instances" | "revival">
 
-/** How instances are known that are in no slot, such as the arguments of a property: as in the first slot that may hold such ones. */
+/** The codec for instances outside any slot, such as property arguments. It uses the first slot that accepts each. */
 export const knownIn = (slots: ReadonlyArray<Known>): Known => ({
   instances: (instance) => {
     for (const [at, slot] of slots.entries()) {
@@ -33,11 +33,13 @@ export const knownIn = (slots: ReadonlyArray<Known>): Known => ({
   },
 })
 
-/** Values of a kind that is in no state: an instance is a pair of one of them, which has its name, and its plain data. */
+/**
+ * Reads a class tag. An instance is encoded as `[tag, data]`; the tag is a boxed string, which no state can contain.
+ */
 const nameOf = (value: unknown): string | undefined =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object String]" ? String(value) : undefined
 
-/** The same value with other parts; nothing where it is neither plain data nor has any. */
+/** Maps the children of plain data. Returns primitives and dates unchanged, and `undefined` for a class instance. */
 const withParts = (value: unknown, part: (value: unknown) => unknown): unknown => {
   if (typeof value !== "object" || value === null || value instanceof Date) return value
   if (Array.isArray(value)) return Array.from(value, part)
@@ -50,7 +52,7 @@ const withParts = (value: unknown, part: (value: unknown) => unknown): unknown =
 }
 
 /**
- * A value as it can be written.
+ * Converts a value to a serialisable form.
  *
  * @throws NotPortable
  */
@@ -63,7 +65,7 @@ export const portable = (value: unknown, known: Known): unknown => {
   return [Object(of), part(plain)]
 }
 
-/** The value that was written so. */
+/** The inverse of {@link portable}. */
 export const revived = (value: unknown, known: Known): unknown => {
   const part = (value: unknown) => revived(value, known)
   const of = Array.isArray(value) ? nameOf(value[0]) : undefined

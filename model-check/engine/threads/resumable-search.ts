@@ -37,9 +37,9 @@ import { isNearlyFull, isSuspension, type Suspension } from "./suspension.ts"
 
 /** Tests make these so small that random models have many pages and cycle checks. */
 export interface ResumableSizes {
-  /** The states on a page of the frontier. */
+  /** The number of states per frontier page. */
   readonly page: number
-  /** The least seconds between two checkpoints, and the least factor on the time that the last one took. */
+  /** The minimum interval between checkpoints: in seconds, and also as a multiple of the last checkpoint's duration. */
   readonly rest: number
   readonly firstCheck?: number
   readonly kernel?: number
@@ -175,7 +175,10 @@ export class ResumableSearch implements LivenessSearch {
     else this.#search.stop(why)
   }
 
-  /** Between two pages: loads the checkpoint the first time, writes what is due, and suspends the search at a limit. */
+  /**
+   * Between two pages: loads the checkpoint the first time, does any pending writes, and suspends the search at a
+   * limit.
+   */
   #mayTake(): boolean {
     // Cycle checks use the frontier too.
     if (!this.#isExploring) return true
@@ -270,7 +273,7 @@ export class ResumableSearch implements LivenessSearch {
       if (this.#hasBegun && this.#isExploring) this.stop("interrupted")
       while (this.#hasBegun && this.#isExploring && performance.now() < deadline) this.#search.run(0)
     } catch {
-      // Nobody is left to tell, and the previous checkpoint is intact.
+      // There is no caller to report to, and the previous checkpoint is intact.
     }
     if (!this.#hasBegun) { for (const part of this.#folder.parts ?? []) part.close() }
     this.#writer.close()

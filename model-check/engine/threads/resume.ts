@@ -23,7 +23,7 @@ import { leadsTo, nameOf } from "./portable-trace.ts"
 import { knownIn, revived } from "./portable.ts"
 import type { Numbered } from "./state-transfer.ts"
 
-/** States have the numbers of the first thread, then those of the second … */
+/** Numbers the states of all parts consecutively, thread by thread. */
 const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   const first = new Map<number, number>()
   let count = 0
@@ -42,7 +42,7 @@ const numbering = (parts: ReadonlyArray<Part>): Numbered => {
   }
 }
 
-/** The search that goes on: what has been written is entered there. */
+/** Loads the parts of a checkpoint into a search. */
 class Resumption {
   /** Per instance: the first state that it led to, if any. */
   readonly firstUses: Array<number> = []
@@ -61,7 +61,7 @@ class Resumption {
   *all(): Generator<Batch> {
     const { exploration, frontier } = this.#search
     const { checks: { found }, questions, transitions: { layout } } = exploration
-    // Elements bring instances.
+    // Register the elements first, because they create action instances.
     for (const { header } of this.#parts) {
       for (const [slot, element] of header.elements) {
         layout.element(slot, revived(element, layout.slots[slot] as Slot))
@@ -98,7 +98,7 @@ class Resumption {
     })
   }
 
-  /** The numbers that the instances of a part have here. */
+  /** Maps the instance numbers of a part to local ones. */
   #instancesOf({ header }: Part): Int32Array {
     const { exploration } = this.#search
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
@@ -108,7 +108,7 @@ class Resumption {
     )
   }
 
-  /** Enters the states of a part. Those that are known already are the initial ones. */
+  /** Loads the states of a part. Exactly the initial states must already be in the visited set. */
   *#enterStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
@@ -146,7 +146,7 @@ class Resumption {
     }
   }
 
-  /** Of several paths to decide a property, a shortest one counts. */
+  /** Records a finding, unless the property already has one that is as short. */
   #enterFound(property: string, one: Found): void {
     const { exploration: { checks: { found } }, traces } = this.#search
     const lengthOf = ({ instance, state }: Found) => traces.path(state).instances.length + (instance < 0 ? 0 : 1)
@@ -160,11 +160,11 @@ class Resumption {
 }
 
 /**
- * Gives a search that has looked at its initial states all that is in a checkpoint.
+ * Loads a checkpoint into a search that has visited its initial states.
  *
- * @returns the states, in batches: each is to be looked up in the visited set before the next one is asked for. In the
- *   end, the first state that each action instance led to.
- * @throws CheckpointFailed where it turns out that this is of another model, or damaged; a ModelError; LimitReached.
+ * @returns a generator of batches of states; the caller inserts each into the visited set before it takes the next. Its
+ * return value is the first state that each action instance led to.
+ * @throws CheckpointFailed if the checkpoint is damaged or belongs to another model; a ModelError; LimitReached.
  */
 export function* resume(
   parts: ReadonlyArray<Part>,
@@ -183,14 +183,14 @@ export function* resume(
   }
 }
 
-/** A state that waits, and the lanes of its fingerprint. */
+/** A frontier state, and the lanes of its fingerprint. */
 export interface Waiting {
   readonly state: number
   readonly lo: number
   readonly hi: number
 }
 
-/** Some of the states with which a search goes on. */
+/** A sample of a frontier: the first, middle and last states of evenly spaced pages. */
 export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyArray<Waiting> => {
   const pages = [...waiting, ...coming]
   return pages.filter((_, page) => page % Math.ceil(pages.length / AUDITED_PAGES) === 0).flatMap(({ count, words }) =>
@@ -204,7 +204,7 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 /**
  * Checks that the stored path to a frontier state leads to its vector, which the audit does not see.
  *
- * @param path - the path to a state; nothing where it has a step that there is not.
+ * @param path - the path to a state; `undefined` if one of its steps no longer exists.
  * @throws CheckpointFailed unless it still leads there.
  */
 export const verifyPath = (

@@ -28,7 +28,7 @@ import { SharedSet } from "./shared-set.ts"
 import type { StateTransfer } from "./state-transfer.ts"
 import { isNearlyFull } from "./suspension.ts"
 
-/** Of another model, a thread would find other states. */
+/** A worker found a new initial state, so it must have loaded a different model. */
 class AnotherModel extends Error {}
 
 /** One of the threads that search a model together. */
@@ -45,26 +45,26 @@ export class SearchThread {
   /** Whether its counterexamples can be made canonical: see `canonical-paths.ts`. */
   readonly #isCanonical: boolean
   #hasBegun = false
-  /** The bytes that it has last told the others of. */
+  /** The memory usage that it last published, in bytes. */
   #held = -1
-  /** The checkpoint that was written last. */
+  /** The number of the last checkpoint that it wrote. */
   #checkpoint = 0
-  /** Writes down what the search finds, if it is kept. */
+  /** Journals new states, if checkpoints are enabled. */
   readonly #writer: CheckpointWriter | undefined
   /** The folder, until its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
-  /** The seconds that it took until the checkpoint from which it goes on. */
+  /** The seconds that earlier runs had searched when the loaded checkpoint was written. */
   before = 0
   /** The seconds that it took to load and audit that checkpoint. */
   loading = 0
-  /** How many properties were decided before anybody came to help. */
+  /** How many properties were decided before any worker joined. */
   decidedAlone = 0
 
   /**
-   * @param thread - its number: that of the one which begins is 0.
-   * @param options - those that several threads can heed; what is for all together is in the shared memory.
-   * @param folder - for the first thread of a search with checkpoints.
+   * @param thread - the thread's number; the main thread is 0.
+   * @param options - the per-thread options. Global limits are in the shared memory.
+   * @param folder - for the main thread of a search with checkpoints.
    * @throws a ModelError.
    */
   constructor(
@@ -121,19 +121,19 @@ export class SearchThread {
     const { names, transitions } = this.search.exploration
     this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && writer === undefined &&
       names === undefined && !transitions.hasView
-    // By these, fingerprints are what they were.
+    // Fingerprints depend on these decisions, so they must match the other threads' and the checkpoint's.
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
     for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
     }
   }
 
-  /** Whether it has looked at the initial states, and loaded its checkpoint if it has one. */
+  /** Whether it has visited the initial states, and loaded its checkpoint if it has one. */
   get hasBegun(): boolean {
     return this.#hasBegun
   }
 
-  /** Where this thread stands. The one that begins has the table; who comes late has looked at the initial states for the second time. */
+  /** This thread's progress. Only the main thread counts the shared table and the initial states. */
   progress(): Progress {
     const own = this.search.progress()
     const progress = { ...own, seconds: own.seconds + this.before }
@@ -142,7 +142,7 @@ export class SearchThread {
       : { ...progress, generated: progress.generated - this.#initial }
   }
 
-  /** Tells the others where it stands, and sees how much memory they have left. */
+  /** Runs before each page: publishes this thread's progress, and updates its share of the memory limit. */
   #look(): void {
     const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
@@ -154,7 +154,7 @@ export class SearchThread {
     }
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
-    // Where levels are narrow, to tell takes longer than to search. Until somebody helps, only the memory matters.
+    // In narrow levels, publishing costs more than searching. Until a worker joins, only the memory usage matters.
     if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
     tell(this.#shared, this.#thread, this.progress())
@@ -167,7 +167,7 @@ export class SearchThread {
     return { exploration, frontier: this.#frontier as SharedFrontier, traces: this.traces, counts }
   }
 
-  /** Loads the checkpoint the first time; writes what is due; and suspends the search at a limit. */
+  /** Loads the checkpoint the first time; does any pending writes; and suspends the search at a limit. */
   #betweenPages(writer: CheckpointWriter): void {
     const { barrier, search: { exploration } } = this
     const folder = this.#folder
@@ -181,9 +181,9 @@ export class SearchThread {
     // The exploration would drop these states, and a later checkpoint would lack them.
     else if (this.#frontier?.isAtBound(this.#options.maxDepth) === true) barrier.suspend("max-depth")
     else if (isNearlyFull(exploration.memory) || this.#set.isNearlyFull) barrier.suspend("memory")
-    // All threads are told the same at the end of a level, and before they expand anything of the next one.
+    // This changes only at the end of a level, so all threads read the same number before they expand the next one.
     const number = Atomics.load(words, Word.checkpoint)
-    // An idle thread waits until it is woken: the thread that ends the level may still be admitting helpers.
+    // An idle thread waits until it is woken: the thread that ends the level may still be admitting workers.
     if (number === this.#checkpoint || this.barrier.isResting) return
     this.#checkpoint = number
     const began = clock()
@@ -225,12 +225,12 @@ export class SearchThread {
     this.#write(this.#writer as CheckpointWriter, Atomics.load(words, Word.checkpoint) + 1, true)
   }
 
-  /** Nothing more is written. */
+  /** Closes the checkpoint writer. */
   close(): void {
     this.#writer?.close()
   }
 
-  /** A path as other threads understand it. */
+  /** The path to a state, in portable form. */
   path(state: number): PortableTrace {
     return portableTraceTo(this.search.exploration, this.traces, state)
   }
@@ -240,19 +240,19 @@ export class SearchThread {
     return searchTreeOf(this.search.exploration, this.traces, this.#set.count)
   }
 
-  /** What it has found out. */
+  /** This thread's counts and findings. */
   partialReport(): PartialReport {
     return partialReportOf(this.search.exploration, this.traces, this.progress())
   }
 }
 
-/** Node's own way to write values that are sent to other threads. There is none where there are no threads. */
+/** Node's serialiser, loaded lazily because browsers load this module too. */
 const v8 = () => globalThis.process.getBuiltinModule("node:v8")
 
-/** The bytes before a transfer: its length. */
+/** The size of a transfer's length prefix, in bytes. */
 const LENGTH = 8
 
-/** Leaves a transfer for a thread; nothing, and false, where there is none or it is too large. */
+/** Writes a transfer to a thread's buffer. If it is absent or too large, empties the buffer and returns false. */
 const leave = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
   const place = transfers[thread] as Uint8Array<SharedArrayBuffer>
   const length = new Float64Array(place.buffer, 0, 1)

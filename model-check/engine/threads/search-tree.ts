@@ -11,7 +11,7 @@ import { nameOf } from "./portable-trace.ts"
 export interface SearchTree {
   /** Per state: its parent and the instance taken there; for an initial state, -1 and its index. */
   readonly steps: Int32Array<ArrayBuffer>
-  /** As {@link FarTraces.origins}. */
+  /** As {@link PartitionedTraceStore.origins}. */
   readonly origins: Int32Array<ArrayBuffer>
   /** Per instance: its portable name. */
   readonly names: ReadonlyArray<string>
@@ -33,7 +33,7 @@ export const searchTreeOf = (exploration: Exploration, traces: FarTraces, count:
   violators: exploration.checks.violators ?? new Map(),
 })
 
-/** The state that a thread knows by a number, which may stand for a state that it was given. */
+/** Resolves a thread's state number to the thread that found the state, following any transfers. */
 export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
   while (state >= FAR) {
     const { origins } = trees[thread] as SearchTree
@@ -49,7 +49,7 @@ export const parentOf = (trees: ReadonlyArray<SearchTree>, { state, thread }: St
   return parent < 0 ? undefined : identify(trees, thread, parent)
 }
 
-/** The tree of a thread that has not helped. */
+/** The tree of a worker that never joined. */
 export const NO_TREE: SearchTree = {
   steps: new Int32Array(0),
   origins: new Int32Array(0),

@@ -9,12 +9,12 @@
  */
 import { key } from "../state/fingerprint.ts"
 
-/** Two threads have decided otherwise at the same time, or there are too many keys. One thread alone has neither trouble. */
+/** Two threads made conflicting decisions concurrently, or the table is full. A single-threaded search avoids both. */
 export class Undecidable extends Error {}
 
 const hashOf = (under: string): number => (key(0, [], under)[0] | 2) & ~1
 
-/** The decisions of all threads, as one of them has them. It lists those that it has needed. */
+/** One thread's cache of the shared decisions. Iteration yields only those that this thread has used. */
 export class SharedDecisions extends Map<string, boolean> {
   readonly #words: Int32Array<SharedArrayBuffer>
 

@@ -13,7 +13,7 @@ import { NotPortable } from "./portable.ts"
 import type { Sizes } from "./shared-memory.ts"
 import { pack, type See, type StateTransfer } from "./state-transfer.ts"
 
-/** What a frontier asks of the thread that it belongs to. */
+/** The services that a frontier needs from its thread. */
 export interface Host {
   readonly thread: number
   readonly barrier: LevelBarrier
@@ -24,14 +24,14 @@ export interface Host {
   readonly finish: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
-  /** Leaves a transfer for another thread; false if there is none, or it is too large. */
+  /** Writes a transfer to another thread's buffer; returns false if it is absent or too large. */
   readonly leave: (thread: number, transfer: StateTransfer | undefined) => boolean
-  /** Takes the transfer that was left here, if there is one. */
+  /** Reads the transfer in this thread's buffer, if any. */
   readonly receive: () => StateTransfer | undefined
   readonly see: See
 }
 
-/** The states of one thread. */
+/** The unexpanded states of one thread. */
 export class SharedFrontier extends LevelFrontier {
   readonly #host: Host
   readonly #gift: number
@@ -73,7 +73,7 @@ export class SharedFrontier extends LevelFrontier {
     }
   }
 
-  /** Gives half of the pages that wait to each thread that has none. */
+  /** Work sharing: gives half of the remaining pages to each idle thread in turn. */
   #share(): void {
     const { barrier, leave } = this.#host
     while (this.#canSend) {
@@ -81,7 +81,7 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#gift) return
       const other = barrier.claim()
       if (other < 0) return
-      // The other half of a transfer is for the values.
+      // Half of the transfer buffer is reserved for the values.
       const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
       const sent = [fitting, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
@@ -89,7 +89,7 @@ export class SharedFrontier extends LevelFrontier {
     }
   }
 
-  /** Nothing where states hold instances of classes that no Schema describes. */
+  /** Returns `undefined`, and disables sharing, if states hold class instances that no Schema describes. */
   #packed(pages: ReadonlyArray<Page>): StateTransfer | undefined {
     try {
       return pack(this.layout, pages, this.#host.thread)

@@ -5,37 +5,37 @@
  */
 import type { Place } from "./checkpoint.ts"
 
-/** The words that say where the search stands, by their places. */
+/** The indices of the shared control words. */
 export const Word = {
-  /** The number of the level, and how many states were known when it began. */
+  /** The current level, and the number of distinct states at its start. */
   level: 0,
   before: 1,
-  /** The threads that search, and those of them that have nothing to expand. */
+  /** The numbers of participating threads, and of idle ones among them. */
   members: 2,
   resting: 3,
   /** Whether a counterexample was found, and why the search is over: one of {@link ENDINGS}. */
   violated: 4,
   over: 5,
-  /** The states that are known. */
+  /** The number of distinct states. */
   distinct: 6,
-  /** The places in the table that are taken or about to be, and how many there are, as a power of two. */
+  /** The number of occupied or reserved table cells, and the base-2 logarithm of the capacity. */
   taken: 7,
   log2: 8,
-  /** The threads that look something up, and whether all have to wait since the table grows. */
+  /** A readers-writer lock: the number of threads using the table, and whether it is being resized. */
   inside: 9,
   growing: 10,
-  /** The threads that have been let in later, one bit for each. */
+  /** A bit mask of the admitted workers. */
   helpers: 11,
-  /** The last checkpoint that all write, and the time from which there may be another one: see {@link clock}. */
+  /** The number of the latest requested checkpoint, and the earliest time for the next one; see {@link clock}. */
   checkpoint: 12,
   due: 13,
   /** Why the search is to be suspended: the position in `SUSPENSIONS` plus 1, or 0. */
   suspension: 14,
-  /** From here on, how each thread stands. */
+  /** The first of the per-thread status words. */
   threads: 16,
 } as const
 
-/** Why a search by several threads is over; it is not where this is nothing. */
+/** The reasons why a parallel search ends. The empty string means that it is still running. */
 export const ENDINGS = [
   "",
   "explored",
@@ -49,43 +49,46 @@ export const ENDINGS = [
 ] as const
 export type Ending = (typeof ENDINGS)[number]
 
-/** What each thread tells of itself, in this order. */
+/** The offsets of the counters that each thread publishes. */
 export const Figure = { distinct: 0, generated: 1, queue: 2, userCalls: 3, memoryBytes: 4 } as const
 const FIGURES = 5
 
-/** There are at most so many threads: each has a bit in a word. */
+/** The maximum number of threads, since each has one bit in a word. */
 export const MOST_THREADS = 32
 
-/** Under so many keys there may be lists of symmetric names. */
+/** The maximum number of keys that hold lists of symmetric names. */
 const DECISIONS = 2 ** 12
 
-/** What finds no place at the end of the table lies behind it. */
+/** Extra cells after the end of the table, so that linear probing need not wrap around. */
 export const BEHIND = 2 ** 12
 
-/** What is shared; it can be sent to other threads. */
+/** The shared buffers and settings of a search. The object can be posted to other threads. */
 export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
   /** One number: the bytes by which other searches in this process let the table grow. */
   readonly room: Float64Array<SharedArrayBuffer>
-  /** What is decided about symmetric names. */
+  /** The table of `shared-decisions.ts`. */
   readonly decisions: Int32Array<SharedArrayBuffer>
-  /** Per thread: the states that it is given. */
+  /** Per thread: the buffer in which it receives states. */
   readonly transfers: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
-  /** For the table of fingerprints: room for the largest one that there may be. (An array of so many bytes arrives as a shorter one.) */
+  /**
+   * The fingerprint table, reserved at its maximum size. It is a bare buffer, because a typed array this large is
+   * truncated when it is posted.
+   */
   readonly table: SharedArrayBuffer
   readonly sizes: Sizes
-  /** The most states that may be found, and the bytes that all threads together may hold. */
+  /** The state limit, and the memory limit in bytes, for all threads together. */
   readonly maxStates: number
   readonly memory: number
-  /** Where the search is kept, if it is. */
+  /** The folder for checkpoints, if they are enabled. */
   readonly place: Place | undefined
 }
 
-/** The time in seconds, as a word can hold it: only differences have a meaning. */
+/** The time in seconds, truncated to 32 bits. Only differences are meaningful. */
 export const clock = (): number => Math.floor(Date.now() / 1000) | 0
 
-/** Memory that is reserved takes none of the machine's until it is written to. Where even that is refused, there is less of it. */
+/** Reserves address space, which uses no physical memory until it is written. Halves the size if that fails. */
 const reserve = (log2: number): SharedArrayBuffer => {
   try {
     return new SharedArrayBuffer(8 * (2 ** log2 + BEHIND))
@@ -95,38 +98,43 @@ const reserve = (log2: number): SharedArrayBuffer => {
   }
 }
 
-/** When threads share, and how much. Tests make all of this so small that models with few states are shared too. */
+/** The thresholds of a parallel search. Tests shrink them, so that small models are parallelised too. */
 export interface Sizes {
   /**
-   * The states that one thread finds before others join it, so that a short search is as fast as ever. Where this is 0, the search begins when all have come.
+   * The number of states that the main thread finds before workers join, so that small searches pay no overhead. With
+   * 0, the search starts once all workers are ready.
    */
   readonly alone: number
   /** Whether a violation after the first `alone` states gets a canonical counterexample, where there is one. */
   readonly canonical?: boolean
-  /** Otherwise, up to this many states, one thread looks again for a counterexample that several have found. */
+  /** Otherwise, up to this many states, the search is repeated on one thread for a deterministic counterexample. */
   readonly again: number
-  /** The states on a page of a frontier: a thread gives whole pages away. */
+  /** The number of states per frontier page. Threads transfer whole pages. */
   readonly page: number
-  /** The fewest pages that it gives away: to expand a few takes less time than to send them. */
+  /** The minimum number of pages in a transfer: a few pages are faster to expand than to send. */
   readonly gift: number
-  /** The places of the table at first, and the most that it can have, as powers of two. */
+  /** The base-2 logarithms of the table's initial and maximum capacity. */
   readonly log2: number
   readonly most: number
-  /** The bytes in which a thread is given states. They take no memory until they are used. */
+  /** The size of each thread's transfer buffer, in bytes. It uses no physical memory until it is written. */
   readonly transfer: number
-  /** How much more time there is between two checkpoints than the last one has taken; and so many seconds at least. */
+  /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
   readonly rest: number
-  /** The states that a thread expands before its kernel begins; as many as one that is alone, unless given. */
+  /**
+   * The number of states that a thread expands before it starts its kernel. Default: as in a single-threaded search.
+   */
   readonly kernel?: number
-  /** The states of a probe, and the first states of an audit; see there for the defaults. */
+  /**
+   * The number of states in a probe, and of leading states in an audit. Defaults: see `probe.ts`, `audit-sample.ts`.
+   */
   readonly probe?: number
   readonly audit?: number
 }
 
 /**
- * Makes the memory for a search.
+ * Allocates the shared memory of a search.
  *
- * @param threads - the most that will search.
+ * @param threads - the maximum number of threads.
  */
 export const share = (
   threads: number,
@@ -157,7 +165,7 @@ export const share = (
 /** The bytes that the table of fingerprints takes. */
 export const tableBytes = ({ words }: SharedMemory): number => 8 * 2 ** (words[Word.log2] as number)
 
-/** Tells how a thread stands. */
+/** Publishes a thread's counters. */
 export const tell = (
   { figures }: SharedMemory,
   thread: number,
@@ -168,7 +176,7 @@ export const tell = (
   }
 }
 
-/** The sum of what all threads, or all but one, have told. */
+/** The sum of a published counter over all threads, optionally excluding one. */
 export const told = ({ figures }: SharedMemory, figure: keyof typeof Figure, but = -1): number =>
   figures.reduce(
     (sum, value, at) => at % FIGURES === Figure[figure] && Math.floor(at / FIGURES) !== but ? sum + value : sum,

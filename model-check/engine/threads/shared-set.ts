@@ -13,23 +13,23 @@ import { PRESIZE_HEADROOM, PRESIZE_SHARE, QUADRUPLE_LOG2 } from "../thresholds.t
 import type { LevelBarrier } from "./level-barrier.ts"
 import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
 
-/** The table grows at this load … */
+/** The load factor at which the table grows. */
 const LOAD = 0.75
-/** … or, when it cannot, goes on until this one. */
+/** The maximum load factor of a table that cannot grow. */
 const LAST_LOAD = 0.95
 /** A search with checkpoints is suspended before that. */
 const NEARLY_FULL = 0.92
 
-/** Milliseconds after which one that waits looks again. */
+/** Milliseconds after which a blocked thread checks its condition again. */
 const LOOK_EVERY = 10
 
-/** The set, as one of the threads has it. */
+/** One thread's handle on the shared visited set. */
 export class SharedSet implements VisitedSet {
-  /** How many this thread has found. */
+  /** The number of states that this thread has inserted. */
   count = 0
   readonly #shared: SharedMemory
   readonly #barrier: LevelBarrier
-  /** Per place: the two lanes of a fingerprint; 0 where there is none. */
+  /** Per cell: the two lanes of a fingerprint, or zeros if the cell is empty. */
   readonly #table: Int32Array<SharedArrayBuffer>
   readonly #expected: number
 
@@ -52,7 +52,7 @@ export class SharedSet implements VisitedSet {
     const end = 2 * (2 ** (words[Word.log2] as number) + BEHIND)
     let touched = 0
     for (let index = 0; index < count; index++) touched ^= table[((hi[index] as number) >>> shift) << 1] as number
-    // Written where it does no harm, so that the loop above is not optimised away.
+    // The loop above prefetches the cells. This harmless store keeps it from being optimised away.
     found[0] = touched
     let fresh = 0
     for (let index = 0; index < count; index++) {
@@ -85,7 +85,8 @@ export class SharedSet implements VisitedSet {
     }
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
-    // All initial states are looked at. A search with checkpoints must drop no state: it is suspended instead.
+    // The limit does not apply to initial states. A search with checkpoints must drop no state: it is suspended
+    // instead.
     const surplus = place !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
       this.#barrier.end("max-states")
@@ -105,7 +106,10 @@ export class SharedSet implements VisitedSet {
     return Atomics.load(words, Word.distinct) > NEARLY_FULL * 2 ** (words[Word.log2] as number) && !this.#canGrow(1)
   }
 
-  /** Waits until the table has room for so many more, and keeps it from growing until this thread leaves; false if there is none. */
+  /**
+   * Reserves `count` cells, growing the table if needed, and blocks resizing until `#leave`. Returns false if it is
+   * full.
+   */
   #enter(count: number): boolean {
     const { words } = this.#shared
     for (;;) {
@@ -126,14 +130,14 @@ export class SharedSet implements VisitedSet {
     }
   }
 
-  /** Gives back the places that were not needed. */
+  /** Releases the unused cells, and allows resizing again. */
   #leave(unused: number): void {
     const { words } = this.#shared
     Atomics.sub(words, Word.taken, unused)
     if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
   }
 
-  /** How many times the table doubles at once. More than once only where there is room for far more: it is to take nothing that states may need. */
+  /** How many times to double the table. More than once only with ample headroom, since states need memory too. */
   #doublings(log2: number): number {
     const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
     const isBelieved = LOAD * 2 ** log2 >= PRESIZE_SHARE * this.#expected
@@ -141,17 +145,17 @@ export class SharedSet implements VisitedSet {
     return log2 + 2 <= QUADRUPLE_LOG2 && this.#canGrow(4) ? 2 : 1
   }
 
-  /** Whether there is room to double the table so many times. */
+  /** Whether there is room to double the table this many times. */
   #canGrow(times: number): boolean {
     const { memory, room, words } = this.#shared
     const places = 2 ** (words[Word.log2] as number)
     const more = places * (2 ** times - 1)
     if (8 * more > (room[0] as number)) return false
-    // It grows in its place, and what it takes now is among what was told.
+    // The table grows in place, and the published memory usage already includes its current size.
     return 2 * (places + more + BEHIND) <= this.#table.length && 8 * more + told(this.#shared, "memoryBytes") <= memory
   }
 
-  /** Lets the table grow, unless somebody else does or has. */
+  /** Grows the table, unless another thread is growing it or already has. */
   #grow(places: number): void {
     const { words } = this.#shared
     if (Atomics.compareExchange(words, Word.growing, 0, 1) !== 0) return
@@ -171,8 +175,9 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Spreads a table over more places, where it is. A fingerprint moves from about `p` to about `2p`, or further; so from the end on, each finds its new place where everything has moved already. The
- * few near the beginning, of which this is not true, wait until the end.
+ * Rehashes a table in place to a larger size. A fingerprint moves from about `p` to `2p` or beyond, so a backward scan
+ * inserts only into the region that is already rehashed. The few entries near the start that do not move forward are
+ * inserted last.
  */
 const spread = (table: Int32Array, log2: number, larger: number): void => {
   const shift = 32 - larger

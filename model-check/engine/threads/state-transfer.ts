@@ -12,13 +12,13 @@ import type { Frontier, Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import { portable, revived } from "./portable.ts"
 
-/** A field as the sender has it. */
+/** A field in the sender's layout. */
 interface SentField {
   readonly slot: number
   readonly word: number
   readonly shift: number
   readonly mask: number
-  /** The element that it is for, and a number that is none of its numbers exceeds; absent where it is the field of a value. */
+  /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
   readonly element?: { readonly it: unknown; readonly most: number }
   /** The values that its numbers stand for. */
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
@@ -26,12 +26,12 @@ interface SentField {
 
 /** States of one thread, as records of its frontier. Checkpoints store it, field names included. */
 export interface StateTransfer {
-  /** The thread that has found them: it knows their numbers. */
+  /** The sending thread, whose state numbers the records use. */
   readonly from: number
   readonly stride: number
   readonly fields: ReadonlyArray<SentField>
   readonly records: Int32Array
-  /** Whether instances of classes are among the values, which are {@link portable} then. */
+  /** Whether the values include class instances, in which case they are in {@link portable} form. */
   readonly hasInstances: boolean
 }
 
@@ -65,7 +65,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     records.set(words.subarray(0, count * stride), end)
     end += count * stride
   }
-  /** Per word: the bits that any of the states has there. */
+  /** Per word: the bitwise OR over all states. */
   const bits = new Int32Array(stride)
   for (let at = 0; at < end; at += stride) {
     for (let word = HEADER; word < stride; word++) (bits[word] as number) |= records[at + word] as number
@@ -82,7 +82,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     ]
     const isValue = layout.valueField[slot] === field
     const most = ((bits[HEADER + word] as number) >>> shift) & mask
-    // Of elements, most are in none of the states.
+    // Most elements occur in none of the states.
     if (!isValue && most === 0) continue
     fields.push({
       slot,
@@ -100,10 +100,10 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
   return { from, stride, fields, records, hasInstances }
 }
 
-/** Looks at a state that another search has found. */
+/** A callback for each state that is received from another search. */
 export type See = (words: Int32Array, base: number, state: number) => void
 
-/** Says by which number a state is known here that another search has known by its own. */
+/** Maps another thread's state number to a local one. */
 export type Numbered = (thread: number, state: number) => number
 
 /** Offsets in an entry of `moves`, and its size. */
@@ -111,15 +111,15 @@ const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_TURN, MOVE] = [0, 1, 2, 3, 4]
 
 /** How the vectors of a transfer become vectors of a layout. */
 interface Translation {
-  /** Bits that mean the same here, and move together: the word that they are in, their mask, the word that they go to, and how far they turn to the left. */
+  /** Groups of bits that are copied unchanged: the source word, the mask, the target word, and the left rotation. */
   readonly moves: Int32Array
-  /** Fields whose values have other numbers here: per number there, the bits that it has in the word here. */
+  /** Fields whose values are numbered differently here. `bits` maps each sender's number to the shifted local one. */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
   >
 }
 
-/** Numbers what is in a transfer. The layout settles. */
+/** Interns the values of a transfer, and computes its translation. The layout settles. */
 const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): Translation => {
   const known = fields.map((sent) => {
     const { element, slot, values } = sent

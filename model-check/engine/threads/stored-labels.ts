@@ -16,10 +16,10 @@ import { AUDITED_STEPS } from "../thresholds.ts"
 import type { Audited } from "./audit.ts"
 import { behavesDifferently, ofAnotherSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
 
-/** The numbers of abstract states that are written at once. */
+/** How many abstract state numbers one attachment holds. */
 const CHUNK = 2 ** 16
 
-/** What the positions of a label stand for. */
+/** Identifies the predicate at each position of a label. */
 const meaningOf = ({ asked, countsStutters }: LivenessChecker): string =>
   encode([countsStutters, asked.map(({ asked: { kind, name, parameters } }) => [kind, name, parameters])])
 
@@ -27,7 +27,7 @@ function* chunksOf(numbers: ReadonlyArray<number>): Generator<Int32Array> {
   for (let at = 0; at < numbers.length; at += CHUNK) yield Int32Array.from(numbers.slice(at, at + CHUNK))
 }
 
-/** What a checkpoint stores for liveness. */
+/** The header fields and attachments that a checkpoint stores for liveness. */
 export const storedLabels = (
   { cycles, liveness }: Exploration,
   safety: SafetyResults | undefined,

@@ -11,68 +11,69 @@ import type { PortableTrace } from "./portable-trace.ts"
 import type { SearchTree } from "./search-tree.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 
-/** Where a thread finds its model: a module exports it under any name, or exports a function `load` that makes it of what is given. */
+/**
+ * Where a worker finds its model: a module exports it under any name, or exports a `load` that builds it from `given`.
+ */
 export interface ModelSource {
-  /** The address of the module. */
+  /** The URL of the module. */
   readonly module: string
   /** The name of the model. */
   readonly model: string
   readonly given?: unknown
 }
 
-/** A search that is to be helped. */
+/** Everything that a worker needs to join a search. */
 export interface Task {
   readonly source: ModelSource
-  /** By which a thread sees that it has loaded another model. */
+  /** Lets a worker detect that it has loaded a different model. */
   readonly identity: Searched
   readonly options: SearchOptions
   readonly shared: SharedMemory
 }
 
-/** What a thread is asked to do: to search, to say how a state was reached, or to send its search tree. */
+/** A request to a worker: to join a search, to send the path to a state, or to send its search tree. */
 export type Request =
   | Task & { readonly search: number; readonly thread: number }
   | { readonly state: number }
   | { readonly tree: true }
 
-/** What a thread says of a search: what it has found out, or why it could not help, if that should not be. */
+/** A worker's outcome of a search: its partial report, and the reason if it failed. */
 export interface Result {
   readonly search: number
   readonly partial?: PartialReport
   readonly reason?: string
 }
 
-/** What it answers. */
+/** A message from a worker. */
 export type Answer = Result | { readonly path: PortableTrace } | { readonly tree: SearchTree }
 
-/** Node's threads, which this module does not import: it is loaded in browsers too. */
+/** Loads `node:worker_threads` lazily, because browsers load this module too. */
 const node = () => globalThis.process.getBuiltinModule("node:worker_threads")
 
-/** Milliseconds after which one that waits for an answer looks again. */
+/** The interval of polling for a response, in milliseconds. */
 const LOOK_EVERY = 1
 
-/** One of them. */
 interface Thread {
   readonly worker: Worker
   readonly port: MessagePort
-  /** Whether something has ended it. */
+  /** Whether it has exited, failed or timed out. */
   isLost: boolean
 }
 
-/** Some threads beside this one. */
+/** A pool of worker threads. */
 export class Threads {
-  /** How many there are, once they have been asked. */
+  /** The size of the pool. Workers start on demand. */
   readonly count: number
   readonly #threads: Array<Thread> = []
-  /** The number of the search that they help. */
+  /** The sequence number of the current search. */
   #search = 0
   #task: Task | undefined
   readonly #patience: number
   readonly #entry: URL | undefined
 
   /**
-   * @param patience - milliseconds after which a thread that does not answer a question counts as lost.
-   * @param entry - a module that prepares a thread and then imports `worker.ts`, if it is not to start with that.
+   * @param timeout - milliseconds after which a worker that does not respond to a request counts as lost.
+   * @param entry - an alternative entry module, which prepares a thread and then imports `worker.ts`.
    */
   constructor(count: number, patience = 60_000, entry?: URL) {
     this.count = count
@@ -80,12 +81,12 @@ export class Threads {
     this.#entry = entry
   }
 
-  /** Their numbers. That of this thread is 0. */
+  /** The workers' numbers, from 1. The calling thread is 0. */
   get numbers(): ReadonlyArray<number> {
     return Array.from({ length: this.count }, (_, index) => index + 1)
   }
 
-  /** Asks threads to help a search. More can be asked later, with the same task. */
+  /** Sends a task to some workers. More can be added later, with the same task. */
   help(task: Task, numbers = this.numbers): void {
     if (task !== this.#task) this.#search++
     this.#task = task
@@ -109,12 +110,12 @@ export class Threads {
     return (node().receiveMessageOnPort(port) as { readonly message: Answer } | undefined)?.message
   }
 
-  /** Whether a thread has ended, which it does where its heap is full. */
+  /** Whether a worker has died, for example because its heap was full. */
   isLost(thread: number): boolean {
     return this.#threads[thread - 1]?.isLost === true
   }
 
-  /** What a thread says of the search, or nothing if it has not said it yet. */
+  /** A worker's result for the current search; `undefined` if it has not arrived yet. */
   result(thread: number): Result | undefined {
     for (;;) {
       const answer = this.#receive(thread)
@@ -123,12 +124,12 @@ export class Threads {
     }
   }
 
-  /** Asks a thread, whose search is over, how a state was reached; nothing if it is lost. */
+  /** Requests the path to a state from a worker that has finished searching; `undefined` if the worker is lost. */
   path(thread: number, state: number): PortableTrace | undefined {
     return this.#query(thread, { state }, (answer) => "path" in answer ? answer.path : undefined)
   }
 
-  /** Asks a thread, whose search is over, for its search tree; nothing if it is lost. */
+  /** Requests the search tree of a worker that has finished searching; `undefined` if the worker is lost. */
   tree(thread: number): SearchTree | undefined {
     return this.#query(thread, { tree: true }, (answer) => "tree" in answer ? answer.tree : undefined)
   }
@@ -143,14 +144,14 @@ export class Threads {
       if (response !== undefined) return response
       Atomics.wait(pause, 0, 0, LOOK_EVERY)
     }
-    // An answer that came later would be taken for that of another question.
+    // Terminate the worker, because a late response would be matched to the wrong request.
     const lost = this.#threads[thread - 1] as Thread
     lost.isLost = true
     void lost.worker.terminate()
     return undefined
   }
 
-  /** Ends all of them. */
+  /** Terminates all workers. */
   async end(): Promise<void> {
     await Promise.all(this.#threads.splice(0).map(({ worker }) => worker.terminate()))
   }
@@ -160,9 +161,9 @@ const start = (entry: URL | undefined): Thread => {
   const { MessageChannel, Worker } = node()
   const { port1, port2 } = new MessageChannel()
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js"
-  // What a model writes while it is loaded was written here already.
+  // Discard the worker's output: this thread has already printed whatever the model prints while loading.
   const output = { stdout: true, stderr: true }
-  // A model may depend on them.
+  // A model may depend on the command-line arguments.
   const argv = globalThis.process.argv.slice(2)
   const worker = new Worker(entry ?? new URL(file, import.meta.url), {
     argv,

@@ -54,7 +54,7 @@ export class VectorStore {
     return (vector & ((1 << VECTOR_CHUNK_LOG2) - 1)) * this.#stride
   }
 
-  /** Frees all vectors, for good. */
+  /** Frees all vectors. The store cannot be used afterwards. */
   clear(): void {
     for (const chunk of this.#chunks.splice(0)) this.#memory.free(chunk)
     this.#isLost = true

@@ -34,10 +34,10 @@ let nondeterminism: string | undefined
 const sent = (searchThread: SearchThread): PartialReport =>
   withArguments(searchThread.search.exploration, searchThread.partialReport(), portable)
 
-/** Milliseconds between two looks at whether the search is broken off. */
+/** Milliseconds between two checks for an aborted search. */
 const SLICE = 50
 
-/** This thread's part of the search that it helps, or has helped. */
+/** This thread's part of the current or most recent search. */
 let searchThread: SearchThread | undefined
 
 port.on("message", async (request: Request) => {
@@ -69,8 +69,8 @@ port.on("message", async (request: Request) => {
   }
   if (!searchThread.barrier.come()) return answer({ search })
   try {
-    // Where the search is broken off, nobody waits for a thread that is in the middle of something. At a limit of states, each thread ends what it has begun: what it has
-    // entered into the set is counted.
+    // An aborted search does not wait for unfinished work. At the state limit, however, each thread finishes its batch,
+    // so that every state that it inserted is counted.
     while (!searchThread.search.run(SLICE) && !["disk", "memory", "stopped"].includes(searchThread.barrier.ending));
     if (searchThread.search.stopped === "memory") searchThread.barrier.end("memory")
     answer({ search, partial: sent(searchThread) })
@@ -79,7 +79,7 @@ port.on("message", async (request: Request) => {
       searchThread.barrier.end("disk")
       return answer({ search, partial: sent(searchThread), reason: error.reason })
     }
-    // One thread alone comes to the same, and says what it is.
+    // The single-threaded rerun hits the same error, and reports it.
     searchThread.barrier.end("error")
     answer({ search })
   } finally {

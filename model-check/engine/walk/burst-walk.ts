@@ -21,10 +21,10 @@ const AFRESH = 12
 /** One in this many starts a burst earlier, and may reach a similar end that leads further. */
 const BACK = 3
 
-/** What is drawn from the first number of a walk. */
+/** The `draw` round of each choice that is derived from a walk's seed. */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
-/** The end of a burst, and how to get there. */
+/** The end of a burst, and the path to it. */
 interface End {
   /** The number that chooses the initial state. */
   readonly start: number
@@ -32,11 +32,11 @@ interface End {
   readonly way: ReadonlyArray<number>
   readonly steps: number
   readonly bursts: number
-  /** The end of the burst before. */
+  /** The end of the previous burst. */
   readonly former: End | undefined
 }
 
-/** Where one of a walk's own bursts begins, or the last one ends. */
+/** A boundary between bursts: the start of one that this walk adds, or the end of the last. */
 interface Stop {
   readonly steps: number
   readonly outline: Outline
@@ -99,10 +99,10 @@ export class BurstWalker {
       if (burst?.isWholeFault) this.#changes.remember(end, changes(outline, stop.outline))
     }
     const { went } = walker
-    // That nothing goes on is seen when one more step is asked for.
+    // A replay detects a deadlock only if it attempts one more step.
     const more = isStuck || way.length > walk.length ? [0] : []
     let segments: Segments | undefined
-    // The numbers take longer than the walk, and most walks are of no interest.
+    // Computed lazily: deriving the numbers costs more than the walk, and most walks are discarded.
     return Object.defineProperty(walk, "segments", {
       enumerable: true,
       get: () => segments ??= [[...walker.numbers(went), ...more]],

@@ -17,15 +17,21 @@ import { draw } from "./draw.ts"
 import { fieldOf } from "./step-traits.ts"
 import { hashOf, type Junction } from "./walk.ts"
 
-/** How a burst goes on after its first step. */
+/** How a burst continues after its first step. */
 interface Kind {
   /** The processes that take part besides that of the first step. */
   readonly others: "none" | "some" | "all"
-  /** The steps that are delayed: `nothing`; those enabled `before`; these and half of those enabled `directly`, or some single `steps`; or `all`. */
+  /**
+   * The delayed steps:
+   * - `nothing` or `all`;
+   * - `before`: those that were enabled before the burst;
+   * - `directly`: those, and half of the steps that the first step enables;
+   * - `steps`: those, and a random quarter of all instances.
+   */
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
 
-/** All that follows from the first step. */
+/** Runs all consequences of the first step. */
 const WHOLE: Kind = { others: "all", waiting: "before" }
 
 /** A kind that is listed twice is twice as likely. */
@@ -46,7 +52,7 @@ const KINDS: ReadonlyArray<Kind> = [
   { others: "none", waiting: "all" },
 ]
 
-/** What is drawn from the number of a step, each in a round of its own. Those of actions come after these. */
+/** The `draw` round of each choice that is derived from a step's number. Per-action rounds start at `actions`. */
 const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
 /** Ranks are below this. */
@@ -55,7 +61,7 @@ const RANKS = 2 ** 20
 /** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
 const actorOf = ({ name, parameters }: Asked): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
-/** Of the instances that are enabled, one of the highest class; none of a negative one. -1 if there is none. */
+/** A random enabled instance of the highest priority class, or -1. Negative classes are excluded. */
 const best = ({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (instance: number) => number): number => {
   let chosen = -1
   let highest = -1
@@ -70,10 +76,10 @@ const best = ({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (i
 
 /** A burst that is under way. */
 export interface Burst {
-  /** The instance that it begins with. */
+  /** The instance of its first step. */
   readonly first: number
   readonly kind: Kind
-  /** Whether that is a fault, after which nothing is held back: a crash, the restart, and the recovery. */
+  /** Whether it is a fault with all its consequences: a crash, the restart, and the recovery. */
   readonly isWholeFault: boolean
   /** The next step, which a number chooses; -1 if the burst is over. */
   readonly next: (junction: Junction, choice: number) => number
@@ -82,11 +88,11 @@ export interface Burst {
 /** Chooses the steps of walks, burst by burst. */
 export class Bursts {
   readonly #transitions: Transitions
-  /** Per instance: the hash of who takes it. */
+  /** Per instance: the hash of the process that takes it. */
   readonly #actors: Array<number> = []
-  /** The actions by which something has gone wrong. They only begin bursts. */
+  /** The actions that have been seen to be faults. They can only start a burst. */
   readonly #faults = new Set<number>()
-  /** Per action: how many steps have followed from others. */
+  /** Per action: how often it has continued a burst. */
   readonly #followed: Array<number>
 
   constructor(transitions: Transitions) {
@@ -95,10 +101,12 @@ export class Bursts {
   }
 
   /**
-   * The burst that a number chooses; none if no step is enabled. Actions are equally likely to begin it, however many instances they have.
+   * Starts the burst that a number chooses, unless no step is enabled. All actions are equally likely to start it,
+   * however many instances they have.
    *
-   * @param last - the step before it; -1 if there is none.
-   * @param former - the burst before it, if that is known. Where one process alone has gone on, it is most likely to fail.
+   * @param last - the previous step, or -1.
+   * @param former - the previous burst, if known. If only one process ran in it, a fault is more likely, and hits that
+   * process.
    */
   begin(junction: Junction, choice: number, last: number, former: Burst | undefined): Burst | undefined {
     const isAlone = former?.kind.others === "none"
@@ -119,7 +127,7 @@ export class Bursts {
     return { first, kind, isWholeFault: isFault && kind === WHOLE, next: this.#after(junction, choice, first, kind) }
   }
 
-  /** How a burst goes on after its first step, which is yet to be taken. */
+  /** Creates the scheduler for the rest of a burst. Call it before the first step is taken. */
   #after(start: Junction, seed: number, first: number, kind: Kind): Burst["next"] {
     const { others, waiting } = kind
     if (waiting === "all") return () => -1
@@ -127,7 +135,7 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const comesBack = kind === WHOLE && this.#faults.has(ownAction)
-    // In a system that is the delivery of messages. Timers and inputs mostly wait for a burst of their own.
+    // In a system, the most frequent action is message delivery. Timers and inputs mostly wait for their own burst.
     const usual = this.#followed.indexOf(Math.max(...this.#followed))
     const goesOn = this.#followed.map((_, action) =>
       action === usual || (waiting === "nothing" && action === ownAction) ||
@@ -139,7 +147,7 @@ export class Bursts {
       const isItsTurn = goesOn[action] === true
       return actor === ownActor ? isItsTurn || comesBack : isItsTurn && isAmong(takingPart, actor)
     }
-    /** What is there to be done, now or later: a message is, although its receiver is down. */
+    /** The steps that are enabled or may become so, such as a delivery to a process that is down. */
     const pending = ({ isEnabled, open }: Junction): ReadonlyArray<number> =>
       [...open].filter((one) => mayFollow(one) && (this.#instance(one).members.length > 0 || isEnabled(one)))
 
@@ -148,7 +156,7 @@ export class Bursts {
     return (junction, choice) => {
       for (const one of holdsHalf ? pending(junction) : []) if (isAmong(2, junction.hashOf(one))) held.add(one)
       holdsHalf = false
-      // What is not usual comes first: a message would often be too early without it.
+      // Other actions take priority over the usual one, since a message would often arrive too early without them.
       const classOf = (one: number) => held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== usual)
       for (;;) {
         const next = best(junction, choice, classOf)

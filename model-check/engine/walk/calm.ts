@@ -1,5 +1,5 @@
 /**
- * The calm at the end of a walk: faults stop, nothing is held back, and the step that has waited longest goes first.
+ * The fair suffix of a walk: faults stop, nothing is held back, and the step that has waited longest goes first.
  * A correct protocol now finishes its work. A faulty one deadlocks, stops short, or enters a cycle that
  * `lasso-finder.ts` can show to be fair.
  *
@@ -9,7 +9,7 @@ import { draw, type Random } from "./draw.ts"
 import type { StepTraits } from "./step-traits.ts"
 import { NO_STEP, type Scheduler } from "./walk.ts"
 
-/** The calm ends after this many steps in a row to states that it has visited before. */
+/** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MOST_REVISITS = 48
 /** The lead, in steps, that an ordinary step has over a timeout: bounded, so that no timer starves. */
 const PATIENCE = [0, 64, 64, 64]

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** A random number from 0 up to `below`, from one that is random already. */
+/** Hashes a seed and a round number to a pseudo-random integer in `[0, below)`. */
 export const draw = (from: number, round: number, below: number): number => {
   let mixed = Math.imul(from ^ Math.imul(round + 1, 0x9e3779b1), 0x85ebca6b)
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)

@@ -2,8 +2,8 @@
  * The fuzzer: a portfolio of schedulers on one walker, since each finds bugs that the others miss.
  *
  * A walk has up to three parts. It may replay the start of an earlier walk, up to a state that was new then
- * (`novelties.ts`). It continues with swarm phases (`swarm.ts`) or with bursts (`burst-walk.ts`). And it may end in a
- * calm (`calm.ts`), where deadlocks and violations of liveness show.
+ * (`novelty-search.ts`). It continues with swarm phases (`swarm.ts`) or with bursts (`burst-walk.ts`). And it may end
+ * in a fair suffix (`fair-suffix.ts`), where deadlocks and violations of liveness show.
  *
  * @module
  */
@@ -42,7 +42,7 @@ export class Fuzzer {
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   readonly #bursts: BurstWalker
   readonly #prefixes = new Novelties<Prefix>()
-  /** The share of walks that end in a calm. */
+  /** The share of walks that end in a fair suffix. */
   readonly #calms: number
 
   constructor(model: Model<any>, walkers: RenewingWalker) {
@@ -81,7 +81,7 @@ export class Fuzzer {
     const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsCalmly = random.chance(this.#calms)
-    // Short walks are cheap, and most bugs are near a new state. A calm needs room.
+    // Short walks are cheap, and most bugs are near a new state. A fair suffix needs room.
     const room = Math.max(0, depth - replayed)
     const own = endsCalmly
       ? random.below(1 + Math.floor(room / random.oneOf([2, 4, 8])))

@@ -31,19 +31,19 @@ export interface GuidedWalk extends Walk {
   readonly segments: Segments
 }
 
-/** A place, and how to get there. */
+/** A place, and the walk that reaches it. */
 interface Known {
   readonly place: number
   readonly segments: Segments
   /** How many steps of these segments lead there. */
   readonly steps: number
-  /** How many walks have gone on from here. */
+  /** How many walks have continued from here. */
   picked: number
 }
 
 /**
- * The place of a state: a number of 53 bits for the values of all variables but the elements of sets and bags. Two walkers of one model
- * agree on it.
+ * The place of a state: a 53-bit hash of all variables except the elements of sets and bags. It is the same for all
+ * walkers of a model.
  */
 const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
   const { keyBase, keyHi, keyLo, mask, shift, valueField, word } = layout
@@ -59,7 +59,7 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
   return (hi >>> 11) * 2 ** 32 + (lo >>> 0)
 }
 
-/** No more places are remembered than this. */
+/** The maximum number of saved places. */
 const MOST_KNOWN = 2 ** 16
 /** One walk in this many starts from an initial state. */
 const AFRESH = 8
@@ -92,17 +92,17 @@ export class GuidedWalker {
   readonly #model: Model<any>
   readonly #slows: boolean
   readonly walkers: RenewingWalker
-  /** The places to which the last walk has come, one for each step. */
+  /** The place after each step of the last walk. */
   readonly #places: Array<number> = []
   readonly #known: Array<Known> = []
-  /** Where among the known ones a place is. */
+  /** The index of each place in `#corpus`. */
   readonly #positions = new Map<number, number>()
 
   /**
-   * @param limit - the bytes that may be held.
+   * @param limit - the memory limit, in bytes.
    * @param onCall - called before each call of a function of the model.
-   * @param stutters - whether steps are taken that change nothing.
-   * @param slows - whether something is slow in every second walk that goes on from an earlier one.
+   * @param stutters - whether walks take stuttering steps.
+   * @param slows - whether half of the walks that continue an earlier one make some instances rare.
    * @throws a ModelError.
    */
   constructor(model: Model<any>, limit = Infinity, onCall?: (asked: Asked) => void, stutters = false, slows = false) {
@@ -137,7 +137,7 @@ export class GuidedWalker {
     const walk = this.walkers.next().walk(segments)
     const { length, violation } = walk
     const isOver = violation !== undefined && this.#model.properties[violation.property]?.about !== "ends"
-    // Where a walk ends because it is long enough, or because something is wrong there, none can go on.
+    // A place at the length limit or at a violation is not saved, because no walk can continue from it.
     const most = Math.min(rest.length - 1, isOver ? length - 1 : length)
     for (let index = 0; index < most; index++) {
       this.#remember({ place: this.#places[index] as number, segments, steps: index + 1, picked: 0 })

@@ -5,8 +5,9 @@
  * obligations can stop there. Either is a counterexample only if it is fair and if no bound of the model causes it.
  * A walk that merely takes long proves nothing, and is never reported.
  *
- * The search replays the walk up to three times, each time asking more of fewer walks: for repeated and idle states,
- * for the predicates, and for the fairness obligations. It only proposes; `lasso-judge.ts` decides, by the definition.
+ * The search replays the walk up to three times, with costlier tests that fewer walks reach: for repeated and idle
+ * states, for the predicates, and for the fairness obligations. It only proposes; `lasso-validation.ts` decides, by the
+ * definition.
  *
  * @module
  */
@@ -53,15 +54,15 @@ interface Candidate {
   readonly end: number
 }
 
-/** What a state of the walk, and the step out of it, mean for fairness. */
+/** The fairness obligations of a state in the walk, and the effect of the next step on them. */
 interface Account {
   readonly owes: ReadonlySet<number>
-  /** What the step keeps, and what steps that change nothing would. */
+  /** The obligations that the step, or any stuttering step, fulfils. */
   readonly keeps: ReadonlyMap<number, Kept>
   readonly mayRecur: boolean
 }
 
-/** The judge is slow, so a walk is given up after this many rejected lassos. */
+/** Validation is slow, so a walk is abandoned after this many rejected lassos. */
 const MOST_REJECTED = 2
 
 /** Finds lassos in the walks of one walker. */
@@ -169,7 +170,7 @@ export class LassoFinder {
     return candidates
   }
 
-  /** The accounts of the states that lie in the cycle of a candidate, by position in the walk. */
+  /** The fairness records of the states in any candidate's cycle, by position in the walk. */
   #accounts({ start, taken }: Course, candidates: ReadonlyArray<Candidate>): ReadonlyArray<Account> {
     if (candidates.length === 0) return []
     const isNeeded = new Uint8Array(candidates.at(-1)!.end + 1)
@@ -208,10 +209,10 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (accounts[end]!.owes.size === 0) return end
-    // Under a view a step may keep an obligation by renaming it. Only the judge sees that, so be lenient here.
+    // Under a view, a step may fulfil an obligation by renaming it. Only full validation sees that, so be lenient here.
     const isStrict = this.#model.numbers === undefined
     const kept = new Set<number>()
-    /** The obligations that are not kept, and the number of states that owe each. */
+    /** The unfulfilled obligations, each with the number of states in which it is enabled. */
     const unkept = new Map<number, number>()
     for (let loop = end - 1; loop >= from && accounts[loop]!.mayRecur; loop--) {
       const { keeps, owes } = accounts[loop]!

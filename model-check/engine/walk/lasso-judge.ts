@@ -34,7 +34,8 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
 }
 
 /**
- * Why a cycle cannot repeat forever, if so: it owes something that it never keeps, or one of its steps cannot recur.
+ * Why a cycle cannot repeat forever, if so: it never fulfils some fairness obligation, or one of its steps cannot
+ * recur.
  *
  * A behaviour can alternate between all steps that connect two states of the cycle, and insert any self-loop. So all
  * of these count as taken, whichever the trace names.
@@ -53,7 +54,7 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
       usable: steps.filter(({ to }) => to === next || to === here),
     }
   })
-  // The greatest set of steps whose needs are kept by the set itself.
+  // Greatest fixed point: the largest set of steps that fulfils all the obligations that its own steps need.
   let recurring = states.flatMap(({ usable }) => usable).filter((step) => roleOf(step).mayRecur)
   let kept = new Set<number>()
   for (let before = -1; before !== recurring.length;) {

@@ -10,36 +10,36 @@ import { draw } from "./draw.ts"
 const DEEPEST = 24
 /** The least used of this many random features is picked. */
 const CONTENDERS = 8
-/** No more things are remembered than this. */
+/** The maximum number of saved features. */
 const MOST_KNOWN = 2 ** 20
 
-/** What is drawn from a seed, after the contenders. */
+/** The further `draw` rounds of a seed, after those of the tournament. */
 const ROUND = { deepest: CONTENDERS, bursts: CONTENDERS + 1 }
 
-/** How far away a place is: at least one burst. Where the bursts are as many, the steps count. */
+/** The distance of a place from the start, in bursts (at least one). Steps break ties. */
 interface Distance {
   readonly bursts: number
   readonly steps: number
 }
 
-/** Something that walks have come to. */
+/** A feature that some walk has produced. */
 interface Known<P> {
   nearest: P
-  /** How many walks have come to it, and how many have gone on from it. */
+  /** How many walks have produced it, and how many have continued from it. */
   found: number
   picked: number
 }
 
-/** What is seldom found is picked more often. */
+/** The feature with the lowest score is picked, which favours rare and little-used ones. */
 const wearOf = ({ found, picked }: Known<unknown>): number => (1 + picked) * Math.log(1 + found)
 
 /** Features of one kind, each by its hash, and the nearest places `P` that have them. */
 export class Novelties<P extends Distance> {
   readonly #known = new Map<number, Known<P>>()
-  /** By the number of bursts that lead there, less one. What has been found nearer since is taken out when it is met. */
+  /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
   readonly #layers: Array<Array<Known<P>>> = []
 
-  /** Of two places that are as near the later one is kept: they look the same, but it may be that only one of them leads on. */
+  /** Records the features of a place. On a tie the newer place wins: they look the same, but one may be a dead end. */
   remember(place: P, things: ReadonlyArray<number>): void {
     for (const thing of things) {
       let known = this.#known.get(thing)
@@ -54,7 +54,7 @@ export class Novelties<P extends Distance> {
     }
   }
 
-  /** A place that a seed chooses; none if nothing is known after as many bursts as that wants. */
+  /** Picks a place at a random distance, by tournament; `undefined` if no feature is at that distance. */
   pick(seed: number): P | undefined {
     const deepest = Math.min(this.#layers.length, 1 + draw(seed, ROUND.deepest, DEEPEST))
     const bursts = 1 + draw(seed, ROUND.bursts, deepest)

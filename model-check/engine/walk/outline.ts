@@ -34,14 +34,14 @@ export interface Outline {
   readonly singles: ReadonlyMap<number, number>
 }
 
-/** A number for each pair of marks of which one at least was not there before. */
+/** A hash of each pair of marks that includes a new mark. */
 export const newPairs = (before: Outline, { marks }: Outline): ReadonlyArray<number> => {
   const pairs: Array<number> = []
   for (const one of marks) if (!before.marks.has(one)) { for (const other of marks) pairs.push((one + other) % MARKS) }
   return pairs
 }
 
-/** A number for each shape of a single value that has become another one. */
+/** A hash of the old and new shape of each single value whose shape has changed. */
 export const changes = (before: Outline, now: Outline): ReadonlyArray<number> =>
   [...before.singles].flatMap(([field, was]) => {
     const is = now.singles.get(field) ?? was
@@ -54,10 +54,10 @@ interface Shape {
   readonly isSingle: boolean
 }
 
-/** Makes the outlines of states. Two of one model agree on their marks and shapes. */
+/** Computes the outlines of states. All instances for one model agree on marks and shapes. */
 export class Outlines {
   readonly #layout: Layout
-  /** Per field and number in it; `null` where there is nothing. */
+  /** A cache by field and value number; `null` if the value has no shape. */
   readonly #shapes: Array<Array<Shape | null>> = []
 
   constructor(layout: Layout) {
@@ -69,7 +69,7 @@ export class Outlines {
     const counts = new Map<number, number>()
     const singles = new Map<number, number>()
     for (let field = 0; field < this.#layout.fieldCount; field++) {
-      // It has no place yet, or never changes.
+      // The field is constant, or has no bits in the layout yet.
       if (this.#layout.mask[field] === 0) continue
       const shape = this.#shapeAt(field, words, base)
       if (shape === null) continue
@@ -99,7 +99,7 @@ export class Outlines {
     const { kind, name, place } = layout.slots[layout.slotOf[field] as number] as Slot
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    // Of a channel the first message counts. A place of a list is an array, too: of the item, or empty behind the end.
+    // Only the first message of a channel counts. A list cell is an array too: one item, or empty past the end.
     const isSingle = kind === "value" && !Array.isArray(value)
     const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
     return shown.length === 0 ? null : { hash: hashOf(shapeOf(name, 0), shapeOf(shown[0], DEPTH)), isSingle }

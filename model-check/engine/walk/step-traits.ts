@@ -25,7 +25,7 @@ const kindOf = (value: unknown, depth: number): string => {
   return Object.entries(value).map(([key, part]) => `${key}:${kindOf(part, depth - 1)}`).toSorted().join()
 }
 
-/** What a scheduler knows of an instance without running it. Names are hashed. */
+/** The traits that a scheduler knows without running the instance. Names are hashed. */
 export interface Traits {
   /** The position of its action in the model. */
   readonly action: number

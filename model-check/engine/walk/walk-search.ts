@@ -52,7 +52,7 @@ const whole = (name: string, value: unknown, least: number): void => {
   throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give an integer of at least ${least}` })
 }
 
-/** @throws an InvalidDefinition when a number is not what it should be. */
+/** @throws an InvalidDefinition if an option is out of range. */
 export const validateWalks = (
   { depth = 1, maxSeconds = 0, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
 ): void => {
@@ -108,7 +108,7 @@ export class WalkSearch implements Search {
   }
 
   /**
-   * Walks until the search is over, or until `milliseconds` have passed and the walk that is under way is made.
+   * Walks until the search is over, or until `milliseconds` have passed and the current walk has finished.
    *
    * @returns whether it is over.
    * @throws a ModelError; the report until then is kept.
@@ -137,16 +137,16 @@ export class WalkSearch implements Search {
     return this.#over
   }
 
-  /** Ends the search where it stands. */
+  /** Ends the search immediately. */
   stop(why: Stopped): void {
     this.#stopped ??= why
     this.#over = true
   }
 
-  /** Where the search stands. */
+  /** The current counts. */
   progress(): Progress {
     return {
-      // Walks do not know where others have been.
+      // Walks keep no visited set.
       distinct: 0,
       generated: this.#steps,
       depth: this.#longest + 1,
@@ -158,7 +158,7 @@ export class WalkSearch implements Search {
     }
   }
 
-  /** What has been found so far. */
+  /** The results so far. */
   report(): Report {
     const properties = Object.entries(this.#model.properties).map(([name, { kind, sought }]): PropertyResult => ({
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
@@ -265,6 +265,6 @@ export class WalkSearch implements Search {
     return NONE
   }
 
-  /** It holds only memory. */
+  /** There is nothing to release but memory. */
   end(): void {}
 }

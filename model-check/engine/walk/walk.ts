@@ -79,7 +79,7 @@ export const SLOW = 2 ** 32
 /** The rarity that a seed gives to an action or an instance with this hash. */
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
-/** No step is taken, though one may be possible. */
+/** Ends a walk without a deadlock check, since a step may still be enabled. */
 const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
 
 /** A hash of a value, which is the same on every machine. */
@@ -98,7 +98,7 @@ export interface Course {
   readonly taken: ReadonlyArray<number>
 }
 
-/** A state out of which a step is to be taken. It lies at `words[base]`. */
+/** The state at `words[base]`, in which a scheduler chooses the next step. */
 export interface Junction {
   /** The instances that may be enabled. */
   readonly open: Int32Array
@@ -106,9 +106,9 @@ export interface Junction {
   readonly base: number
   /** 53 bits of the fingerprint of the state. */
   readonly fingerprint: number
-  /** The hash of the name and the arguments of one. Two walkers of one model agree on it. */
+  /** The hash of an instance's name and arguments. It is the same for all walkers of a model. */
   readonly hashOf: (instance: number) => number
-  /** Whether a walk may take one. */
+  /** Whether the walk may take an instance. */
   readonly isEnabled: (instance: number) => boolean
   /** Whether an instance is enabled and changes the state. */
   readonly changes: (instance: number) => boolean
@@ -129,7 +129,7 @@ export interface WalkerOptions {
   readonly most?: number
   /** Called before each call of a function of the model. */
   readonly onCall?: ((asked: Asked) => void) | undefined
-  /** Whether steps are taken that change nothing. */
+  /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
   /** An observer of the walks. The states of each are numbered from 0. */
   readonly observe?: (transitions: Transitions) => Observer
@@ -143,7 +143,7 @@ export class Walker {
   readonly #search: ExplicitSearch
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
   readonly #stutters: boolean
-  /** Whether it matters which states are the last. */
+  /** Whether the model has a deadlock property. */
   readonly #judgesEnds: boolean
   readonly #initial: InitialStates
   readonly #initialHashes: ReadonlyArray<number>
@@ -152,10 +152,10 @@ export class Walker {
   readonly #hashes: Array<number> = []
   /** Per action: how rare it is in this segment. */
   readonly #rarities: Array<number> = []
-  /** Says how rare each instance is, besides; 0 if none is rarer than its action. */
+  /** The seed of the additional per-instance rarities; 0 disables them. */
   #slow = 0
   #transitions!: Transitions
-  /** Has the last state of the walk, also after that was taken. */
+  /** Its current page holds the last state of the walk, even after that state was dequeued. */
   #frontier!: Frontier
   /** How the next step is chosen. */
   #choose: Choice = () => ENOUGH
@@ -170,7 +170,7 @@ export class Walker {
     const stores: Stores = {
       ...inMemory,
       frontier: (layout) => this.#frontier = new PagedFrontier(layout, "dfs", 1),
-      // A walk may go where others have been, or itself.
+      // Every state counts as new, because walks may revisit states.
       visited: () => ({
         count: 0,
         insert: ({ count, found }) => {
@@ -226,7 +226,7 @@ export class Walker {
   /**
    * Makes a walk whose steps a scheduler chooses. {@link numbers} converts it into numbers.
    *
-   * @param steer - gives the next instance; -1 if none can be taken; nothing if the walk is long enough.
+   * @param steer - returns the next instance; -1 if none can be taken; `undefined` if the walk is long enough.
    * @throws a ModelError.
    */
   steered(start: number, steer: (junction: Junction) => number | undefined): Walk {
@@ -279,12 +279,12 @@ export class Walker {
     return this.#run()
   }
 
-  /** The state that the walk has come to, if it has violated nothing. */
+  /** The current state of a walk that has violated no property. */
   get state(): PlainState {
     return this.#transitions.layout.plain(this.#frontier.current.words, HEADER)
   }
 
-  /** The instances of actions that are enabled where the walk has come to, of those that are wanted. */
+  /** The action instances that match a filter and are enabled in the current state. */
   enabled(isWanted: (action: string, parameters: Violation["parameters"]) => boolean): ReadonlyArray<number> {
     this.#transitions.layout.settle()
     const { words } = this.#frontier.current
@@ -317,7 +317,7 @@ export class Walker {
     return [...this.numbers(course), ...isDeadlock ? [0] : []]
   }
 
-  /** Lets the next steps be these instances; then it is seen whether something could go on. */
+  /** Schedules these instances as the next steps, followed by a deadlock check. */
   #take(taken: Course["taken"], visit?: (junction: Junction, position: number) => void): void {
     let next = 0
     this.#choose = (open, count, words, base) => {
@@ -361,7 +361,7 @@ export class Walker {
     const { found } = this.#search
     const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
     const violations = decided.filter(([, { sought }]) => sought === "counterexample")
-    // What is wrong with a step comes before what is wrong with the state to which it leads.
+    // A violation by a step takes precedence over one in the state to which it leads.
     const violated = violations.find(([name]) => (found.get(name) as Found).instance >= 0) ?? violations[0]
     const trace = (): Trace => this.#initial.path(start, taken)
     return {
@@ -398,12 +398,12 @@ export class Walker {
   }
 
   #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
-    // Whoever would take a fault may be where nothing else is possible.
+    // Faults are optional, so a state that the walk leaves by a fault may still be a deadlock.
     const isWayOut = instance >= 0 && !(this.#judgesEnds && this.#isFault(instance, words, base))
     return { instance, kinds: isWayOut ? CHANGE : this.#kinds(open, count, words, base) }
   }
 
-  /** The kinds of the steps that can be taken, up to one by which the behaviour goes on in any case. */
+  /** The kinds of the enabled steps. The scan stops at the first ordinary state change, which rules out a deadlock. */
   #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
     let kinds = 0
     for (let index = 0; index < count && (kinds & CHANGE) === 0; index++) {
@@ -419,7 +419,7 @@ export class Walker {
     return this.#transitions.faults[this.#transitions.outcome(instance, words, base)] as boolean
   }
 
-  /** The instance of highest rank, of those that are enabled and, unless stutters are taken, change something; -1 if there is none. */
+  /** The enabled instance of highest rank, or -1. Stuttering steps count only with `stutters`. */
   #pick(choice: number, stutters: boolean, open: Int32Array, count: number, words: Int32Array, base: number): number {
     const { instances } = this.#transitions
     this.#hashInstances()
@@ -428,9 +428,9 @@ export class Walker {
     for (let index = 0; index < count; index++) {
       const instance = open[index] as number
       const uniform = (mix(choice, this.#hashes[instance] as number) + 1) / 2 ** 32
-      // What ranks lower need not be asked. No rank is above this, which is quickly computed.
+      // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
       if (uniform - 1 <= highest) continue
-      // Of ranks drawn like this, the chance to be the highest is in inverse proportion to the rarity.
+      // An exponential race: the probability of the highest rank is inversely proportional to the rarity.
       const rank = Math.log(uniform) * (this.#rarities[(instances[instance] as Instance).action] as number) *
         rarityOf(this.#slow, this.#hashes[instance] as number)
       if (rank <= highest || !this.#mayTake(instance, stutters, words, base)) continue

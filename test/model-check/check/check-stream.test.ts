@@ -14,7 +14,7 @@ const counter = (last: number) =>
   })
 const endless = counter(Infinity)
 
-it("tells where the check stands, and at last the report", async () => {
+it("emits progress updates, and then the report", async () => {
   const seen = await Effect.runPromise(Stream.runCollect(checkStream(counter(300), { slice: 0 })))
   const [first] = seen
   expect(first).not.toHaveProperty("verdict")
@@ -24,12 +24,12 @@ it("tells where the check stands, and at last the report", async () => {
   expect(distinct).toEqual(distinct.toSorted((one, other) => one - other))
 })
 
-it("ends with whoever takes no more", async () => {
+it("cancels the check when the consumer closes the stream", async () => {
   const seen = await Effect.runPromise(checkStream(endless, { slice: 1 }).pipe(Stream.take(3), Stream.runCollect))
   expect(seen).toHaveLength(3)
 })
 
-it("fails as the check does", async () => {
+it("fails with the error of the check", async () => {
   const wrong = checkStream(endless, { slice: -1 })
   const failed = await Effect.runPromise(Effect.flip(Stream.runDrain(wrong)))
   expect(failed).toBeInstanceOf(CheckFailed)

@@ -16,7 +16,7 @@ import { slow } from "../../slow.ts"
 
 const run = (model: Model<any>, options?: CheckOptions): Promise<Report> => Effect.runPromise(check(model, options))
 
-/** What a check fails with. */
+/** The error of a check that is expected to fail. */
 const failure = async (model: Model<any>, options?: CheckOptions): Promise<CheckFailed> =>
   Effect.runPromise(Effect.flip(check(model, options)))
 const message = async (model: Model<any>): Promise<string> => (await failure(model)).message
@@ -31,7 +31,7 @@ const increment = digits.action((s) => s.n < 9 && { n: s.n + 1 })
 const counter = digits.model({ name: "counter", initial: { n: 0 }, actions: { increment } })
 
 const integers = variables({ n: Schema.Int })
-/** Has no end. */
+/** An infinite state space. */
 const endless = integers.model({
   name: "endless",
   initial: { n: 0 },
@@ -39,7 +39,7 @@ const endless = integers.model({
   properties: { natural: integers.always((s) => s.n >= 0) },
 })
 
-/** A model of one variable that takes any value, with one action. As JavaScript would let it pass. */
+/** Variables that accept any value, for models with one untyped action, as a JavaScript user could write. */
 const anything = variables({ value: Schema.Unknown, list: set(Schema.Unknown), by: record(["a", 1], Schema.Unknown) })
 const doing = (run: (s: any, args: any) => unknown, parameters: object = {}): Model<any> =>
   anything.model({
@@ -49,7 +49,7 @@ const doing = (run: (s: any, args: any) => unknown, parameters: object = {}): Mo
   })
 
 describe("a check", () => {
-  it("explores everything, and says so", async () => {
+  it("explores all states and reports the counts", async () => {
     const report = await run(counter)
     expect(report).toMatchObject({
       model: "counter",
@@ -64,7 +64,7 @@ describe("a check", () => {
     expect(report.userCalls).toBeGreaterThanOrEqual(10)
   })
 
-  it("knows the states of the model that it is given", async () => {
+  it("types the states of its traces from the model", async () => {
     const { properties } = await Effect.runPromise(check(digits.model({
       name: "typed",
       initial: { n: 0 },
@@ -76,17 +76,17 @@ describe("a check", () => {
     expect(last?.n).toBe(2)
   })
 
-  it("that fails ends a program with the status that the command has", async () => {
+  it("fails with the same exit code as the command", async () => {
     const failed = await failure(counter, { memory: 1 })
     expect(Runtime.getErrorExitCode(failed)).toBe(2)
   })
 
-  it("refuses an option that there is not: it would limit nothing", async () => {
+  it("rejects an unknown option", async () => {
     const misspelt: object = { maxState: 3 }
     expect((await failure(counter, misspelt)).message).toContain("unknown key maxState in the options of check")
   })
 
-  it("says how often each action was enabled and what it found, never-enabled ones included", async () => {
+  it("reports how often each action was enabled and found a new state, including actions that never were", async () => {
     const { action, model } = digits
     const { coverage } = await run(model({
       name: "covered",
@@ -110,13 +110,13 @@ describe("a check", () => {
     expect(coverage.slice(2).every(({ fresh }) => fresh === 0)).toBe(true)
   })
 
-  it("counts coverage the same when transition tables answer", async () => {
+  it("counts coverage correctly with transition tables", async () => {
     const { coverage, generated } = await run(TwoPhase({ rms: 5 }))
     expect(coverage.reduce((sum, { enabled }) => sum + enabled, 1)).toBe(generated)
     expect(coverage.find(({ name }) => name === "tmCommit")?.enabled).toBe(1)
   })
 
-  it("has a span that says what was found", async () => {
+  it("records its results in a tracing span", async () => {
     const spans: Array<Tracer.NativeSpan> = []
     const tracer = Tracer.make({
       span: (options) => {
@@ -131,7 +131,7 @@ describe("a check", () => {
     ])
   })
 
-  it("looks at the world as often as it is asked to", async () => {
+  it("reports progress after each time slice", async () => {
     const looks = async (slice: number) => {
       let count = 0
       await run(counter, { slice, onProgress: () => count++ })
@@ -141,7 +141,7 @@ describe("a check", () => {
     expect(await looks(0)).toBeGreaterThan(5)
   })
 
-  slow("finds the same exactly, with another seed and depth-first", async () => {
+  slow("gives the same counts with exact storage, another seed, or depth-first search", async () => {
     const counts = { verdict: "holds", distinct: 3_921, generated: 23_563 }
     const model = Paxos({ acceptors: 3, values: 2, ballots: 2 })
     for (const options of [{ exact: true }, { seed: 12_345 }, { search: "dfs" }] as const) {
@@ -151,7 +151,7 @@ describe("a check", () => {
     }
   })
 
-  it("keeps the first and shortest violation of each property, where other checkers overwrite it by a later one", async () => {
+  it("keeps the first and shortest violation of each property", async () => {
     const { action, always, model } = digits
     const report = await run(model({
       name: "two properties",
@@ -169,7 +169,7 @@ describe("a check", () => {
     expect(all.distinct).toBe(10)
   })
 
-  it("judges no step that changes nothing, where other checkers record it in a history", async () => {
+  it("does not check step properties or refinements on stuttering steps", async () => {
     const { action, model, refines, step } = digits
     const report = await run(model({
       name: "idle",
@@ -180,8 +180,8 @@ describe("a check", () => {
     expect(report).toMatchObject({ verdict: "holds", distinct: 1, generated: 3 })
   })
 
-  it("explores all within a depth bound in either order, where other checkers explore too little", async () => {
-    // Depth-first, 6 is first found at the end of a long path; it is the short one that leads on within the bound.
+  it("explores the same states within a depth bound, breadth-first or depth-first", async () => {
+    // Depth-first search first reaches 6 by the long path, but only the short path leaves room for its successors.
     const { action, model } = digits
     const detour = model({
       name: "detour",
@@ -200,7 +200,7 @@ describe("a check", () => {
     expect((await run(detour, { maxDepth: 5, search: "dfs" })).distinct).toBe(9)
   })
 
-  it("keeps apart what other checkers' fingerprints confuse: ({1}, {}) and ({}, {1})", async () => {
+  it("gives ({1}, {}) and ({}, {1}) different fingerprints", async () => {
     const { action, always, model } = variables({ one: set([1]), other: set([1]), by: record(["a", "b"], set([1])) })
     const report = await run(model({
       name: "two sets",
@@ -215,7 +215,7 @@ describe("a check", () => {
     expect(property(report, "stays")).toMatchObject({ verdict: "violated", steps: 3 })
   })
 
-  it("loses no state, where a hash compaction has lost 12 % of them", async () => {
+  it("loses no state to fingerprint collisions in a regular grid", async () => {
     const { action, model } = variables({
       x: Schema.Literals(range(0, 63)),
       y: Schema.Literals(range(0, 63)),
@@ -237,7 +237,7 @@ describe("a check", () => {
 })
 
 describe("a limit", () => {
-  it("on the states ends a check with what was found, and never with holds", async () => {
+  it("on states gives a partial report, and never the verdict holds", async () => {
     const report = await run(endless, { maxStates: 1_000 })
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-states", distinct: 1_000 })
     expect(property(report, "natural").verdict).toBe("incomplete")
@@ -245,7 +245,7 @@ describe("a limit", () => {
     expect(await run(counter, { maxStates: 9 })).toMatchObject({ verdict: "incomplete", distinct: 9 })
   })
 
-  it("on the depth ends it too, unless there is nothing deeper", async () => {
+  it("on depth makes the verdict incomplete only if it is reached", async () => {
     expect(await run(endless, { maxDepth: 5 })).toMatchObject({ verdict: "incomplete", stopped: "max-depth", depth: 5 })
     expect(await run(counter, { maxDepth: 10 })).toMatchObject({ verdict: "incomplete", distinct: 10 })
     expect(await run(counter, { maxDepth: 11 })).toMatchObject({ verdict: "holds" })
@@ -259,7 +259,7 @@ describe("a limit", () => {
     expect(property(report, "natural").verdict).toBe("incomplete")
   })
 
-  slow("on the memory is kept, and what was found is reported", async () => {
+  slow("on memory is respected, and gives a partial report", async () => {
     const room = 32 * 2 ** 20
     const memory = process.memoryUsage.rss() + room
     const { action, model } = variables({ x: Schema.Int, y: Schema.Int, z: Schema.Int })
@@ -279,14 +279,14 @@ describe("a limit", () => {
     expect(process.memoryUsage.rss()).toBeLessThan(memory + room)
   })
 
-  it("on the memory is refused when it leaves no room", async () => {
+  it("on memory is rejected if it is too small", async () => {
     const { reason: error, report } = await failure(counter, { memory: 10 * 2 ** 20 })
     expect(error).toBeInstanceOf(MemoryTooSmall)
     expect(error.message).toMatch(/^a memory limit of 10 MiB is too small: allow at least \d+ MiB$/)
     expect(report).toMatchObject({ verdict: "incomplete", distinct: 0 })
   })
 
-  it("on the memory that nobody gave is said to be a guess", async () => {
+  it("on memory defaults to the free memory, and the error says so", async () => {
     const mocks = [
       vi.spyOn(process, "constrainedMemory").mockReturnValue(0),
       vi.spyOn(process.getBuiltinModule("node:os"), "freemem").mockReturnValue(2 ** 20),
@@ -298,8 +298,8 @@ describe("a limit", () => {
   })
 })
 
-describe("a check that is cancelled", () => {
-  it("by a signal keeps what it has found, and tells its progress until then", async () => {
+describe("a check that ends early", () => {
+  it("reports progress until its signal aborts, and returns partial results", async () => {
     const controller = new AbortController()
     const seen: Array<Progress> = []
     const report = await run(endless, {
@@ -318,13 +318,13 @@ describe("a check that is cancelled", () => {
     expect(seen.at(-1)).toMatchObject({ queue: expect.any(Number), memoryBytes: expect.any(Number) })
   })
 
-  it("before it begins still gives a report", async () => {
+  it("returns a report if its signal was already aborted", async () => {
     expect(await run(endless, { signal: AbortSignal.abort() })).toMatchObject({ stopped: "interrupted" })
     const report = await run(counter, { signal: AbortSignal.abort() })
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "interrupted", distinct: 0, userCalls: 0 })
   })
 
-  it("by interrupting its fiber ends, and lets others go on meanwhile", async () => {
+  it("yields to other fibers, and stops when its fiber is interrupted", async () => {
     const seen: Array<Progress> = []
     const exit = await Effect.runPromise(Effect.gen(function*() {
       const begun = yield* Deferred.make<void>()
@@ -344,12 +344,12 @@ describe("a check that is cancelled", () => {
     expect(seen).toHaveLength(until)
   })
 
-  it("by a timeout", async () => {
+  it("stops at an Effect timeout", async () => {
     const fiber = Effect.timeoutOption(check(endless), "200 millis")
     expect(await Effect.runPromise(fiber)).toMatchObject({ _tag: "None" })
   })
 
-  slow("by a timeout, where each call takes its time, as does a graph", async () => {
+  slow("stops promptly at a timeout despite slow model functions, as does graph", async () => {
     let calls = 0
     const slow = integers.model({
       name: "slow",
@@ -366,12 +366,12 @@ describe("a check that is cancelled", () => {
     for (const effect of [Effect.asVoid(check(slow)), Effect.asVoid(graph(slow, 1_000_000))]) {
       calls = 0
       expect(await Effect.runPromise(Effect.timeoutOption(effect, "200 millis"))).toMatchObject({ _tag: "None" })
-      // All actions of one state alone are as many.
+      // Expanding even one state would take 50 calls.
       expect(calls).toBeLessThan(50)
     }
   })
 
-  it("by a time limit", async () => {
+  it("stops at maxSeconds", async () => {
     const report = await run(endless, { maxSeconds: 0.2 })
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-seconds" })
     expect(report.distinct).toBeGreaterThan(1)
@@ -382,7 +382,7 @@ describe("a check that is cancelled", () => {
     )
   })
 
-  it("by a callback that throws keeps what it has found", async () => {
+  it("keeps its partial results if onProgress throws", async () => {
     const { message, reason, report } = await failure(endless, {
       onProgress: () => {
         throw new Error("not now")
@@ -394,7 +394,7 @@ describe("a check that is cancelled", () => {
     expect(report.distinct).toBeGreaterThan(1)
   })
 
-  it("tells with its progress what it has found, a violation at once", async () => {
+  it("exposes a violation to onProgress as soon as it is found", async () => {
     const seen: Array<Report> = []
     const found = { ...endless, properties: { ...endless.properties, small: integers.always((s) => s.n < 3) } }
     await run(found, { keepGoing: true, maxSeconds: 0.3, onProgress: (_, report) => seen.push(report()) })
@@ -404,7 +404,7 @@ describe("a check that is cancelled", () => {
     )
   })
 
-  it("by a reason that its tag tells", async () => {
+  it("fails with a reason that can be caught by its tag", async () => {
     const wrong = { ...counter, actions: { add: digits.action((s) => ({ n: s.n + 1 })) } }
     const caught = Effect.catchReason(
       check(wrong),
@@ -415,7 +415,7 @@ describe("a check that is cancelled", () => {
     expect(await Effect.runPromise(caught)).toBe("n")
   })
 
-  it("by what is no fault of the model is a defect", async () => {
+  it("treats an internal error as a defect", async () => {
     const broken = {
       ...counter,
       get initial(): never {
@@ -429,8 +429,8 @@ describe("a check that is cancelled", () => {
   })
 })
 
-describe("a model at fault", () => {
-  it("gives a value outside its domain: the action, the variable and the path are named", async () => {
+describe("model validation", () => {
+  it("reports a value outside its domain with the action, the variable and the trace", async () => {
     const { message, reason: error, report } = await failure({
       ...counter,
       actions: { increment, reset: digits.action({ to: [10] }, (s, { to }) => s.n === 4 && { n: to }) },
@@ -465,14 +465,14 @@ describe("a model at fault", () => {
     ["a function in an element", { list: add({ f: () => 1 }) }, /is not plain data/],
     ["a symbol", { value: Symbol("x") }, /Symbol\(x\) is not plain data/],
     ["a regular expression", { value: [/x/] }, /an instance of RegExp is not plain data/],
-  ])("returns %s", async (_, returned, expected) => {
+  ])("rejects an action that returns %s", async (_, returned, expected) => {
     const { message, reason: error, report } = await failure(doing(() => returned))
     expect(message).toMatch(expected)
     expect("trace" in error && error.trace.steps).toHaveLength(1)
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "error" })
   })
 
-  it("throws, be it an error or not", async () => {
+  it("reports a function that throws an Error or any other value", async () => {
     const throwing = (cause: unknown) =>
       doing(() => {
         throw cause
@@ -503,7 +503,7 @@ describe("a model at fault", () => {
     ["an argument", (_, { list }) => list.push(1)],
     ["the arguments", (_, args) => (args.list = [])],
     ["by deleting", (s) => delete s.value.deep.n],
-  ])("mutates its input: %s", async (_, change) => {
+  ])("rejects an action that mutates its input: %s", async (_, change) => {
     const value = { deep: { n: 0, list: [] }, members: new Set(), map: new Map(), date: new Date(0) }
     const mutating = anything.model({
       name: "mutating",
@@ -523,13 +523,13 @@ describe("a model at fault", () => {
     )
   })
 
-  it("leaves the constants that a user passes as parameters as they are, apart from freezing them", async () => {
+  it("leaves parameter values unchanged, apart from freezing them", async () => {
     const quorum = ["a", "b"]
     await run(doing(() => false, { quorum: [quorum] }))
     expect(quorum).toEqual(["a", "b"])
   })
 
-  it("answers differently late: found out by asking again, and the action is named", async () => {
+  it("detects and names an action that changes its result late in the search", async () => {
     let calls = 0
     const { action, model } = variables({ phase: Schema.Literals(["a", "b"]), n: Schema.Int })
     const moody = model({
@@ -537,7 +537,7 @@ describe("a model at fault", () => {
       initial: { phase: "a", n: 0 },
       actions: {
         count: action((s) => s.n < 50_000 && { n: s.n + 1 }),
-        // Its answer depends on what it has not been given.
+        // The result depends on a variable outside the state.
         flip: action((s) => (calls++ < 20 ? { phase: s.phase === "a" ? "b" : "a" } : {})),
       },
     })
@@ -549,14 +549,14 @@ describe("a model at fault", () => {
     expect(report.distinct).toBeGreaterThan(1_000)
   })
 
-  it("uses Math.random", async () => {
+  it("rejects an action that uses Math.random", async () => {
     const { action, model } = variables({ n: Schema.Number })
     // oxlint-disable-next-line no-restricted-properties -- it is what must be refused
     const dice = model({ name: "dice", initial: { n: 0 }, actions: { roll: action(() => ({ n: Math.random() })) } })
     expect(await message(dice)).toMatch(/^action roll is not a pure function/)
   })
 
-  it("has a domain that cannot be enumerated where it must be", async () => {
+  it("rejects a parameter domain that cannot be enumerated", async () => {
     const action = (parameters: object) => doing(() => ({}), parameters)
     expect(await message(action({ n: Schema.Int }))).toMatch(
       /^the domain of parameter n of action act cannot be enumerated: a number is finite only if/,
@@ -570,7 +570,7 @@ describe("a model at fault", () => {
     )
   })
 
-  it("has initial states that are none", async () => {
+  it("rejects missing or invalid initial states", async () => {
     const initial = (initial: unknown) => ({ ...counter, initial: [initial] as typeof counter.initial })
     expect(await message({ ...counter, initial: [] })).toBe("the model counter has no initial state")
     expect(await message(initial({}))).toBe("the initial state has no value for n; every variable needs one")
@@ -592,14 +592,14 @@ describe("a model at fault", () => {
 })
 
 describe("a state graph", () => {
-  it("is refused when it has more states than the limit", async () => {
+  it("fails if it has more states than the limit", async () => {
     expect((await Effect.runPromise(graph(counter, 10))).edges).toHaveLength(9)
     expect(await Effect.runPromise(Effect.flip(graph(counter, 9)))).toBeInstanceOf(GraphTooLarge)
     expect(await Effect.runPromise(Effect.flip(graph(endless, 50)))).toMatchObject({ limit: 50 })
     expect(await Effect.runPromise(Effect.flip(graph({ ...counter, initial: [] }, 9)))).toBeInstanceOf(CheckFailed)
   })
 
-  slow("is refused when it does not fit into memory", async () => {
+  slow("fails if it does not fit in memory", async () => {
     const memory = process.memoryUsage.rss() + 2 ** 24
     expect(await Effect.runPromise(Effect.flip(graph(endless, 10 ** 9, { memory })))).toMatchObject({
       reached: "memory",

@@ -134,7 +134,7 @@ describe("a profile", () => {
     )
   })
 
-  it("leaves `onCall` its one argument, and calls what it returns", () => {
+  it("passes one argument to `onCall`, and calls the function that it returns", () => {
     const over = vi.fn<() => void>()
     const onCall = vi.fn<() => unknown>(() => over)
     const { userCalls } = checked(timed(2, { count: 0, small: 0 }), { profile: true, onCall })

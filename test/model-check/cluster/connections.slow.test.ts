@@ -58,7 +58,7 @@ describe("authentication", () => {
     ["no secret", { secret }, {}, "the peer does not use TLS", "if it has a secret or certificates"],
     ["a secret", {}, { secret }, "this runner has none", "the peer does not use TLS"],
     ["a foreign certificate", { tls: ours }, { tls: { ...theirs, ca: ours.ca } }, "not trusted", "may not trust this"],
-  ])("keeps a runner with %s out, and both say why", async (_, right, wrong, rejection, complaint) => {
+  ])("rejects a runner with %s, and both sides report why", async (_, right, wrong, rejection, complaint) => {
     const runners = await addresses(2)
     const first = await joined({ runners, self: runners[0]!, ...right })
     const stranger = await joined({ runners, self: runners[1]!, ...wrong })
@@ -107,8 +107,8 @@ describe("the listen address", () => {
     expect(await (await fetch(`http://${listen}/`)).text()).toBe("this is a Touchstone cluster runner\n")
   })
 
-  it("is warned of beyond loopback, unless there is a secret", async () => {
-    // The server is on loopback, and only says otherwise. For the wildcard, the runner tests its port on loopback.
+  it("causes a warning if it is not loopback and there is no secret", async () => {
+    // The server really binds to loopback; only its reported address is mocked. The port test uses loopback too.
     const [one, other] = await addresses(2) as [string, string]
     vi.spyOn(Server.prototype, "address").mockReturnValue({ address: "0.0.0.0", family: "IPv4", port: 0 })
     expect((await joined({ runners: [one], self: one })).notices).toEqual([
@@ -117,14 +117,14 @@ describe("the listen address", () => {
     expect((await joined({ runners: [other], self: other, secret })).notices).toEqual([])
   })
 
-  it("is asked for where the machine's name resolves to loopback", () => {
+  it("is suggested if the host name resolves to loopback", () => {
     const transport = (host: string) => ({ listen: { name: `${host}:1`, host, port: 1 }, tls: undefined })
     expect(addressWarnings(transport("a"), "127.0.1.1")).toEqual([expect.stringContaining("set a listen address")])
     expect(addressWarnings(transport("localhost"), "127.0.0.1")).toEqual([])
   })
 })
 
-it("gives up a connection on which a peer says nothing, and opens another", async () => {
+it("closes a connection to a silent peer, and reconnects", async () => {
   let closed = 0
   const mute = createServer((socket) => socket.resume().on("error", () => {}).on("close", () => closed++))
   await once(mute.listen(0, "127.0.0.1"), "listening")
@@ -138,7 +138,7 @@ it("gives up a connection on which a peer says nothing, and opens another", asyn
 })
 
 describe("a runner that dies at the end", () => {
-  long("is replaced, where its last letter has reached only one of the others", async () => {
+  long("can be replaced if its last message reached only one of the others", async () => {
     const runners = await addresses(3)
     const [first, dying, third] = await Promise.all(runners.map((self) => joined({ runners, self })))
     const { fetch } = globalThis
@@ -164,12 +164,12 @@ describe("a runner that dies at the end", () => {
     expect(await Promise.all(reports)).toEqual([12, 12, 12])
   })
 
-  it("keeps nobody waiting, where the others have the result", async () => {
+  it("does not block runners that have the result", async () => {
     const runners = await addresses(2)
     const [first, dying] = await Promise.all(runners.map((self) => joined({ runners, self })))
     const reports = [checked(first!), checked({ ...dying!, finish: dying!.leave })]
     await reports[1]
-    // The wait for a silent runner is over at once.
+    // Fast-forward the clock past the wait for the silent runner.
     const now = performance.now.bind(performance)
     let skipped = 0
     vi.spyOn(performance, "now").mockImplementation(() => now() + (skipped += 1_000))

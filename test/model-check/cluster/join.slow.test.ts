@@ -19,7 +19,7 @@ const joined = async (options: ClusterOptions) => {
   return { ...await Effect.runPromise(Scope.provide(joinCluster(options), scope)), leave }
 }
 
-it("tells each what is for him, and lets all begin again when one is replaced", async () => {
+it("delivers each message to its receiver, and restarts all runners when one is replaced", async () => {
   const runners = await addresses(3)
   const notices: Array<string> = []
   const runner = (self: number) =>
@@ -49,7 +49,7 @@ it("starts although fetch reuses a dead connection to the previous runner on its
   expect(await exchange(["own"])).toEqual(["own"])
 })
 
-it("goes on after somebody has sent what is no message", async () => {
+it("keeps working after a malformed request", async () => {
   const runners = await addresses(2)
   const all = await Promise.all(runners.map((self) => joined({ runners, self })))
   const url = `http://${runners[0]}/`
@@ -58,7 +58,7 @@ it("goes on after somebody has sent what is no message", async () => {
   expect(await Promise.all(all.map(({ exchange, self }) => exchange([self, self])))).toEqual([[0, 1], [0, 1]])
 })
 
-describe("refuses", () => {
+describe("rejects", () => {
   it.each([
     [{ runners: ["a"], self: "a" }, "\"a\" is not a valid runner address; use host:port, such as 10.0.0.1:7700"],
     [{ runners: ["a:70000"], self: "a:70000" }, "\"a:70000\" is not a valid runner address"],
@@ -74,7 +74,7 @@ describe("refuses", () => {
     })
   })
 
-  it("a port that is taken", async () => {
+  it("a port that is in use", async () => {
     const runners = await addresses(1)
     await joined({ runners, self: runners[0]! })
     await expect(joined({ runners, self: runners[0]! })).rejects.toThrow("address already in use")

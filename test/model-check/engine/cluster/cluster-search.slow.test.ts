@@ -32,7 +32,7 @@ beforeEach(() => {
 })
 afterEach(() => void vi.restoreAllMocks())
 
-/** What each runner says. */
+/** Runs the search on all runners, and returns the outcome of each. */
 const together = (
   model: Model<any>,
   options: SearchOptions,
@@ -44,13 +44,13 @@ const together = (
 /** No regular checkpoint after the first. */
 const SELDOM = { ...TINY, rest: 1e6 }
 
-/** Larger models take the twin too long. */
+/** The naive twin is too slow for larger models. */
 const MOST = 200
 
 const kills = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.nat(20), fc.nat(150)), fc.boolean()), { maxLength: 3 })
 
 it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
-  "says the same of $runs random $kind, however many runners there are and die",
+  "agrees with a single process on $runs random $kind, for any number of runners and crashes",
   async ({ described, kind, runs }) => {
     const count = fc.constantFrom(2, 3, 3, 4, 1)
     await fc.assert(
@@ -87,7 +87,7 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
 const model = TwoPhase({ rms: 3 })
 const whole = said(ended(new ExplicitSearch(model)))
 
-/** Runners whose messages are looked at. */
+/** Wraps runners, so that a callback sees their outgoing messages. */
 const overheard = (all: ReadonlyArray<Runners>, hear: (self: number, messages: ReadonlyArray<any>) => void) =>
   all.map((runners): Runners => ({
     ...runners,
@@ -119,12 +119,12 @@ slow("goes back to the last checkpoint when a runner is replaced, and not to the
   expect(await exchanges([late], true)).toBeLessThan(1.3 * undisturbed)
 })
 
-it("goes on from a checkpoint of the same session, where one has died before its first of the next", () => {
+it("resumes from the previous session if a runner crashed before its first checkpoint of the new one", () => {
   const before = [{ session: "first", number: 2 }, { session: "first", number: 1 }]
   expect(inCommon([[{ session: "second", number: 1 }, ...before], before], ["r1", "r2"])).toEqual([1, 0])
 })
 
-it("ends at a limit with no verdict, and goes on without it", async () => {
+it("is incomplete at a limit, and finishes when resumed without it", async () => {
   for (const report of await together(model, { maxStates: 100 }, runnersInMemory(2), true)) {
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-states" })
     expect((report as Report).properties.filter(({ verdict }) => verdict === "holds")).toEqual([])
@@ -137,7 +137,7 @@ it("ends at a limit with no verdict, and goes on without it", async () => {
 const stored = async (count: number) =>
   ((await together(model, { maxDepth: 1 }, runnersInMemory(count), true, SELDOM))[0] as Report).distinct
 
-it.each([{ maxStates: 100 }, { maxDepth: 5 }])("stores all that it has found when it stops at %j", async (limit) => {
+it.each([{ maxStates: 100 }, { maxDepth: 5 }])("checkpoints every found state when it stops at %j", async (limit) => {
   const [report] = await together(model, limit, runnersInMemory(3), true, SELDOM)
   expect(await stored(3)).toBe((report as Report).distinct)
   expect(said((await together(model, {}, runnersInMemory(3), true))[0] as Report)).toEqual(whole)
@@ -163,13 +163,13 @@ it("writes a checkpoint before an interrupted runner leaves, while the others wa
   expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
 })
 
-it("ends everywhere when one runner has no memory left", async () => {
+it("stops all runners when one runs out of memory", async () => {
   const [first, second] = runnersInMemory(2) as [Runners, Runners]
   const reports = await Promise.all([searched(model, {}, first), searched(model, { memory: 1 }, second)])
   for (const report of reports) expect(report).toMatchObject({ verdict: "incomplete", stopped: "memory" })
 })
 
-/** Two counters, of which the sum is at fault when it is 12. */
+/** Two counters whose actions throw when the sum is 12. */
 const counters = (step = 1) => {
   const { action, model } = variables({ a: Schema.Int, b: Schema.Int })
   const add = (to: "a" | "b") =>
@@ -180,7 +180,7 @@ const counters = (step = 1) => {
   return model({ name: "counters", initial: { a: 0, b: 0 }, actions: { a: add("a"), b: add("b") } })
 }
 
-it("tells the whole way to an error, whoever has found its parts", async () => {
+it("reports the complete trace of an error when it crosses runners", async () => {
   const errors = await together(counters(), {}, runnersInMemory(4)) as ReadonlyArray<any>
   const traced = errors.filter(({ trace }) => trace !== undefined)
   expect(traced.length).toBeGreaterThan(1)
@@ -189,7 +189,7 @@ it("tells the whole way to an error, whoever has found its parts", async () => {
   }
 })
 
-it("tells the whole way to more copies in a bag than a runner has seen itself", async () => {
+it("reports a trace with higher bag counts than the runner has seen locally", async () => {
   const { action, always, model } = variables({ sent: bag(["hello"]) })
   const flood = model({
     name: "flood",
@@ -202,10 +202,10 @@ it("tells the whole way to more copies in a bag than a runner has seen itself", 
   }
 })
 
-describe("refuses", () => {
+describe("fails", () => {
   const messages = (all: ReadonlyArray<Report | Error>) => all.map((one) => (one as Error).message)
 
-  it("runners that search something else", async () => {
+  it("if the runners have different searches", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
     expect(messages(await Promise.all([searched(model, {}, first), searched(model, { seed: 7 }, second)]))).toEqual([
       "r2 is running a different search: the seed is 7 there but 0 here",
@@ -213,7 +213,7 @@ describe("refuses", () => {
     ])
   })
 
-  it("a runner that has left its check, and begun another one", async () => {
+  it("if a runner aborted its check and started another", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
     let exchanges = 0
     const leaving: Runners = {
@@ -226,7 +226,7 @@ describe("refuses", () => {
     )
   })
 
-  it("to throw away the work of all where one has lost its folder", async () => {
+  it("without discarding the other checkpoints if one runner has lost its folder", async () => {
     await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
     fs.renameSync(folderOf({ self: 1 }), folderOf({ self: 2 }))
     expect(messages(await together(model, {}, runnersInMemory(2), true))[0]).toBe(
@@ -237,7 +237,7 @@ describe("refuses", () => {
     expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
   })
 
-  it("to start over where all checkpoints are torn", async () => {
+  it("instead of starting over if all checkpoints are torn", async () => {
     await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
     const files = fs.globSync(join(root, "*/run-1/0.[01]"))
     for (const file of files) fs.truncateSync(file, 99)
@@ -246,21 +246,21 @@ describe("refuses", () => {
     expect(files.filter((file) => fs.existsSync(file))).toHaveLength(4)
   })
 
-  it("the folder of another runner", async () => {
+  it("if a runner is given the folder of another", async () => {
     await together(model, { maxDepth: 3 }, runnersInMemory(2), true)
     await expect(searched(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
       "the runner changed from number 2 of 2 to number 1 of 2",
     )
   })
 
-  it("checkpoints of functions that do something else now", async () => {
+  it("if the model behaves differently than in its checkpoints", async () => {
     await together(counters(), { maxDepth: 8 }, runnersInMemory(3), true)
     for (const message of messages(await together(counters(-1), {}, runnersInMemory(3), true))) {
       expect(message).toContain("the model behaves differently now")
     }
   })
 
-  it("to go on where a disk is full, and each runner says whose", async () => {
+  it("on all runners if one disk is full, and names that runner", async () => {
     const { writeSync } = fs
     let writes = 0
     vi.spyOn(fs, "writeSync").mockImplementation((...given: ReadonlyArray<any>) => {
@@ -274,7 +274,7 @@ describe("refuses", () => {
   })
 })
 
-it("comes to an end of moving states, when nobody has much more than the mean", () => {
+it("terminates load balancing with no runner far above the mean", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(5_000), { minLength: 1, maxLength: 9 }), (sizes) => {
       const mean = sizes.reduce((sum, size) => sum + size) / sizes.length

@@ -10,27 +10,27 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { Model } from "../../../../src/index.ts"
 
-/** States move in the smallest model, and there is a checkpoint at the end of each level. */
+/** Sizes with which even the smallest model transfers states, and each level ends in a checkpoint. */
 export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0, kernel: 0, probe: 4, audit: 8 }
 
 class Killed extends Error {}
 
-/** Who dies, after so many more exchanges; and whether the others still get what it has sent last. */
+/** The runner that crashes, after how many further exchanges, and whether its last messages are delivered. */
 export type Kill = readonly [runner: number, exchanges: number, isSent: boolean]
 
-/** So many runners. A killed one is in the exchanges again as soon as it asks. */
+/** Creates `count` runners. A killed runner rejoins with its next exchange. */
 export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []): ReadonlyArray<Runners> => {
   const names = Array.from({ length: count }, (_, runner) => `r${runner + 1}`)
   const left = [...kills]
   let exchanges = 0
   let waiting = new Map<number, readonly [ReadonlyArray<any>, PromiseWithResolvers<any>]>()
-  /** Those who have not heard yet that one has died. */
+  /** The runners that have not yet learned of a crash. */
   const stale = new Set<number>()
   const deliver = () => {
     const all = waiting
     waiting = new Map()
     const [dead = -1, after = Infinity, isSent = true] = left[0] ?? []
-    // The closing exchange survives a death, by means that `join.ts` has and these runners lack.
+    // Never crash in the closing exchange: `join.ts` tolerates that, but this fake does not.
     const isKill = ++exchanges > after && ![...all.values()].every(([[message]]) => message === "finish")
     for (const [to, [, { reject, resolve }]] of all) {
       if (isKill && to === dead % count) reject(new Killed())
@@ -56,7 +56,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
   })
 }
 
-/** What comes of the search of one runner: its report, or its error. One that is killed is started again. */
+/** Runs the search of one runner, restarting it after each kill. Returns its report or its error. */
 export const searched = async (
   model: Model<any>,
   options: SearchOptions,

@@ -95,7 +95,7 @@ export const withoutLiveness = (model: Model<any>): Model<any> => ({
 /**
  * Expects both searches to agree on a model: completely, up to the first violation, and within limits.
  *
- * @returns false if the model has more than `most` states, and was not compared.
+ * @returns false if the model has more than `sizeLimit` states, and was not compared.
  */
 export const agree = (given: Model<any>, limits: Limits, most: number, reached: Reached): boolean => {
   const model = withoutLiveness(given)

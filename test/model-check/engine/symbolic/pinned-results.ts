@@ -15,7 +15,7 @@ import { counts, verdicts, withoutLiveness } from "./agreement.ts"
 /** Explicit search is not run on more states than this. */
 const MOST_EXPLICIT = 20_000
 
-/** What the results of symbolic search were compared with, or why they were not. */
+/** The reference with which symbolic search was compared, or the reason why it was not. */
 export type Comparison = "pinned results" | "explicit search" | "verdict only" | "has a view" | "unfinished"
 
 const cpuSeconds = (): number => {

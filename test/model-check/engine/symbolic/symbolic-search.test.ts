@@ -75,7 +75,7 @@ describe("an infinite state space", () => {
     expect(small?.trace?.steps).toHaveLength(71)
   })
 
-  it("yields one where only the count of a bag grows, which needs no new call", () => {
+  it("yields a counterexample if only the count of a bag grows, which needs no new call", () => {
     const { action, always, model } = variables({ sent: bag(["m"]) })
     const { properties: [few] } = checked(model({
       name: "flood",

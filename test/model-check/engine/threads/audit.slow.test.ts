@@ -106,7 +106,7 @@ it.each<readonly [string, ReadonlyArray<Model<any>>]>([
   expect(await resumed(before!, after!)).toContain(`the function ${name} has changed`)
 })
 
-it("rejects a model whose variables have changed places", async () => {
+it("rejects a model whose variables were reordered", async () => {
   const { isLogged, n } = batch().variables
   expect(await resumed(batch(), { ...batch(), variables: { isLogged, n } })).toContain("the order of the variables")
 })

@@ -31,7 +31,7 @@ it("creates parent folders, and lets only the owner read", async () => {
   })
 })
 
-it("accepts a fresh volume, and no other files", async () => {
+it("accepts a fresh volume, but rejects a folder with other files", async () => {
   fs.mkdirSync(join(root, "volume/lost+found"), { recursive: true })
   expect(await checked(join(root, "volume"), Infinity)).toMatchObject({ verdict: "holds" })
   fs.mkdirSync(join(root, "used/photos"), { recursive: true })
@@ -71,7 +71,7 @@ it.each([
     fs.truncateSync(join(run, "0.1"), 0)
   }],
   ["the states are gone", (run: string) => fs.rmSync(join(run, "0.states"))],
-])("neither starts over nor deletes anything where %s", async (name, damage) => {
+])("neither starts over nor deletes anything if %s", async (name, damage) => {
   const folder = join(root, name)
   await checked(folder)
   damage(join(folder, "run-1"))
@@ -80,7 +80,7 @@ it.each([
   expect(below(folder)).toEqual(before)
 })
 
-it("resumes from the previous checkpoint where the last one is torn", async () => {
+it("resumes from the previous checkpoint if the last one is torn", async () => {
   const folder = join(root, "one torn")
   await checked(folder)
   fs.truncateSync(join(folder, "run-1/0.0"), 99)

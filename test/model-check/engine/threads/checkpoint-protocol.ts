@@ -1,22 +1,23 @@
 /**
- * How threads that search together write a checkpoint, each its part, while the process may be killed at any moment: `model-check/engine/threads/checkpoint-writer.ts` writes, and
- * `checkpoint.ts` reads.
+ * A model of parallel checkpointing, in which each thread writes its own part and the process may crash at any time.
+ * `model-check/engine/threads/checkpoint-writer.ts` writes the parts, and `checkpoint.ts` reads them.
  *
- * Each thread writes its part of a level before it expands anything there, into two files in turn. So nobody rests, and the level is not over, before all parts are written. The first
- * thread names those who search with it. A part is there at once, since its file is put in the place of the one before when it is done.
+ * Each thread writes its part of a level before it expands any state in it, alternating between two files. So a level
+ * cannot end before all parts are written. The main thread's part lists the participating threads. Writing a part is
+ * atomic, because the finished file is renamed into place.
  *
  * @module
  */
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
-/** What can be done wrong. */
+/** The seeded bugs. */
 export type CheckpointMistake =
   | "none"
-  /** A thread has one file. */
+  /** A thread overwrites one file instead of alternating between two. */
   | "has one file"
-  /** Who comes late has nothing to write, and so writes nothing. */
+  /** A newly admitted thread skips its part, because it has no states yet. */
   | "writes nothing when it comes late"
-  /** The first thread forgets those who have joined it. */
+  /** The main thread does not list the workers. */
   | "names itself alone"
 
 /** A value for each file of a thread. */
@@ -25,13 +26,13 @@ interface Files<A> {
   readonly odd: A
 }
 
-/** What is on the disk. */
+/** The durable state. */
 interface Disk {
   readonly part: { readonly [thread: number]: Files<number> }
   readonly named: Files<{ readonly [thread: number]: boolean }>
 }
 
-/** @param threads - the first one searches from the beginning, and the others come at any time. */
+/** @param threads - the first searches from the start, and the others join at any time. */
 export const checkpointProtocol = (
   { levels, mistake = "none", threads }: {
     readonly threads: number
@@ -45,14 +46,14 @@ export const checkpointProtocol = (
   const { action, always, model, reachable } = variables({
     level: numbers,
     does: record(all, ["nothing", "waits", "writes", "expands", "rests"]),
-    /** Who has found states of this level: those who searched in the one before. */
+    /** The threads that found states of this level, by searching in the previous one. */
     finders: one,
-    // On the disk, in two files each: the number of the level, and whom the first thread has named.
+    // On disk, in two files each: the level number, and the threads that the main thread has listed.
     part: record(all, struct({ even: numbers, odd: numbers })),
     named: struct({ even: one, odd: one }),
   })
   const fileOf = (level: number): "even" | "odd" => mistake !== "has one file" && level % 2 === 1 ? "odd" : "even"
-  /** The level from which another process would go on; 0 if it would begin anew. */
+  /** The level from which a new process would resume; 0 if it would start over. */
   const lastWhole = (s: Disk): number =>
     Math.max(
       0,
@@ -85,7 +86,7 @@ export const checkpointProtocol = (
         if (s.does[w] !== "expands") return false
         const isLast = all.every((v) => v === w || ["nothing", "waits", "rests"].includes(s.does[v]))
         if (!isLast) return { does: { [w]: "rests" } }
-        // Who waits is let in.
+        // Waiting threads are admitted.
         return s.level < levels && {
           level: s.level + 1,
           does: Object.fromEntries(
@@ -101,7 +102,7 @@ export const checkpointProtocol = (
     properties: {
       /** Whenever the process is killed, no more than one level is lost. */
       survives: always((s) => lastWhole(s) >= s.level - 1),
-      /** Who has found states of a level is asked for his part. */
+      /** A complete checkpoint includes every thread that found states of its level. */
       whole: always((s) => lastWhole(s) < s.level || all.every((w) => !s.finders[w] || s.named[fileOf(s.level)][w])),
       together: reachable((s) => lastWhole(s) === levels && all.every((w) => s.finders[w])),
     },

@@ -36,7 +36,7 @@ const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
 afterAll(releaseReservedMemory)
 afterAll(() => fs.rmSync(root, { recursive: true }))
 
-/** Larger models take the twin too long. */
+/** The naive twin is too slow for larger models. */
 const MOST = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
@@ -56,7 +56,7 @@ const sizes = {
 
 const alone = new Threads(0)
 
-/** A search that is kept. */
+/** A search with checkpoints. */
 const kept = (
   model: Model<any>,
   options: SearchOptions,
@@ -73,10 +73,10 @@ const kept = (
     folder: openFolder(folder, storedIdentityOf(model, options)),
   })
 
-/** Nothing more comes to the disk from this process. */
+/** Simulates a crash: the process writes nothing more. */
 class Killed extends Error {}
 
-/** What is still written until something fails: bytes, and files that are put in the place of others. */
+/** The number of written bytes and renames that remain until the injected failure. */
 let left = Infinity
 let failure: Error = new Killed()
 
@@ -99,7 +99,7 @@ beforeEach(() => {
 })
 afterEach(() => void vi.restoreAllMocks())
 
-/** Searches in processes that are killed after so many bytes, and in a last one that is not. */
+/** Runs a search that crashes after each of these byte counts in turn, and then resumes it to completion. */
 const survived = (model: Model<any>, options: SearchOptions, kills: ReadonlyArray<number>) => {
   fs.rmSync(join(root, "kept"), { recursive: true, force: true })
   for (const bytes of kills) {
@@ -118,14 +118,14 @@ const kills = fc.array(fc.oneof(fc.nat(3_000), fc.nat(30_000)), { maxLength: 4 }
 
 const counted = (report: Report) => ({ distinct: report.distinct, properties: verdicts(report) })
 
-/** What the twin counts; up to names, or in part, there are fewer states than it sees. */
+/** The twin's results. A partial or symmetry-reduced search is not comparable, so it gets its own results back. */
 const countedByTwin = (model: Model<any>, report: Report) => {
   if (report.stopped !== undefined || report.symmetric !== undefined) return counted(report)
   const { distinct, properties } = naiveTwin(model)
   return { distinct, properties }
 }
 
-/** What one thread says that is never interrupted; nothing where a model is too large, or cannot be kept. */
+/** The results of an uninterrupted single-threaded search; `undefined` if the model is too large or invalid. */
 const whole = (model: Model<any>, options: SearchOptions): unknown => {
   const search = new ExplicitSearch(model, { ...options, maxStates: MOST })
   const one = outcome(search)
@@ -133,7 +133,7 @@ const whole = (model: Model<any>, options: SearchOptions): unknown => {
 }
 
 it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmetric models": 15 }))(
-  "says the same of $runs random $kind, however often it is killed",
+  "agrees with an uninterrupted search on $runs random $kind, after any number of crashes",
   ({ described, kind, runs }) => {
     fc.assert(
       fc.property(described, options, kills, (described, options, kills) => {
@@ -151,7 +151,7 @@ it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmet
   7_200_000,
 )
 
-/** One thread that helps, and two. */
+/** Pools of zero, one and two workers. */
 const helpers = [alone, new Threads(1), new Threads(2)]
 afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
 
@@ -181,7 +181,7 @@ it.each(
     "models of rich values": 1,
     "models with a constraint": 1,
   }),
-)("goes on with another number of threads in $runs random $kind", ({ described, kind, runs }) => {
+)("resumes with a different number of threads on $runs random $kind", ({ described, kind, runs }) => {
   const interrupts = fc.array(fc.tuple(fc.nat(2), fc.nat(40), fc.boolean()), { minLength: 1, maxLength: 3 })
   fc.assert(
     fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
@@ -225,8 +225,8 @@ it("falls back to the previous checkpoint if a thread's part of the last one is 
   expect(numbers()).toEqual([last - 1, last - 1])
 })
 
-slow("loses no state where a level ends while a thread that rests looks at the world", () => {
-  // Whenever the others wake this thread, its time to wait is just over.
+slow("loses no state if a level ends just as an idle thread's wait times out", () => {
+  // Every wake-up of this thread is reported as a timeout.
   const { wait } = Atomics
   let wakeUps = 0
   vi.spyOn(Atomics, "wait").mockImplementation((...given) => {
@@ -268,7 +268,7 @@ const counter = (
     properties,
   })
 
-/** Searches some levels of the counter, and keeps them. */
+/** Checkpoints the first levels of the counter. */
 const keptAt = (name: string) => {
   const checkpoint = { folder: join(root, name) }
   ended(kept(counter(), { maxDepth: 9 }, { folder: checkpoint.folder }))
@@ -280,7 +280,7 @@ const refusal = async (model: Model<any>, options: CheckOptions) => {
   return reason.message
 }
 
-it("goes on within other limits, and again when all is over", async () => {
+it("resumes with different limits, and again after the search has finished", async () => {
   const checkpoint = keptAt("limits")
   for (const _ of [1, 2]) {
     expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
@@ -295,19 +295,19 @@ it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly 
   { other: counter({}, {}), reason: "the property low was removed" },
   { other: counter({ first: 1 }), reason: "the initial states have changed" },
   { other: counter({ step: 2 }), reason: "the model behaves differently now (it no longer reaches a stored state)" },
-])("does not go on where $reason", async ({ options, other, reason }) => {
+])("rejects a checkpoint if $reason", async ({ options, other, reason }) => {
   const checkpoint = keptAt("other")
   expect(await refusal(other, { ...options, checkpoint })).toContain(`belongs to a different search: ${reason}; `)
 })
 
-it("does not go on with another constant, or another format", async () => {
+it("rejects a checkpoint with different inputs or an unsupported format", async () => {
   const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
   expect(await refusal(counter(), { checkpoint })).toContain("belongs to a different search: the region is new; ")
   fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
   expect(await refusal(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 to 4")
 })
 
-it("says that states are damaged", async () => {
+it("reports a corrupt state journal", async () => {
   const { folder } = keptAt("damaged")
   const path = join(folder, "run-1", "0.states")
   const bytes = fs.readFileSync(path)
@@ -318,7 +318,7 @@ it("says that states are damaged", async () => {
   )
 })
 
-it("goes on from the one before where a checkpoint was half removed", async () => {
+it("falls back to the previous run if a checkpoint was partly deleted", async () => {
   const checkpoint = keptAt("removed")
   const [run, half] = ["run-1", "run-2"].map((name) => join(checkpoint.folder, name)) as [string, string]
   fs.cpSync(run, half, { recursive: true })
@@ -326,7 +326,7 @@ it("goes on from the one before where a checkpoint was half removed", async () =
   expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
 })
 
-slow("ends where the disk is full, and keeps what was found", async () => {
+slow("fails with its partial results if the disk is full, and can resume", async () => {
   const checkpoint = { folder: join(root, "full") }
   failure = Object.assign(new Error(), { code: "ENOSPC", errno: -28 })
   left = 10_000
@@ -347,7 +347,7 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
     properties: { ends: staysPossible((s) => s.n === 9) },
     reason: "ends needs the whole state graph",
   },
-])("refuses what cannot be kept: $reason", async ({ options, properties, reason }) => {
+])("rejects the checkpoint option if $reason", async ({ options, properties, reason }) => {
   const checkpoint = { folder: join(root, "none") }
   expect(await refusal(counter({}, properties), { ...options, checkpoint })).toBe(
     `this search does not support checkpoints: ${reason}`,
@@ -355,7 +355,7 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
 })
 
-slow("reads the ways to states from the disk where memory is short", () => {
+slow("reads traces from disk when memory is short", () => {
   const { action, model, reachable } = variables({ a: range(0, 63), b: range(0, 63), c: range(0, 127) })
   const cube = model({
     name: "cube",
@@ -384,7 +384,7 @@ slow("reads the ways to states from the disk where memory is short", () => {
   expect(report.properties[0]?.trace?.steps.at(-1)?.state).toEqual({ a: 63, b: 63, c: 127 })
 })
 
-slow("knows which lists of names stand for sets, and whom an example is about, where names are alike", () => {
+slow("restores set-valued lists and the permutation of a witness under symmetry reduction", () => {
   const P = symmetric(names("p", 3))
   const { action, model, reachable } = variables({
     queue: Schema.Array(Schema.Literals(P)),
@@ -429,7 +429,7 @@ const moving = (point: typeof Point | typeof Schema.Any): Model<any> => {
   })
 }
 
-it("makes instances again by the Schemas of their variables", async () => {
+it("restores class instances through the Schemas of their variables", async () => {
   const whole = said(ended(new ExplicitSearch(moving(Point))))
   const given = { folder: join(root, "instances") }
   ended(kept(moving(Point), { maxDepth: 5 }, given))

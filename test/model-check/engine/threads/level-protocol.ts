@@ -1,39 +1,39 @@
 /**
- * How threads that search together agree that a level is over: `model-check/engine/threads/level-barrier.ts`, with one action for each access to
- * shared memory.
+ * A model of the level barrier in `model-check/engine/threads/level-barrier.ts`, with one action per access to shared
+ * memory.
  *
- * A *piece* is something of a level that a worker expands at once, and in which it may find others for the next level. A worker that has no
- * piece left rests, and another one that has more than it needs gives it half of them. The last one to rest knows that the level is over,
- * while all others stand still: it decides for all whether there is another level, wakes them, and lets in who has come late.
+ * A *piece* is a unit of work, whose expansion may produce pieces for the next level. A worker without pieces goes
+ * idle, and a worker with spare pieces gives it half. The last worker to go idle ends the level while the others are
+ * blocked: it decides whether there is another level, wakes them, and admits late workers.
  *
  * @module
  */
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
-/** What can be done wrong. */
+/** The seeded bugs. */
 export type Mistake =
   | "none"
-  /** Who gives counts the other one out of those who rest only when that has its pieces. */
+  /** The sender decrements the idle count only after handing over the pieces. */
   | "counts too late"
-  /** A worker says that it rests, but not in which level. */
+  /** A worker's idle status does not include its level. */
   | "rests in any level"
-  /** Those who rest are counted anew only when all are awake. */
+  /** The idle count is reset only after all workers are woken. */
   | "wakes too early"
-  /** Who wakes sees for himself whether something is wrong: somebody may have told so in the next level. */
+  /** Each woken worker reads the violation flag itself, although another may have set it in the next level. */
   | "decides alone"
-  /** A worker rests before it tells what is wrong. */
+  /** A worker goes idle before it publishes its violation. */
   | "tells too late"
-  /** The last one to rest takes a suspended level that has found nothing for the last level. */
+  /** The last idle worker treats a suspended level without new pieces as the final level. */
   | "overlooks a suspension"
 
-/** How a worker stands, in one word of shared memory; from 1 on, it rests in the level of that number. */
+/** A worker's status word in shared memory. A positive value means idle in that level. */
 const [BUSY, CLAIMED, FED, WAITS, AWAY] = [0, -1, -2, -3, -4]
 
 /**
- * @param workers - how many there are from the beginning.
- * @param late - how many more come at any time.
- * @param pieces - how many are found in all.
- * @param maySuspend - whether the search may be suspended: workers then rest although they have pieces left.
+ * @param workers - the number of workers at the start.
+ * @param late - the number of workers that may join at any time.
+ * @param pieces - the total number of pieces.
+ * @param maySuspend - whether the search may be suspended: workers then go idle although they have pieces left.
  */
 export const levelProtocol = (
   { late = 0, maySuspend = false, mistake = "none", pieces, workers }: {
@@ -60,7 +60,7 @@ export const levelProtocol = (
     isWrong: [false, true],
     isSuspending: [false, true],
     over: ["no", "violated", "explored", "suspended"],
-    // What a worker alone knows.
+    // Thread-local state.
     worker: record(
       all,
       struct({
@@ -68,12 +68,12 @@ export const levelProtocol = (
         level: levels,
         now: few,
         next: few,
-        /** Whom it is about to feed, or to wake. */
+        /** The worker that it is about to feed or wake. */
         other: range(0, all.length),
         hasFoundWrong: [false, true],
       }),
     ),
-    /** Pieces that nobody has found yet, and the first level in which something is wrong: nobody knows these. */
+    /** Ghost variables: the number of undiscovered pieces, and the first level with a violation. */
     left: few,
     wrongIn: range(0, pieces + 1),
   })
@@ -113,7 +113,7 @@ export const levelProtocol = (
 
       suspend: action(() => maySuspend && { isSuspending: true }),
 
-      // A worker has more than it needs, and another one rests in the same level.
+      // A worker with spare pieces claims one that is idle in the same level.
       claim: action({ w: all, other: all }, (s, { other, w }) => {
         const { does, level, now } = s.worker[w]
         const rests = mistake === "rests in any level" ? s.word[other] > 0 : s.word[other] === level
@@ -137,7 +137,7 @@ export const levelProtocol = (
         }
       }),
 
-      // A worker has no piece left. What all must know at the end of the level, it tells before it rests.
+      // A worker without pieces publishes any violation before it goes idle.
       tell: action({ w: all }, (s, { w }) => {
         const { does, hasFoundWrong, now } = s.worker[w]
         return does === "works" && (now === 0 || s.isSuspending) && {
@@ -165,7 +165,7 @@ export const levelProtocol = (
           worker: { [w]: { does: "sleeps" } },
         }),
 
-      // The last one to rest decides, and wakes one after the other, itself too.
+      // The last worker to go idle decides, and then wakes each worker in turn, including itself.
       decide: action({ w: all }, (s, { w }) =>
         s.worker[w].does === "decides" && {
           over: s.isSuspending && mistake !== "overlooks a suspension"
@@ -194,7 +194,7 @@ export const levelProtocol = (
         }
       }),
 
-      // One that rests is fed, or there is another level, or none.
+      // An idle worker wakes with new pieces, for the next level, or because the search is over.
       eat: action({ w: all }, (s, { w }) =>
         s.worker[w].does === "sleeps" && s.word[w] === FED && {
           word: { [w]: BUSY },
@@ -209,7 +209,7 @@ export const levelProtocol = (
         }
       }),
 
-      // One that comes late has nothing, and waits for the end of a level, or of all.
+      // A late worker has no pieces, and waits for the end of a level or of the search.
       come: action(
         { w: all },
         (s, { w }) => s.word[w] === AWAY && { word: { [w]: WAITS }, worker: { [w]: { does: "sleeps" } } },
@@ -221,14 +221,14 @@ export const levelProtocol = (
       ),
     },
     properties: {
-      // Nobody expands anything while there is something left of a lower level.
+      // No worker expands a piece while one of a lower level remains.
       barrier: always((s) =>
         all.every((w) =>
           s.worker[w].now === 0 ||
           all.every((v) => s.worker[v].level >= s.worker[w].level || s.worker[v].now + s.transfer[v] === 0)
         )
       ),
-      // The level in which something is wrong is the last one, for all.
+      // No worker expands beyond the first level with a violation.
       together: always((s) =>
         s.wrongIn === 0 || all.every((w) => s.worker[w].now === 0 || s.worker[w].level <= s.wrongIn)
       ),
@@ -236,11 +236,11 @@ export const levelProtocol = (
       complete: always((s) =>
         s.over !== "explored" || all.every((w) => s.worker[w].now + s.worker[w].next + s.transfer[w] === 0)
       ),
-      // A checkpoint has every piece: none is in transit, and nobody still works.
+      // A checkpoint has every piece: none is in transit, and no worker is still busy.
       still: always((s) =>
         s.over !== "suspended" || all.every((w) => s.transfer[w] === 0 && s.worker[w].does !== "works")
       ),
-      // Nobody waits for ever: there is no way in a circle, so each behaviour ends, and it does so where all are done.
+      // Termination: the state graph is acyclic, so it suffices that all workers are done in every final state.
       ends: deadlockFree((s) => s.over !== "no" && all.every((w) => s.worker[w].does === "nothing")),
       feeds: reachable((s) => all.some((w) => s.transfer[w] > 0)),
     },

@@ -21,17 +21,17 @@ it.each<readonly [string, () => unknown]>([
   ["crypto.randomBytes", () => randomBytes(1)],
   ["Math.random", () => Effect.runSync(Random.next)],
   ["Date.now", () => DateTime.nowUnsafe()],
-])("notices %s", (source, load) => {
+])("detects %s", (source, load) => {
   expect(noticed(load)).toContain(`calls ${source}() in nondeterminism.test.ts:`)
 })
 
-it("overlooks fixed dates, and what Effect and Touchstone do for themselves", () => {
+it("ignores fixed dates, and internal calls by Effect and Touchstone", () => {
   const load =
     () => [new Date(0), Schema.Struct({}), TwoPhase({ rms: 1 }), Effect.runSync(Effect.withSpan(Effect.void, "a"))]
   expect(noticed(load)).toBeUndefined()
 })
 
-it("leaves every source as it was", () => {
+it("restores every patched source", () => {
   const sources = () => [Date, Date.now, performance.now, process.hrtime, process.hrtime.bigint, randomBytes]
   const before = sources()
   noticed(() => {})

@@ -11,16 +11,16 @@ import { inFull, isSlice, replay } from "../../../replay.ts"
 import { everyKind, load, options } from "./random-source.ts"
 import { ended, outcome, verdicts } from "./said.ts"
 
-/** One thread that helps, and two. They help one search after the other. */
+/** Pools of one and two workers, reused by all searches. */
 const helpers = [new Threads(1), new Threads(2)]
 afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
 
 const SOURCE = new URL("random-source.ts", import.meta.url).href
 
-/** Larger models take the twin too long. */
+/** The naive twin is too slow for larger models. */
 const MOST = 200
 
-/** Pages of one state, and a table that grows at once: so states go from thread to thread in the smallest model. */
+/** One state per page and a minimal table, so that even the smallest model transfers states and resizes the table. */
 const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): Help => ({
   threads,
   source: { module: SOURCE, model: model.name, given },
@@ -33,7 +33,7 @@ const counterexamples = (model: Model<any>, { properties }: Report) =>
 it.each(
   everyKind({ graphs: 80, models: 10, "symmetric models": 10 }).filter(({ kind }) => kind === "graphs" || !isSlice),
 )(
-  "says the same with 1, 2 and 3 threads of $runs random $kind",
+  "gives the same results with 1, 2 and 3 threads on $runs random $kind",
   ({ described, kind, runs }) => {
     fc.assert(
       fc.property(
@@ -52,7 +52,7 @@ it.each(
           const threads = helpers[more] as Threads
           const search = new ParallelSearch(model, options, help(threads, model, given, again))
           const all = outcome(search)
-          // Where nobody looks again for a counterexample, that is remarked.
+          // Without the single-threaded rerun, a remark says that the counterexample may vary.
           const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
           expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
           // A model that is rejected, or ends before other threads can join, does not count as a run.
@@ -64,7 +64,7 @@ it.each(
           expect(wrong).toEqual([])
           const shown = (report: Report) => again === 0 ? [] : counterexamples(model, report)
           expect(shown(search.report())).toEqual(shown(alone.report()))
-          // What ends early, or at some depth, is not all that the twin sees.
+          // A partial or symmetry-reduced search has fewer states than the twin.
           const isWhole = one.stopped === undefined && alone.report().symmetric === undefined
           const twin = isWhole ? naiveTwin(model) : { distinct: one.distinct, properties: verdicts(search.report()) }
           expect({ distinct: one.distinct, properties: verdicts(search.report()) }).toEqual({
@@ -72,7 +72,7 @@ it.each(
             properties: twin.properties,
           })
 
-          // A limit is no answer, whoever reaches it.
+          // A limit never produces a wrong verdict, whichever thread reaches it.
           const part = ended(new ParallelSearch(model, { ...options, maxStates }, help(threads, model, given)))
           expect(part.distinct).toBe(ended(new ExplicitSearch(model, { ...options, maxStates })).distinct)
           expect(part.verdict === "holds" && part.distinct < one.distinct).toBe(false)

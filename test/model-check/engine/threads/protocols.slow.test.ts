@@ -11,7 +11,7 @@ const checked = (model: Model<any>) => {
   return search.report()
 }
 
-/** What is violated, and in how many steps. */
+/** The violated properties, with the lengths of their counterexamples. */
 const violated = (model: Model<any>) =>
   checked(model).properties.filter(({ verdict }) => verdict === "violated")
     .map(({ name, trace }) => [name, (trace?.steps.length ?? 0) - 1])
@@ -22,7 +22,7 @@ it.each([
   { workers: 1, late: 2, pieces: 4 },
   { workers: 2, late: 1, pieces: 4 },
   { workers: 2, late: 1, pieces: 3, maySuspend: true },
-])("lets $workers threads, and those who come later, agree on levels", (given) => {
+])("the level barrier is correct for $workers threads and any late joiners", (given) => {
   expect(checked(levelProtocol(given))).toMatchObject({ verdict: "holds" })
 })
 
@@ -32,16 +32,16 @@ it.each<{ readonly mistake: Mistake; readonly violates: string; readonly steps: 
   { mistake: "wakes too early", violates: "complete", steps: 17 },
   { mistake: "decides alone", violates: "ends", steps: 19 },
   { mistake: "tells too late", violates: "together", steps: 11 },
-])("shows what is wrong where a thread $mistake", ({ mistake, steps, violates }) => {
+])("catches the seeded barrier bug: $mistake", ({ mistake, steps, violates }) => {
   expect(violated(levelProtocol({ workers: 2, late: 1, pieces: 5, mistake }))).toEqual([[violates, steps]])
 })
 
-it("shows that pieces are forgotten where a thread overlooks a suspension", () => {
+it("catches lost work if a thread overlooks a suspension", () => {
   const model = levelProtocol({ workers: 2, pieces: 2, maySuspend: true, mistake: "overlooks a suspension" })
   expect(violated(model)).toEqual([["complete", 8]])
 })
 
-it("lets threads agree on who has found a state first", () => {
+it("the shared table reports a state as new to exactly one thread", () => {
   expect(checked(tableProtocol())).toMatchObject({ verdict: "holds" })
 })
 
@@ -49,12 +49,12 @@ it.each<{ readonly mistake: TableMistake; readonly steps: number }>([
   { mistake: "looks before it enters", steps: 19 },
   { mistake: "does not wait for the second lane", steps: 18 },
   { mistake: "takes a place without compare-and-swap", steps: 18 },
-])("shows that several are the first where a thread $mistake", ({ mistake, steps }) => {
+])("catches the seeded table bug: $mistake", ({ mistake, steps }) => {
   expect(violated(tableProtocol(mistake))).toEqual([["once", steps]])
 })
 
 it.each([{ threads: 1, levels: 5 }, { threads: 3, levels: 5 }])(
-  "lets $threads threads keep a search together, whenever that is killed",
+  "the checkpoints of $threads threads survive a crash at any point",
   (given) => {
     expect(checked(checkpointProtocol(given))).toMatchObject({ verdict: "holds" })
   },
@@ -64,6 +64,6 @@ it.each<{ readonly mistake: CheckpointMistake; readonly violates: string; readon
   { mistake: "has one file", violates: "survives", steps: 4 },
   { mistake: "writes nothing when it comes late", violates: "survives", steps: 6 },
   { mistake: "names itself alone", violates: "whole", steps: 8 },
-])("shows what is lost where a thread $mistake", ({ mistake, steps, violates }) => {
+])("catches the seeded checkpoint bug: $mistake", ({ mistake, steps, violates }) => {
   expect(violated(checkpointProtocol({ threads: 2, levels: 5, mistake }))).toEqual([[violates, steps]])
 })

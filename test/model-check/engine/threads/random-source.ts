@@ -1,5 +1,5 @@
 /**
- * Random models, as threads load them: each makes its own from the description.
+ * Random models that worker threads can load: each thread builds its own from the description.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../../random-value-model.ts"
 import { models } from "../../../replay.ts"
 
-/** How to search. */
+/** Random search options. */
 export const options: fc.Arbitrary<SearchOptions> = fc.record({
   keepGoing: fc.boolean(),
   seed: fc.nat(),
@@ -22,7 +22,7 @@ export const options: fc.Arbitrary<SearchOptions> = fc.record({
   maxDepth: fc.constantFrom(Infinity, Infinity, 4),
 })
 
-/** Which nodes follow each, one that must not be reached, and one that can be, perhaps. */
+/** The successors of each node, a forbidden node and a goal node. Either may be unreachable. */
 export const graphDescription = fc.record({
   edges: fc.array(fc.array(fc.nat(39), { maxLength: 3 }), { minLength: 1, maxLength: 40 }),
   bad: fc.nat(60),
@@ -30,8 +30,8 @@ export const graphDescription = fc.record({
 })
 
 /**
- * A walker on a graph, who paints the nodes: such a model is quickly made, so that many can be tried. What is claimed looks at the colour in one
- * node only, which one thread may have seen, and another not.
+ * A token that moves on a graph and changes colour. It is cheap to build, which allows many runs. Each property reads
+ * the colour at one node only, which some threads may never visit.
  */
 const graphModel = ({ bad, edges, goal }: typeof graphDescription extends fc.Arbitrary<infer A> ? A : never) => {
   const { action, always, deadlockFree, model, reachable } = variables({ at: Schema.Int, colour: Schema.Int })
@@ -125,7 +125,7 @@ const descriptions: { readonly [kind in Kind]: fc.Arbitrary<unknown> } = {
   "symmetric models": symmetricDescription,
 }
 
-/** Each kind with its descriptions, and how many of them are tried: five, unless it is said; grids only if it is. */
+/** Each kind of model with its generator and its number of runs (default: 5). Grids are included only on request. */
 export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
   (Object.keys(kinds) as Array<Kind>).filter((kind) => kind !== "grids" || kind in runs).map((kind) => ({
     kind,
@@ -137,7 +137,7 @@ export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
 export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>
   kinds[kind](described) as Model<any>
 
-/** Whether a variable has a list of instances: no Schema says what these are made of, so they cannot be kept. */
+/** Whether a variable's domain lists class instances. These have no Schema, so they cannot be checkpointed. */
 export const listsInstances = (described: any): boolean =>
   described.kept?.some(({ kind, of }: { readonly kind: string; readonly of: unknown }) =>
     ["list", "set of", "line of"].includes(kind) && JSON.stringify(of).includes("point")

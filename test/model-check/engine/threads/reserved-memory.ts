@@ -1,6 +1,6 @@
 /**
  * A check with a checkpoint reserves gigabytes of address space for its table, which only garbage collection returns.
- * Until then Linux may refuse to fork, and test files share a process.
+ * Until then `fork` may fail on Linux, and test files share a process.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What searches say of a model, whoever has found what.
+ * Runs searches, and extracts the results that do not depend on scheduling.
  *
  * @module
  */
@@ -8,12 +8,12 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 
-/** Threads that are not done with a small model after so many milliseconds wait for each other. No timer can end a test that never yields. */
+/** Milliseconds after which threads on a small model count as deadlocked. No timer can end a test that never yields. */
 const PATIENCE = 60_000
-/** Then they come to no other search either. */
+/** Deadlocked workers cannot join later searches, so those fail immediately. */
 let areStuck = false
 
-/** Goes on with a search until it says that it is done. */
+/** Calls `isDone` until it returns true, or throws at the timeout. */
 export const until = (isDone: () => boolean): void => {
   const deadline = Date.now() + PATIENCE
   while (!isDone()) {
@@ -28,7 +28,7 @@ export const ended = (search: ExplicitSearch | ParallelSearch): Report => {
   return search.report()
 }
 
-/** What does not depend on who has found what, or what was learned on the path. */
+/** The parts of a report that depend neither on scheduling nor on caching. */
 export const said = (
   { coverage, depth, distinct, generated, outside, properties, stuttering, verdict, ...report }: Report,
 ) => ({
@@ -42,7 +42,7 @@ export const said = (
   properties: properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length]),
 })
 
-/** What is said, or why the model is refused. */
+/** The summary of a search, or the tag of its model error. */
 export const outcome = (search: ExplicitSearch | ParallelSearch) => {
   try {
     return said(ended(search))

@@ -11,7 +11,7 @@ afterAll(() => threads.end())
 
 const sizes = { alone: 1, again: Infinity, page: 1, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0 }
 
-/** Searches with a helper that loads a fixture, once that has either come or declined. */
+/** Searches with a worker that loads a fixture, after waiting for it to arrive or decline. */
 const helped = async (fixture: string, given?: unknown) => {
   const module = new URL(`../../fixtures/${fixture}.ts`, import.meta.url).href
   const help = vi.spyOn(threads, "help")
@@ -32,17 +32,17 @@ const OTHERS = [
   [{ first: 1 }, "the set of initial states"],
 ] as const
 
-describe("a thread", () => {
-  it("helps with the same model", async () => {
+describe("a worker thread", () => {
+  it("joins if it loads the same model", async () => {
     expect(await helped("closed-over")).toEqual({ verdict: "violated", threads: 2 })
   })
 
-  it.each(OTHERS)("does not help where its functions close over %j", async (given, what) => {
+  it.each(OTHERS)("does not join if its functions close over %j", async (given, what) => {
     const remark = `the search ran on a single thread: when the model is loaded again, ${what} has changed`
     expect(await helped("closed-over", given)).toEqual({ verdict: "violated", threads: 1, remarks: [remark] })
   })
 
-  it("does not help where loading draws a random number", async () => {
+  it("does not join if loading draws a random number", async () => {
     expect(await helped("by-chance")).toEqual({
       verdict: "violated",
       threads: 1,

@@ -49,7 +49,7 @@ it.each<readonly [string, () => CheckOptions]>([
     vi.spyOn(performance, "now").mockImplementation(() => now() + (isLate ? skipped += 1e7 : 0))
     return { maxSeconds: 1_000, ...midway(() => isLate = true) }
   }],
-])("stores all that it has found when it stops at %s", async (stopped, options) => {
+])("checkpoints every found state when it stops at %s", async (stopped, options) => {
   const report = await checked(options())
   expect(report).toMatchObject({ verdict: "incomplete", stopped })
   expect(report.distinct).toBeGreaterThan(50)
@@ -79,7 +79,7 @@ const search = (options: { maxStates?: number; maxDepth?: number }, most = sizes
     }),
   )
 
-it("makes progress within a level, also where a resumed search has a lower depth bound", () => {
+it("makes progress within a level, even if a resumed search has a lower depth bound", () => {
   const depths = []
   for (let distinct = 100; distinct < 150;) {
     const report = search({ maxStates: distinct })

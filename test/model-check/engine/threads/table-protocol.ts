@@ -1,28 +1,28 @@
 /**
- * How threads that search together agree on which of them has found a state first: `model-check/engine/threads/shared-set.ts`, with one action for
- * each access to shared memory.
+ * A model of the concurrent hash table in `model-check/engine/threads/shared-set.ts`, with one action per access to
+ * shared memory. The threads must agree on which of them inserted a state first.
  *
- * A fingerprint has two lanes, and each is written by itself. While the table grows, all that is in it is taken out and put back, so nobody may look
- * anything up.
+ * The two lanes of a fingerprint are written separately. A resize removes and reinserts all entries, so it must exclude
+ * look-ups.
  *
  * @module
  */
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
-/** What can be done wrong. */
+/** The seeded bugs. */
 export type TableMistake =
   | "none"
-  /** A thread looks first whether the table grows, and says then that it is inside. */
+  /** A thread checks for a resize before it registers as a user of the table. */
   | "looks before it enters"
-  /** A lane that is not written yet is taken for that of another fingerprint. */
+  /** An unwritten second lane is treated as a mismatch. */
   | "does not wait for the second lane"
-  /** A place is taken without a look at whether it is still free. */
+  /** A cell is claimed without checking that it is still free. */
   | "takes a place without compare-and-swap"
 
-/** What each thread inserts: the first two the same, and the third one that begins like it. */
+/** The fingerprint of each thread. The first two are equal, and the third shares their first lane. */
 const FINGERPRINTS = [[1, 1], [1, 1], [1, 2]] as const
 
-/** Threads that insert one fingerprint each, and one that lets the table grow. */
+/** Threads that insert one fingerprint each, and one that resizes the table. */
 export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
   const threads = range(0, FINGERPRINTS.length - 1)
   const places = range(0, FINGERPRINTS.length - 1)
@@ -32,7 +32,7 @@ export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
     table: record(places, lanes),
     inside: range(0, threads.length),
     growing: [false, true],
-    /** What was taken out of the table while it grows. */
+    /** The entries that are removed during a resize. */
     out: record(places, lanes),
     grower: ["waits", "asks", "empties", "fills", "done"],
     thread: record(
@@ -61,7 +61,7 @@ export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
           inside: s.inside + 1,
           thread: { [t]: { does: isCareless ? "probes" : "looks" } },
         }),
-      /** One that comes while the table grows leaves again. */
+      /** A thread that enters during a resize backs off. */
       look: action({ t: threads }, (s, { t }) =>
         s.thread[t].does === "looks" && (isCareless
           ? !s.growing && { thread: { [t]: { does: "enters" } } }
@@ -98,7 +98,7 @@ export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
         }),
 
       grow: action((s) => s.grower === "waits" && { grower: "asks", growing: true }),
-      /** Nobody is inside any more. */
+      /** The resize waits until no thread is using the table. */
       empty: action((s) =>
         s.grower === "asks" && s.inside === 0 && {
           grower: "empties",
@@ -120,7 +120,7 @@ export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
       ),
     },
     properties: {
-      /** Of those who come with the same fingerprint, one is the first; one that begins like it is another one. */
+      /** Exactly one of two equal fingerprints is new, and so is the one that shares only their first lane. */
       once: always((s) =>
         threads.some((t) => s.thread[t].does !== "done") ||
         (s.thread[2].says === "fresh" && [0, 1].filter((t) => s.thread[t as 0].says === "fresh").length === 1)

@@ -18,7 +18,7 @@ const sizes = { alone: 0, again: 0, page: 1, gift: 1, log2: 1, most: 12, transfe
 const model = TwoPhase({ rms: 3 })
 const source = { module: new URL("../../fixtures/large-model.ts", import.meta.url).href, model: model.name, given: 3 }
 
-it("does not help where it has loaded another model of the same name", async () => {
+it("a worker declines if it loads a different model of the same name", async () => {
   const task = {
     source: { ...source, given: 4 },
     identity: identityOf(model, {}),
@@ -30,7 +30,7 @@ it("does not help where it has loaded another model of the same name", async () 
   expect(reason).toMatch(/^when the model is loaded again, the variable \S+ has changed$/)
 })
 
-it("searches alone where a helper has not said what it has found", () => {
+it("repeats the search on one thread if a worker returns no results", () => {
   const result = threads.result.bind(threads)
   const silent = vi.spyOn(threads, "result").mockImplementation((thread) => {
     const said = result(thread)
@@ -42,16 +42,16 @@ it("searches alone where a helper has not said what it has found", () => {
   silent.mockRestore()
 })
 
-it("does not wait for ever for a helper that is to say how a state was reached", async () => {
+it("times out if a worker does not respond to a path request", async () => {
   const impatient = new Threads(1, 20)
-  // It has nothing to tell, since it has another model.
+  // The worker loads a different model, so it has no search and never responds.
   const other = { ...source, given: 4 }
   impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: share(2, sizes) })
   expect([impatient.path(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
   await impatient.end()
 })
 
-it("searches alone where a helper is lost that knows a part of a way", () => {
+it("repeats the search on one thread if a worker that holds part of a trace is lost", () => {
   const result = threads.result.bind(threads)
   const far = { property: "consistent", depth: 2, parameters: {}, path: { start: { thread: 1, state: 0 }, steps: [] } }
   vi.spyOn(threads, "result").mockImplementation((thread) => {
@@ -65,7 +65,7 @@ it("searches alone where a helper is lost that knows a part of a way", () => {
   vi.restoreAllMocks()
 })
 
-it("gives the shared table its last size early where it is known how many states there are", () => {
+it("presizes the shared table from the expected number of states", () => {
   const placesAfter = (count: number, expected: number) => {
     const shared = share(1, { ...sizes, log2: 6, most: 20 })
     const set = new SharedSet(shared, new LevelBarrier(shared, 0), expected)
@@ -83,7 +83,7 @@ it("gives the shared table its last size early where it is known how many states
   expect([placesAfter(200, 10_000), placesAfter(10_000, 10_000)]).toEqual([16_384, 16_384])
 })
 
-it("decides about lists of names as the first thread has", () => {
+it("shares the first thread's decision on whether a list of names is a set", () => {
   const words = new Int32Array(new SharedArrayBuffer(8))
   const [one, other] = [new SharedDecisions(words), new SharedDecisions(words)]
   one.set("voters", true)

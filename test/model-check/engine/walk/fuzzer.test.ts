@@ -72,7 +72,7 @@ describe("the walks that reach a property", () => {
   })
 })
 
-it("an unknown scheduler is rejected, and so is any without walks", () => {
+it("rejects an unknown scheduler, and any scheduler unless the search is by walks", () => {
   const { model } = variables({ n: Schema.Int })
   const still = model({ name: "still", initial: { n: 0 }, actions: {} })
   // @ts-expect-error

@@ -14,7 +14,7 @@ const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
 
 describe("a guided walk", () => {
   it.each([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]])(
-    "of %s is the walk of its segments, and no longer than it may be",
+    "of %s is reproduced by its segments",
     (_, described) => {
       let resumed = 0
       fc.assert(
@@ -40,7 +40,7 @@ describe("a guided walk", () => {
     },
   )
 
-  it("in which something is slow is the walk of its segments, whose seeds say what that is", () => {
+  it("with slow instances is reproduced by its segments, whose seeds encode the slowness", () => {
     let slow = 0
     const walksAlike = fc.property(systemDescription.map(randomSystem), many, (model, choices) => {
       const [walk, again] = [guidedWalks(model, { slows: true }), walks(model)]
@@ -57,7 +57,7 @@ describe("a guided walk", () => {
   it.each(
     slowRows([["a model", soundDescription.map(randomModel)], ["a system", systemDescription.map(randomSystem)]]),
   )(
-    "in bursts of %s is the walk of its segments, also when these are asked for after other walks",
+    "in bursts of %s is reproduced by its segments, even if they are read after later walks",
     (_, described) => {
       const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]
       const walksAlike = fc.property(described, many, (model, choices) => {
@@ -71,7 +71,7 @@ describe("a guided walk", () => {
     },
   )
 
-  it("in bursts finds what takes a long relay while several others wait", () => {
+  it("in bursts finds a bug that needs a long chain of steps while other processes wait", () => {
     const waiting = names("w", 6)
     const { action, always, model } = variables({ baton: Schema.Int, done: record(waiting, Schema.Boolean) })
     const relay = model({
@@ -90,7 +90,7 @@ describe("a guided walk", () => {
 
   const digits = 6
   const { action, always, model } = variables({ digits: Schema.Array(Schema.Int), wrong: Schema.Boolean })
-  /** A combination lock: one digit of four is right at a time, and a wrong one is never made good. */
+  /** A combination lock: one digit of eight is right at each turn, and a wrong one is final. */
   const lock = model({
     name: "a combination lock",
     initial: { digits: [], wrong: false },
@@ -111,13 +111,13 @@ describe("a guided walk", () => {
       { seed: 1, numRuns: most },
     ).failed
 
-  it("finds what takes many steps, each of them one of many", () => {
+  it("finds a bug that needs many unlikely steps in a row", () => {
     expect(opensWithin(1_000, walks(lock))).toBe(false)
     expect(opensWithin(1_000, guidedWalks(lock))).toBe(true)
     expect(opensWithin(5_000, guidedWalks(lock, { bursts: true }))).toBe(true)
   })
 
-  long("goes on when there are more places than it remembers", () => {
+  long("keeps working when its corpus is full", () => {
     const { action, model } = variables({ n: Schema.Int })
     const endless = model({
       name: "endless",
@@ -129,7 +129,7 @@ describe("a guided walk", () => {
     for (let swarmSeed = 0; swarmSeed < 7; swarmSeed++) expect(walk(long(swarmSeed)).length).toBe(9_999)
   })
 
-  it("is not made without an initial state", () => {
+  it("requires an initial state", () => {
     expect(() => guidedWalks(variant(lock, "nowhere", () => ({ initial: [] })))).toThrow(NoInitialState)
   })
 })

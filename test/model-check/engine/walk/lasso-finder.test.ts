@@ -68,7 +68,7 @@ describe("bounded liveness", () => {
     ["the constraint", { ...counter(3), constraint: (s) => s.n < 3 }],
     ["a budget", { ...counter(3), boundOf: (s) => s.n === 3 ? "the budget" : undefined }],
     ["a horizon", { ...counter(3), goesOn: (s) => s.n === 3 }],
-  ])("does not report one that only %s stops", (_, bounded) => {
+  ])("does not report a behaviour that is stopped only by %s", (_, bounded) => {
     expect(resultOf(bounded).verdict).toBe("incomplete")
   })
 

@@ -18,7 +18,7 @@ const walked = (model: Model<any>, options: WalkOptions = {}): Report => {
   return search.report()
 }
 
-/** Whether a trace can be gone in fewer steps if one of them is left out. */
+/** Whether a trace still decides the property with one of its steps removed. */
 const isShorterWithout = (model: Model<any>, { steps }: Trace, decides: (trace: Trace) => boolean): boolean =>
   steps.slice(1).some((_, left) => {
     const others = steps.slice(1).filter((_, index) => index !== left) as ReadonlyArray<TakenStep>
@@ -29,7 +29,7 @@ const isShorterWithout = (model: Model<any>, { steps }: Trace, decides: (trace: 
     }
   })
 
-/** What walks decide must be so; what they tell must be a behaviour, no longer than it has to be, and can be gone again. */
+/** Expects every verdict to be correct, and every trace to be a minimal, replayable behaviour of the model. */
 const expectTruth = (model: Model<any>): number => {
   const report = walked(model, { walks: 30, depth: 20, keepGoing: true, seed: 5 })
   expect(report.verdict).not.toBe("holds")
@@ -50,7 +50,7 @@ const expectTruth = (model: Model<any>): number => {
     // A walk ends with whatever is violated first.
     const isAlone = Object.values(model.properties).every((other) => other === model.properties[name])
     if (isAlone && model.initial.length === 1) {
-      // A step that changes nothing is none.
+      // A stuttering step does not count.
       const decides = (shorter: Trace) =>
         (kind !== "step" || shorter.steps.length > 1) &&
         new Set(shorter.steps.slice(-2).map(({ state }) => encode(state))).size === Math.min(2, shorter.steps.length) &&
@@ -62,7 +62,7 @@ const expectTruth = (model: Model<any>): number => {
 }
 
 describe("a search by walks", () => {
-  it("says of random models nothing that is not so", () => {
+  it("reports only correct verdicts and traces for random models", () => {
     let decided = 0
     fc.assert(
       fc.property(soundDescription, (description) => {
@@ -77,7 +77,7 @@ describe("a search by walks", () => {
     expect(decided).toBeGreaterThan(models(20) / 2)
   }, 600_000)
 
-  it("says of random systems nothing that is not so", () => {
+  it("reports only correct verdicts and traces for random systems", () => {
     let decided = 0
     fc.assert(
       fc.property(systemDescription, (description) => {
@@ -88,7 +88,7 @@ describe("a search by walks", () => {
     expect(decided).toBeGreaterThan(models(15) / 2)
   }, 600_000)
 
-  it("finds what the naive twin finds in small models, most of the time", () => {
+  it("finds most of the violations that the naive twin finds in small models", () => {
     let [found, wrong] = [0, 0]
     fc.assert(
       fc.property(soundDescription, (description) => {
@@ -107,7 +107,7 @@ describe("a search by walks", () => {
     expect(found / wrong).toBeGreaterThan(0.9)
   }, 600_000)
 
-  it("makes as many walks as it should, of so many steps, and never says that a model holds", () => {
+  it("respects its limits, and never reports holds", () => {
     expect(walked(TwoPhase({ rms: 3 }), { walks: 50, depth: 7 })).toMatchObject({
       verdict: "incomplete",
       stopped: "max-walks",
@@ -125,7 +125,7 @@ describe("a search by walks", () => {
     })
   })
 
-  it("goes the same ways for the same seed, in slices of any length", () => {
+  it("makes the same walks for the same seed, whatever the slice length", () => {
     const options = { walks: 20, depth: 30, seed: 3 }
     const sliced = new WalkSearch(paxosRegister({ clients: 3 }), options)
     while (!sliced.run(0));
@@ -154,13 +154,13 @@ describe("a search by walks", () => {
   })
 })
 
-describe("a search by walks cannot be", () => {
-  it.each([0, -1, 1.5, Number.NaN, Infinity])("of %s walks, or of so many steps", (number) => {
+describe("a search by walks rejects", () => {
+  it.each([0, -1, 1.5, Number.NaN, Infinity])("%s as the number or depth of walks", (number) => {
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { walks: number })).toThrow(InvalidDefinition)
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { depth: number })).toThrow(/the depth of walks is .* at least 1/)
   })
 
-  it("with a seed that is none, a limit below zero, or by what are no numbers", () => {
+  it("an invalid seed, a negative limit, and invalid replay numbers", () => {
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { seed: Number.NaN })).toThrow("the seed of walks is NaN")
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { maxSeconds: -1 })).toThrow("the limit maxSeconds is -1")
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { replay: [0, -1] })).toThrow(

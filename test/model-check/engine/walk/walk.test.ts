@@ -23,7 +23,7 @@ import { slow } from "../../../slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 
-/** The model that starts as a walk did, and can take its steps only, one after the other. */
+/** A model that starts in a walk's initial state, and can take only that walk's steps, in order. */
 const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
   const [start, ...taken] = steps
   const { action, model: make, sequence } = variables({ ...model.variables, at: Schema.Int })
@@ -35,7 +35,7 @@ const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
     })
     return [`${index}`, once] as const
   })
-  // Where it ends, the walk may go on.
+  // The end of a walk need not be a deadlock.
   const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "deadlockFree")
   return make({
     name: `a walk of ${model.name}`,
@@ -45,7 +45,7 @@ const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
   })
 }
 
-/** What the naive twin says of a walk must be what the walk says. */
+/** Expects the naive twin to agree with the verdicts of a walk. */
 const expectAgreement = (model: Model<any>, walk: Walk): void => {
   const { distinct, properties } = naiveTwin(along(model, walk))
   expect(distinct).toBe(walk.length + 1)
@@ -58,13 +58,13 @@ const expectAgreement = (model: Model<any>, walk: Walk): void => {
     expect(violated.map(([name]) => name)).toContain(walk.violation.property)
   }
   const reached = decided.filter(([, { verdict }]) => verdict === "holds").map(([name]) => name)
-  // What is violated by the last step has ended the walk before its last state was looked at.
+  // A violating step ends the walk before its last state is checked.
   const seen = walk.violation === undefined ? reached : [...walk.reached].filter((name) => reached.includes(name))
   expect([...walk.reached].toSorted()).toEqual(seen.toSorted())
 }
 
 describe("a walk", () => {
-  it("has room for all that can be taken, however much that is", () => {
+  it("handles hundreds of enabled instances", () => {
     const all = range(1, 300)
     const { action, each, model } = variables({ held: set(all) })
     const take = action({ n: each("held") }, (_, { n }) => ({ held: remove(n) }))
@@ -76,7 +76,7 @@ describe("a walk", () => {
     ])
   })
 
-  it("is a behaviour of the model, and says of its properties what the naive twin says", () => {
+  it("is a behaviour of the model, with the same verdicts as the naive twin", () => {
     let violations = 0
     fc.assert(
       fc.property(soundDescription, fc.array(numbers, { minLength: 3, maxLength: 3 }), (description, choices) => {
@@ -106,7 +106,7 @@ describe("a walk", () => {
     expect(steps).toBeGreaterThan(inFull(30))
   })
 
-  it("depends on the model and the numbers alone, not on what was learned on other walks", () => {
+  it("depends only on the model and the numbers, not on earlier walks", () => {
     fc.assert(
       fc.property(soundDescription, fc.array(numbers), fc.array(numbers), (description, others, choices) => {
         const model = randomModel(description)
@@ -123,7 +123,7 @@ describe("a walk", () => {
   it.each([
     { what: "much", most: 1_000 },
     { what: "little", most: 7 },
-  ])("is asked about steps that no walk has taken, where a property reads $what", ({ most }) => {
+  ])("checks new steps against a step property that reads $what", ({ most }) => {
     const { action, model, step } = variables({ one: range(0, most), other: range(0, most), n: [0, 1] })
     const begins = range(0, 7).map((one) => ({ one, other: 0, n: 0 }) as const)
     const walk = walks(model({
@@ -138,7 +138,7 @@ describe("a walk", () => {
     expect(walked.map(({ violation }) => violation !== undefined)).toEqual(begun.map((one) => one >= 4))
   })
 
-  it("takes a step per number after the first, and its trace may be asked for later", () => {
+  it("takes one step per number after the first, and keeps its trace after later walks", () => {
     const walk = walks(paxosRegister({ clients: 3 }))
     const first = walk([1, 2, 3, 4])
     for (let seed = 0; seed < 50; seed++) walk(Array.from({ length: 60 }, (_, index) => seed * index))
@@ -147,7 +147,7 @@ describe("a walk", () => {
     expect(walk([]).trace.steps).toHaveLength(1)
   })
 
-  it("may go in several segments, each with a swarm seed of its own", () => {
+  it("may have several segments, each with its own swarm seed", () => {
     const walk = walks(TwoPhase({ rms: 4 }))
     const first = walk([7, 1, 2, 3])
     expect(walk([7, 1, 2, 3], [7, 4, 5]).trace).toEqual(walk([7, 1, 2, 3, 4, 5]).trace)
@@ -159,7 +159,7 @@ describe("a walk", () => {
     expect(encode(walk().trace)).toBe(encode(walk([0]).trace))
   })
 
-  slow("goes the same way with a segment that takes no step", () => {
+  slow("is unchanged by a segment without steps", () => {
     const walksAlike = fc.property(
       systemDescription.map(randomSystem),
       numbers,
@@ -173,8 +173,8 @@ describe("a walk", () => {
     fc.assert(walksAlike, { numRuns: models(30), ...replay })
   })
 
-  it("goes the same way where a step is left out that the others do not need", () => {
-    // Each resource manager prepares by itself, so whatever number comes first, the others mean the same.
+  it("keeps its other steps when an independent step is removed", () => {
+    // Resource managers prepare independently, so the first number does not affect the meaning of the others.
     const prepare = variant(TwoPhase({ rms: 4 }), "preparing", () => ({
       actions: Object.fromEntries(
         ["rmChooseToAbort", "tmCommit", "tmAbort", "tmRcvPrepared"].map((
@@ -190,7 +190,7 @@ describe("a walk", () => {
       fc.property(fc.nat(), fc.nat(), fc.nat(), (one, two, three) => {
         const [first, second] = names([0, one, two])
         const [alone] = names([0, two])
-        // Unless it is what the left out number stood for, for that is done already.
+        // The exception: both numbers prefer the same step, which the removed one had already taken.
         expect(alone === second || alone === first).toBe(true)
         expect(names([0, one, two, three]).slice(0, 2)).toEqual([first, second])
       }),
@@ -206,20 +206,20 @@ describe("a walk", () => {
     properties: { ends: deadlockFree((s) => s.n < 2), small: always((s) => s.n <= 2) },
   })
 
-  it("begins in an initial state that the first number chooses", () => {
+  it("starts in an initial state that the first number chooses", () => {
     const walk = walks(counting)
     const begins = new Set(Array.from({ length: 50 }, (_, number) => walk([number]).trace.steps[0]?.state["n"]))
     expect(begins).toEqual(new Set([0, 1]))
   })
 
-  it("ends where nothing is enabled, which may be a violation", () => {
+  it("ends when no step is enabled, and reports the deadlock", () => {
     const { length, trace, violation } = walks(counting)([0, 1, 2, 3, 4, 5])
     expect(violation).toEqual({ property: "ends", kind: "deadlockFree", parameters: {} })
     expect(trace.steps.at(-1)?.state).toEqual({ n: 2 })
     expect(length).toBe(trace.steps.length - 1)
   })
 
-  it("ends where nothing changes, which is one too, unless stutters are allowed", () => {
+  it("reports a deadlock if all steps stutter, unless stuttering is allowed", () => {
     const idling = (stutters: "stuck" | "allowed") =>
       variant(counting, "idling", ({ action, deadlockFree }) => ({
         actions: { idle: action((s) => ({ n: s.n })) },
@@ -229,16 +229,16 @@ describe("a walk", () => {
     expect(walks(idling("allowed"))([0, 1, 2, 3, 4, 5])).toMatchObject({ violation: undefined })
   })
 
-  it("may begin with a violation", () => {
+  it("reports a violation in the initial state", () => {
     const large = variant(counting, "large", ({ always }) => ({ properties: { never: always(() => false) } }))
     expect(walks(large)([0, 1, 2])).toMatchObject({ length: 0, violation: { property: "never", kind: "always" } })
   })
 
-  it("is not made without an initial state", () => {
+  it("requires an initial state", () => {
     expect(() => walks(variant(counting, "nowhere", () => ({ initial: [] })))).toThrow(NoInitialState)
   })
 
-  slow("goes on as before when what was learned has been forgotten, for there was too much of it", () => {
+  slow("keeps working after its full caches are discarded", () => {
     const { action, model } = variables({ n: Schema.Int })
     const endless = model({ name: "endless", initial: { n: 0 }, actions: { next: action((s) => ({ n: s.n + 1 })) } })
     const walk = walks(endless)
@@ -246,7 +246,7 @@ describe("a walk", () => {
     expect([walk(long), walk(long), walk(long)].map(({ length }) => length)).toEqual([49_999, 49_999, 49_999])
   })
 
-  it("tells the path to what is at fault with the model", () => {
+  it("reports a model error with its trace", () => {
     const { action, model } = variables({ n: Schema.Literals([0, 1]) })
     const outside = model({
       name: "outside",
