@@ -101,7 +101,7 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
   const { always, reachable, step } = system
   const Participant = participantsOf(system)
   const isReplied = (s: Observed, value: TransactionOutcome): boolean => s.replies.some({ _tag: "Reply", value })
-  /** Whether a participant that changes something has aborted. */
+  /** Whether a participant that is not read-only has aborted. */
   const hasAborted = (s: Observed, p: string): boolean => s.decision[p] === "aborted" && s.vote[p] !== "readOnly"
   const all = (decision: TransactionOutcome) => (s: Observed) =>
     Participant.every((p) => s.decision[p] === decision) && isReplied(s, decision)

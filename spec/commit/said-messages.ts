@@ -66,7 +66,7 @@ export const messagesSaid = (processes: ReadonlyArray<string>) =>
 
 /**
  * Adds the history of sent messages to Paxos Commit, as {@link decidedIsChosen}, {@link instanceVotes} and
- * {@link asSpecified} require.
+ * {@link refinesPaxosCommit} require.
  *
  * @category Paxos Commit
  */

@@ -3,7 +3,7 @@
  *
  * Validity and stability for any number of participants, whenever timers fire.
  *
- * Agreement is not among the claims. It needs a perfect failure detector (`impatient-2` and `partition-2` violate it),
+ * Agreement is not proved. It needs a perfect failure detector (`impatient-2` and `partition-2` violate it),
  * and a proof lets any timer fire at any time.
  *
  * @module

@@ -54,7 +54,7 @@ export const learnsAfterRecovery = (system: ThreePhaseCommitSystem, coordinator:
     ),
   )
 
-/** Whether a process that is up can be of no help: it has failed, and does not know the decision. */
+/** Whether a process has recovered without knowing the decision, so that it can only request it. */
 const isAsking = (s: Observed, coordinator: string, name: string): boolean =>
   s.decision[name] === "none" && (name === coordinator ? s.phase[name] === "recovering" : s.recovering[name] === true)
 

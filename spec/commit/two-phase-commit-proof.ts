@@ -2,7 +2,7 @@
  * # Proof of two-phase commit
  *
  * Agreement, validity and stability for any number of participants. A commit has one source, the coordinator's commit
- * record, and that record needs every yes. An abort has a cause that rules the record out for good.
+ * record, and that record needs every yes. An abort has a cause that rules the record out permanently.
  *
  * @module
  */

@@ -62,7 +62,7 @@ export const multiDecree = (
   const clients = requests.map((_, index) => `c${index + 1}`)
   return {
     ...replicatedLog(language, { servers, object, requests: all }),
-    // Else agreement would say nothing.
+    // Agreement would be vacuous if the same entry always won the first slot.
     ...clients.length > 1 && Object.fromEntries(clients.map((client) => [
       `mayBeFirst ${client}`,
       language.reachable({ s: servers }, ({ log }, { s }) => {
@@ -146,7 +146,7 @@ export type LedVariables = Pick<CommonVariables<Processes>, "status" | "state"> 
   readonly promised: RecordOf<string, Schema.Schema<number>>
 }
 
-/** A server that leads, and that no server which is up has preempted. */
+/** The live leader that no live server has preempted, if any. */
 const leaderOf = (s: State<LedVariables>, servers: ReadonlyArray<string>): string | undefined => {
   const up = servers.filter((name) => s.status[name] === "up")
   return up.find((name) => {

@@ -57,7 +57,7 @@ const isPrefix = (one: ReadonlyArray<LogEntry> = [], other: ReadonlyArray<LogEnt
 const answersIn = (history: History): number =>
   Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0)
 
-/** All operations that a client has asked for, in their order, also those that it no longer waits for. */
+/** All operations that a client has invoked, in order, including abandoned ones. */
 const askedBy = (client: string, { abandoned = [], completed, pending }: ClientHistory): ReadonlyArray<unknown> => {
   const givenUpAfter = (own: number) => abandoned.filter(({ after }) => (after[client] ?? 0) === own)
   return [

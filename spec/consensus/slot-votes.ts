@@ -108,7 +108,7 @@ export const slotVotes = (
       )
     ),
   ]
-  // A candidate takes the next ballot of its own, and a leader proposes a request once: so there are no more of either.
+  // These bounds suffice because each candidacy uses the server's next ballot, and a leader proposes each request once.
   const ballots = range(0, servers.length * sum(rounds) - 1)
   const slots = range(0, sum(requests) * sum(rounds) - 1)
 

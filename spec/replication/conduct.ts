@@ -15,7 +15,7 @@ const Broken = Schema.Array(Schema.String)
 /** The variable that these properties read: the rules that each process has broken. */
 export type ConductVariables = { readonly conduct: RecordOf<string, typeof Broken> }
 
-/** The ghost `conduct` of these processes. */
+/** A ghost that records the rules that each of these processes has violated. It must be registered as `conduct`. */
 export const conduct = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
   ghost({
     of,
@@ -25,7 +25,7 @@ export const conduct = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
       Object.entries(rules).flatMap(([rule, isKept]) => broken.includes(rule) || !isKept(step) ? [rule] : []),
   })
 
-/** One invariant per rule, for a system with the ghost {@link conduct}: no process has broken it. */
+/** One invariant per rule, for a system with the ghost {@link ruleViolations}: no process has broken it. */
 export const keeping = <S>(
   { always }: Pick<Language<ConductVariables>, "always">,
   rules: Rules<S>,

@@ -14,7 +14,7 @@ import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
 type Server = StateOf<ReturnType<typeof failoverServer>>
 type Manager = StateOf<ReturnType<typeof failoverManager>>
 
-/** What the last view is, whoever has heard of it. */
+/** The latest view, which servers may not have received yet. */
 const lastView = ({ state }: State<PrimaryBackupVariables>, views = "manager") => (state[views] as Manager).view
 
 /**
@@ -97,7 +97,7 @@ export const leadsUndisturbed = (
 ): Always => always((s) => lastView(s).number === 1 || servers.some((server) => s.status[server] !== "up"))
 
 /**
- * A primary monitors only its replicas, a replica only the primary, and a server without a state nobody.
+ * A primary monitors only its replicas, and a replica only the primary. A server without a state monitors no process.
  *
  * | property | meaning | formula |
  * |---|---|---|

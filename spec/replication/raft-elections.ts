@@ -84,14 +84,14 @@ export const RaftElections = (
     leads: record(Server, Schema.Boolean),
   })
 
-  /** Those that a server reaches, and itself. */
+  /** A server and its neighbours. */
   const reached = (server: Server): ReadonlyArray<Server> =>
     Server.filter((other) =>
       other === server || links.includes(`${server}-${other}`) || links.includes(`${other}-${server}`)
     )
   const isMajority = (some: ReadonlyArray<Server>): boolean => 2 * some.length > servers
 
-  /** Whether a server leads, or hears a leader that it follows. */
+  /** Whether a server is a leader, or has a link to a leader whose term is at least its own. */
   const isLed = ({ leads, term }: State<RaftElections>, server: Server): boolean =>
     reached(server).some((other) => leads[other] && term[other] >= term[server])
 

@@ -241,8 +241,8 @@ export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof ra
 })
 
 /**
- * Rules for each step of a server, with or without leases: a confirmation makes it loyal, and a loyal server ignores
- * vote requests.
+ * Step rules for leases. If leases are on, a server that confirms a leader sets `isLoyal`, and ignores vote requests
+ * while it is set.
  */
 export const leaseRules = (hasLeases: boolean): Rules<Server> => ({
   promisesWhatItConfirms: (step) =>

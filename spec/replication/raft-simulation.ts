@@ -66,7 +66,7 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
   const isMajority = (some: ReadonlyArray<string>) => 2 * some.length > servers.length
   const stateOf = (server: string): Server => server === name ? after : all[server]!
 
-  // The last vote of a majority: who leads there has won, if it is still a candidate.
+  // The vote that completes a majority is the abstract election, provided that the candidate is still in that term.
   const { currentTerm: term, votedFor: candidate } = after
   if (candidate !== null && (candidate !== before.votedFor || term !== before.currentTerm)) {
     const voters = servers.filter((server) =>
@@ -77,11 +77,12 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
       return { ...known, leaders: [...leaders, { term, server: candidate }], terms: { ...terms, ...won } }
     }
   }
-  // A follower is brought up to date. What an earlier leader sends too late, the last one has too.
+  // A follower's log changes. Late entries from an earlier leader are also in the latest leader's log, so this is an
+  // abstract update by that leader.
   if (after.log !== before.log && encode(after.log) !== encode(before.log)) {
     return after.role._tag === "Leader" ? known : { ...known, terms: { ...terms, [name]: leaders.length } }
   }
-  // The last leader commits what it can before anybody goes on to another term, and when somebody learns of it.
+  // The latest leader's abstract commit happens when any server changes its term or advances its commit index.
   const leader = leaders.at(-1)
   if (leader === undefined || (term === before.currentTerm && after.commitIndex <= before.commitIndex)) return known
   const { log } = stateOf(leader.server)

@@ -127,7 +127,7 @@ export const Raft = (
     committed: Schema.Array(RaftEntry),
   })
 
-  /** The members as the last change in a log has them, committed or not. */
+  /** The latest configuration in a log, committed or not. */
   const membersIn = (log: Log): ReadonlyArray<string> =>
     log.findLast(({ members }) => members !== null)?.members ?? Server.slice(0, members)
 
@@ -144,11 +144,11 @@ export const Raft = (
     return last > otherLast || (last === otherLast && one.length >= other.length)
   }
 
-  /** Whether a server leads in the last term that it has heard of. */
+  /** Whether a server is the leader of its current term. */
   const leads = (s: State<Raft>, server: (typeof Server)[number]): boolean =>
     s.term[server] > 0 && s.leaders.has({ term: s.term[server], server })
 
-  /** Whether the last change of the members is committed, and an entry of the leader's own term: only then may it make another change. */
+  /** Whether a leader may change the membership: the previous change and an entry of its own term must be committed. */
   const mayChange = ({ committed, log, term }: State<Raft>, leader: (typeof Server)[number]): boolean =>
     missing === "oneChange" ||
     (log[leader].every(({ members }, index) => members === null || index < committed.length) &&

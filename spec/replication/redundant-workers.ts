@@ -43,10 +43,10 @@ export const doneOnce = (
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `startedSoOften` | no worker exceeds its number of attempts | `∀ w : attempts[w] ≤ most` |
- * | `startsAgain` | a restart is scheduled exactly while the worker is unfinished and has attempts left | `∀ w : restart ∈ timers[w] ⇔ ¬isDone[w] ∧ attempts[w] < most` |
+ * | `startedSoOften` | no worker exceeds its number of attempts | `∀ w : attempts[w] ≤ maxAttempts` |
+ * | `startsAgain` | a restart is scheduled exactly while the worker is unfinished and has attempts left | `∀ w : restart ∈ timers[w] ⇔ ¬isDone[w] ∧ attempts[w] < maxAttempts` |
  *
- * @param most - the maximum number of attempts per worker.
+ * @param maxAttempts - the maximum number of attempts per worker.
  *
  * @category Redundant workers
  */

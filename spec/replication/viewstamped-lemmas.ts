@@ -92,7 +92,7 @@ export const viewstampedLemmas = (
   const primaryOf = ({ view }: Replica) => viewstampedView(replicas, view).members[0]
   const timersOf = ({ timers }: State<TimerVariables>, process: string) =>
     timers.where({ _tag: "Timer", process }).map(({ timer }) => timer)
-  /** Of each replica that is up, and does not recover. */
+  /** An invariant of each replica that is up and not recovering. */
   const ofEach = (holds: (own: Replica, name: string, s: State<TimerVariables>) => boolean) =>
     always({ replica: replicas }, (s, { replica }) => {
       const own = s.state[replica] as Replica

@@ -28,7 +28,7 @@ export type ViewstampedVariables = Pick<CommonVariables<Processes>, "state"> & S
 
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 
-/** What a replica is at that is up, and takes part in a view; nothing of any other one. */
+/** The state of a replica, if it is up or paused and its status is normal. */
 const normal = ({ state, status }: State<ViewstampedVariables>, name: string): Replica | undefined => {
   const replica = state[name] as Replica
   return (status[name] === "up" || status[name] === "paused") && replica.status._tag === "Normal" ? replica : undefined

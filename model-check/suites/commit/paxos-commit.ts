@@ -45,11 +45,11 @@ const rolesOf = ({ F, participants }: Constants): PaxosCommitRoles => ({
   participants: names("p", participants),
 })
 
-/** What goes wrong: nothing, unless given. */
+/** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Circumstances extends Timing {
-  /** How many ballots there are: 2, unless given. Of two leaders each has one of these, and a single one has both. */
+  /** The number of ballots (default 2). Two leaders own one each; a single leader owns both. */
   readonly ballots?: number
-  /** How often a participant asks for the decision: once, unless given. */
+  /** The maximum number of decision requests per participant (default 1). */
   readonly asks?: Budget
   readonly network?: Network
   readonly faults?: Faults
@@ -61,20 +61,20 @@ const systemOf = (constants: Constants, { asks = 1, ballots = 2, timers: _timers
 
 type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all faults. */
 const safety = (system: ReturnType<typeof systemOf>, constants: Constants): Properties => ({
   ...atomicCommitment(system),
   ...instancesAgree(system, rolesOf(constants)),
 })
 
-/** What must hold moreover where whatever happens comes to an end, and processes find out who has failed. */
+/** Progress properties, which require finite runs and failure detection. */
 const progress: Claims = (system, constants) => ({
   abortsForCause: abortsForCause(system),
   nonBlocking: nonBlocking(system),
   everybodyDecides: everybodyDecides(system, rolesOf(constants)),
 })
 
-/** Who waits, whatever goes wrong. */
+/** Undecided processes keep their timers armed, under all faults. */
 const waiting: Claims = (system, constants, { asks = 1, ballots = 2 }) => ({
   participantsWait: participantsWait(system, "l1", asks),
   leadersWait: leadersWait(system, rolesOf(constants), ballots),
@@ -83,14 +83,14 @@ const waiting: Claims = (system, constants, { asks = 1, ballots = 2 }) => ({
 const early: Claims = (system, constants, { ballots = 2 }) => decidesEarly(system, rolesOf(constants), ballots)
 
 /**
- * Timers may fire at any time. Messages are duplicated, reordered and late, any number of them; those that are never
- * delivered are lost.
+ * Timers may fire at any time. Any number of messages are duplicated, reordered and delayed; an undelivered message
+ * counts as lost.
  */
 const untrustworthy: Circumstances = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
 const { broken, claiming } = claims(systemOf, [safety, progress, { terminates }], untrustworthy)
 
-/** What must hold of what the processes say, where it is remembered. */
+/** Properties of the history of sent messages. */
 const saying: Claim<ReturnType<typeof withMessages>, Constants, Circumstances> = (
   system,
   constants,
@@ -104,7 +104,7 @@ const saying: Claim<ReturnType<typeof withMessages>, Constants, Circumstances> =
   }
 }
 
-/** The same system, and what its processes say is compared with the public specification. */
+/** The system with a history of sent messages, for comparison with the public specification. */
 const said = claims(
   (constants: Constants, circumstances: Circumstances) => withMessages(systemOf(constants, circumstances)),
   [saying],
@@ -127,10 +127,10 @@ const recovering = (process: string) => asynchronous({ faults: recovery(process)
 const specifiedRecovering = specified({ faults: { crashRecovery: { total: 2, each: 1, of: ["l2", "a1"] } } })
 
 /**
- * Processes are fail-stop, and so many of these stop.
+ * Processes are fail-stop, and at most `total` of the given ones crash.
  *
- * A participant asks once, which stands for asking until it is answered: an inquiry that comes before the leader knows
- * the decision waits.
+ * A request that arrives before the leader knows the decision stays in flight, so a single request models retrying
+ * until there is a response.
  */
 const stops = (of: ReadonlyArray<string>, total = 1): Circumstances => ({
   network: unordered({ ignored: "kept" }),
@@ -152,16 +152,16 @@ const leaderAndAcceptorStop = failing([], {
   faults: { crashStop: { total: 2, each: 1, of: ["l1", "a1"] } },
 })
 
-/** A participant stops. Of the F + 1 leaders, among whom the ballots are dealt out, the first may need a second one. */
+/** A participant crashes. Ballots rotate among the F + 1 leaders, and the first leader may need a second one. */
 const participantStops = claiming(({ F }) => ({ ...stops(["p1"]), ballots: F + 2, asks: 0 }), safety, progress, waiting)
 
-/** Processes are fail-stop, and one of them recovers: it learns the decision, and nobody waits for it in vain. */
+/** Processes are fail-stop, and one recovers. It learns the decision, and no process blocks on it. */
 const back = (process: string, network = unordered()) =>
   claiming({ network, faults: recovery(process), timers: failStop }, safety, progress, waiting)
 
 /**
- * Processes are fail-stop, and one stops; but a leader may give up its ballot at any time and start the next one, so
- * that it is outbid, also by itself: the timer `ballot` waits for nobody, and no detector has a say in it.
+ * Processes are fail-stop, and one crashes. The timer `ballot` is independent of the failure detector, so a leader may
+ * start a new ballot at any time, preempting other ballots and its own.
  */
 const outbidding = (
   process: string,
@@ -178,10 +178,10 @@ const givingUp = (...setting: Parameters<typeof outbidding>) =>
 
 const givingUpSafely = claiming(outbidding("l1", 4, fifo()), safety, { abortsForCause })
 
-/** Whether everybody decides in the end depends on who is left. */
+/** Checks termination, which depends on which processes survive. */
 const ending = (of: ReadonlyArray<string>, total?: number) => claiming(stops(of, total), { terminates })
 
-/** Where a participant asks as often as it must, each time after the last answer. */
+/** A participant retries without bound, each time after the previous response. */
 const endless = (of: ReadonlyArray<string>): Circumstances => ({
   ...stops(of),
   network: unordered(),
@@ -189,7 +189,7 @@ const endless = (of: ReadonlyArray<string>): Circumstances => ({
   asks: "unbounded",
 })
 
-/** More than a million states take longer than one wants to wait. */
+/** Marks a configuration with over a million states as long-running. */
 const long = <R>(row: R) => ({ ...row, long: true })
 
 /** Every kind of fault, with timers that can fire at any time. */

@@ -62,13 +62,13 @@ const one = { participants: 1 }
 const two = { participants: 2 }
 const three = { participants: 3 }
 
-/** What goes wrong: nothing, unless given. */
+/** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Circumstances extends Timing {
   readonly network?: Network
   readonly faults?: Faults
   /**
-   * How often a participant asks for the decision, and the coordinator announces it again, since it last recovered:
-   * once, unless given.
+   * The maximum number of decision requests (`asks`) and of retransmitted decisions (`announces`) since a process last
+   * recovered. Both default to 1.
    */
   readonly asks?: Budget
   readonly announces?: Budget
@@ -84,7 +84,7 @@ const systemOf = (
 
 type System = ReturnType<typeof systemOf>
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all faults. */
 const safety = (system: System): Properties => ({ ...atomicCommitment(system), ...forgetting(system) })
 
 const ending = { nonBlocking, allForget }
@@ -92,7 +92,7 @@ const ending = { nonBlocking, allForget }
 /** A timer of the coordinator, or of a participant. */
 type SomeTimer = Timer<"coordinator" | `p${number}`>
 
-/** What {@link whenQuiet} looks at. */
+/** The variables that {@link whenQuiet} reads. */
 type QuietVariables = {
   readonly network: BagOf<Envelope>
   readonly phase: RecordOf<string, Schema.Schema<PresumedAbortPhase | "voting">>
@@ -138,7 +138,7 @@ const { broken, claiming } = claims(
   patient(1),
 )
 
-/** All messages arrive, all processes are up, and no timer fires without a reason. */
+/** No message loss, crashes or spurious timeouts. */
 const undisturbed: Circumstances = { asks: 0, announces: 0, timers: failStop }
 const nothingFails = claiming(
   undisturbed,
@@ -153,17 +153,17 @@ const nothingFails = claiming(
 /** All messages arrive, but timers may fire at any time. */
 const impatient = claiming({}, safety, ending)
 
-/** There is an end to the crashes, and then everybody decides and forgets. */
+/** After finitely many crashes, every process decides and forgets the transaction. */
 const crashesEnd = (crashes: number) => claiming(patient(crashes), safety, ending)
 const crashEndsWithRepeats = claiming(
   patient(1),
   (system) => countingOnRepeats({ ...safety(system), nonBlocking: nonBlocking(system), allForget: allForget(system) }),
 )
 
-/** Messages keep their order; one is lost, one process crashes and recovers. */
+/** FIFO channels, with one lost message and one crash-recovery. */
 const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety, { nobodyGivesUp })
 
-/** Two messages are lost; each process asks, or announces, so many times, and timers are long enough. */
+/** Two lost messages, bounded requests and retransmissions, and no premature timeouts. */
 const losesTwo = (asks: number, announces: number): Circumstances => ({
   asks,
   announces,
@@ -171,35 +171,35 @@ const losesTwo = (asks: number, announces: number): Circumstances => ({
   timers: whenQuiet,
 })
 
-/** One process stops, and the others find out. */
+/** One process crashes permanently, and the others detect it. */
 const stopping = (stops: string): Circumstances => ({
   faults: { crashStop: { total: 1, of: [stops] } },
   timers: failStop,
 })
 
-/** Safe, and they may be blocked. */
+/** Safety holds, but participants may block. */
 const coordinatorStops = claiming(stopping("coordinator"), safety, {
   abortsForCause,
   mayBlock: (system) => mayBlock(system, "coordinator"),
 })
 
-/** Messages are lost, without end if need be. */
+/** Unbounded retries under the given faults and loss budget. */
 const patientOf = (faults: Faults, loss: Budget = 0): Circumstances => ({
   ...patient(0),
   network: unordered({ loss, duplication: "unbounded" }),
   faults,
 })
 
-/** Whoever comes back, and stays, decides and forgets in the end. */
+/** Every process that recovers and stays up eventually decides and forgets the transaction. */
 const ends = (faults: Faults, loss?: Budget) => claiming(patientOf(faults, loss), { terminates, forgets })
 
-/** Nobody need decide where who could tell stops, or is never up when a question arrives. */
+/** Termination fails if the coordinator crashes permanently, or is down whenever a request arrives. */
 const undecided = (faults: Faults, loss?: Budget) => claiming(patientOf(faults, loss), { terminates })
 
-/** The coordinator crashes again and again, and always comes back. */
+/** The coordinator may crash and recover infinitely often. */
 const neverStaying: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
-/** Some fields that are forced no longer. */
+/** Turns the given durable fields into unforced ones, which a crash may lose. */
 const unforcing = (...fields: ReadonlyArray<string>) => ({ durable, unforced }: AnyProcess): Partial<AnyProcess> => {
   const among = (all: Fields, isOne: boolean) =>
     Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field) === isOne))

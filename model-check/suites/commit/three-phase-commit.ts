@@ -41,7 +41,7 @@ const one = { participants: 1 }
 const two = { participants: 2 }
 const three = { participants: 3 }
 
-/** What goes wrong: nothing, unless given. */
+/** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Circumstances extends Timing, Omit<Parameters<typeof threePhaseCommit>[0], "participants" | "network"> {
   readonly network?: Network
 }
@@ -51,16 +51,16 @@ const systemOf = ({ participants }: Constants, { timers: _timers, ...circumstanc
 
 type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all tolerated faults. */
 const safety: Claims = (system, _, { maxDecisionRequests }) => ({
   ...atomicCommitment(system),
   ...lineWaits(system, "coordinator", maxDecisionRequests),
 })
 
-/** What must hold of those who recover. */
+/** Recovered processes learn the decision. */
 const learning: Claims = (system) => learnsAfterRecovery(system, "coordinator")
 
-/** Who waits for others that have failed is blocked only if all have. */
+/** A process blocks only after a total failure. */
 const blockedAtMost: Claims = {
   blocksOnlyAfterTotalFailure: (system) => blocksOnlyAfterTotalFailure(system, "coordinator"),
 }
@@ -69,7 +69,7 @@ const told: Claims = { clientIsTold: (system) => clientIsTold(system, "coordinat
 
 const deciding: Claims = { allDecideOnceBack: (system) => allDecideOnceBack(system, "coordinator") }
 
-/** Who asks may ask as often as it does. */
+/** Recovered processes can send as many decision requests as the budget allows. */
 const asking: Claims = (system, _, { maxDecisionRequests = 0 }) =>
   asksSoOften(system, { p1: "coordinator", coordinator: "p1" }, maxDecisionRequests as number)
 
@@ -79,14 +79,14 @@ const { broken, claiming } = claims(
   { faults: { crashStop: 2 }, detector: "failStop" },
 )
 
-/** Processes are fail-stop, and so many of them stop, any of them. */
+/** Processes are fail-stop, and any `crashStop` of them may crash. */
 const stops = (crashStop: number, network: Network = unordered()): Circumstances => ({
   network,
   faults: { crashStop },
   detector: "failStop",
 })
 
-/** The first participant may tell the client in place of the coordinator. */
+/** The first participant may reply to the client in place of the coordinator. */
 const toldInstead: Claims = {
   mayTellInstead: ({ reachable }) => reachable((s) => s.replies.some({ _tag: "Reply", from: "p1" })),
 }
@@ -97,16 +97,16 @@ const stopping = (crashStop: number, network?: Network) =>
   }), { abortsForCause, nonBlocking })
 
 /**
- * Processes are fail-stop, and recover after so many crashes; those who wait for one that recovers unnoticed may block.
- * It is the model that is made fail-stop, and not the system: so the timer `inquiry`, which is named after nobody,
- * never fires, and who recovers asks once.
+ * Fail-stop processes with at most `crashRecovery` recoveries. Waiting for a process that recovers unnoticed may block.
+ * Fail-stop timing is applied to the model rather than the system, so the timer `inquiry`, which watches no process,
+ * never fires: a recovered process sends only one request.
  */
 const recovering = (crashRecovery: number) =>
   claiming({ faults: { crashRecovery }, timers: failStop }, safety, { abortsForCause }, learning)
 
 /**
- * So many processes crash and recover, each once, and all others find out which of them have ever failed. Who recovers
- * asks as often as it may; a question that comes too early waits for its answer.
+ * At most `total` processes crash and recover, once each, and stay suspected. A recovered process sends at most
+ * `maxDecisionRequests` requests; one that arrives too early stays in flight.
  */
 const fails = (total: number, maxDecisionRequests: Budget = 1): Circumstances => ({
   maxDecisionRequests,
@@ -114,7 +114,7 @@ const fails = (total: number, maxDecisionRequests: Budget = 1): Circumstances =>
   faults: { crashRecovery: { total, each: 1 } },
   detector: { kind: "failStop", recovered: "suspected" },
 })
-/** All crash, and ask each other without an end, always after the last answer. */
+/** All processes crash, then query each other without bound, each time after the previous response. */
 const allAsk: Circumstances = {
   ...fails(2, "unbounded"),
   network: unordered(),
@@ -124,21 +124,20 @@ const allFail = ({ participants }: Constants) => fails(participants + 1)
 
 const afterRecovery = [safety, learning, { abortsForCause }, blockedAtMost]
 
-/** So many processes fail and recover, and nobody waits for them to come back. */
+/** At most `total` processes crash and recover, and the others proceed without them. */
 const failed = (total: number, asks = 1) => claiming(fails(total, asks), ...afterRecovery, told, asking)
 
 /**
- * A question that comes too early is dropped, and asked once: so the coordinator may never learn what to tell the
- * client.
+ * An early request is dropped and not retried, so the coordinator may never learn the decision to report to the client.
  */
 const failedFifo = claiming({ ...fails(1), network: fifo() }, ...afterRecovery)
 
-/** All fail: they are safe, and may be blocked. */
+/** Total failure: safety holds, but processes may block. */
 const totalFailure = claiming(allFail, ...afterRecovery, told, deciding, {
   mayBlock: (system) => mayBlockAfterTotalFailure(system, "coordinator"),
 })
 
-/** The one claim that is violated. */
+/** The only property that is violated. */
 const agreement: Claims = (system) => ({ agreement: atomicCommitment(system)["agreement"]! })
 
 const partitioned = (network: Network) => claiming({ network, detector: "failStop" }, agreement)

@@ -27,11 +27,11 @@ const one = { participants: 1 }
 const two = { participants: 2 }
 const three = { participants: 3 }
 
-/** What goes wrong: nothing, unless given. */
+/** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Circumstances extends Timing {
   readonly network?: Network
   readonly faults?: Faults
-  /** How often a participant asks for the decision, once unless given. */
+  /** The maximum number of decision requests per participant (default 1). */
   readonly asks?: Budget
 }
 
@@ -40,19 +40,22 @@ const systemOf = ({ participants }: Constants, { asks = 1, faults = {}, network 
 
 type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all faults. */
 const safety: Claims = (system, _, { asks = 1 }) => ({
   ...atomicCommitment(system),
   participantsWait: participantsWait(system, "coordinator", asks),
   coordinatorWaits: coordinatorWaits(system, "coordinator"),
 })
 
-/** They are blocked only if nobody can tell. */
+/** Participants block only if no live process knows the decision. */
 const onlyUncertain: Claims = { blocksOnlyIfUncertain: (system) => blocksOnlyIfUncertain(system, "coordinator") }
 
 const told: Claims = { everybodyIsTold: (system) => everybodyIsTold(system, "coordinator") }
 
-/** Where a participant asks in one life only, it asks as often as it may. */
+/**
+ * A participant respects its request budget, and can exhaust it. Requires that it sends requests in one incarnation
+ * only.
+ */
 const asking: Claims = (system, _, { asks = 1 }) => asksSoOften(system, { p1: "coordinator" }, asks as number)
 
 const { broken, claiming } = claims(
@@ -61,27 +64,25 @@ const { broken, claiming } = claims(
   { faults: { crashRecovery: 1 } },
 )
 
-/** All messages arrive, all processes are up, and no timer fires without a reason. */
+/** No message loss, crashes or spurious timeouts. */
 const nothingFails = claiming({ timers: failStop }, safety, { abortsForCause, nonBlocking })
 
 /** All messages arrive, but timers may fire at any time. */
 const impatient = claiming({}, safety, { nonBlocking })
 
 /**
- * Messages are duplicated, reordered and late, any number of them; those that are never delivered are lost. Processes
- * crash and recover any number of times.
+ * Messages are duplicated, reordered and delayed, any number of them; those that are never delivered are lost.
+ * Processes crash and recover any number of times.
  */
 const allRecover = claiming(
   { network: unordered({ duplication: "unbounded" }), faults: { crashRecovery: "unbounded" } },
   safety,
 )
 
-/** Messages keep their order; one is lost, one process crashes and recovers. */
+/** FIFO channels, with one lost message and one crash-recovery. */
 const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety)
 
-/**
- * An inquiry that comes too early waits. So a participant that asks once stands for one that asks until it is answered.
- */
+/** A request that arrives too early stays in flight, so a single request models retrying until there is a response. */
 const waiting = ({ duplication = 0, loss = 0 } = {}) => unordered({ loss, duplication, ignored: "kept" })
 
 /** A process that crashes will restart. */
@@ -94,14 +95,14 @@ const recovering = (network: Network, crashRecovery: number, asks = 1) =>
     ...crashRecovery === 0 || asks === 0 ? [asking] : [],
   )
 
-/** Processes are fail-stop, and a participant recovers: the coordinator does not wait for it in vain. */
+/** Processes are fail-stop, and a participant recovers. The coordinator does not block on it. */
 const participantCrashes: Circumstances = {
   network: waiting(),
   faults: { crashRecovery: { total: 1, of: ["p1"] } },
   timers: failStop,
 }
 
-/** One process stops, and the others find out. */
+/** One process crashes permanently, and the others detect it. */
 const stopping = (stops: string, network = unordered()): Circumstances => ({
   network,
   faults: { crashStop: { total: 1, of: [stops] } },
@@ -109,20 +110,20 @@ const stopping = (stops: string, network = unordered()): Circumstances => ({
 })
 const participantStops = claiming(stopping("p1"), safety, { abortsForCause, nonBlocking })
 
-/** Safe, and they may be blocked. */
+/** Safety holds, but participants may block. */
 const coordinatorStops = claiming(stopping("coordinator"), safety, {
   abortsForCause,
   mayBlock: (system) => mayBlock(system, "coordinator"),
 })
 
-/** The same, where an inquiry that comes too early waits. */
+/** The coordinator crashes permanently, and early requests stay in flight. */
 const uncertain = claiming(stopping("coordinator", waiting()), safety, onlyUncertain)
 
 const coordinatorStopsForEver = claiming(stopping("coordinator"), safety, { nonBlocking })
 
 /**
- * Who waits for the decision asks until it is told. Whatever is sent may arrive again, and so much of it is lost.
- * Whether everybody decides in the end depends on who comes back, and for how long.
+ * Participants retry until they learn the decision, under unbounded duplication and at most `loss` lost messages.
+ * Termination depends on which processes recover, and how long they stay up.
  */
 const askingOn = (faults: Faults, loss: Budget = 0): Circumstances => ({
   network: unordered({ loss, duplication: "unbounded" }),
@@ -130,7 +131,7 @@ const askingOn = (faults: Faults, loss: Budget = 0): Circumstances => ({
   asks: "unbounded",
 })
 
-/** The coordinator crashes again and again, and always comes back. */
+/** The coordinator may crash and recover infinitely often. */
 const coordinatorReturns: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
 /** Every kind of fault, with timers that can fire at any time. */

@@ -100,18 +100,18 @@ type Claims = (
   acceptors: ReadonlyArray<string>,
 ) => Properties
 
-/** Where whatever is sent may arrive: whoever has decided answers. */
+/** Every proposer that has decided replies. Requires that every message can be delivered. */
 const replying: Claims = (system, deciders) => ({ decisionReplied: decisionReplied(system, deciders) })
 
-/** Where moreover nobody disturbs the one proposer: it decides. */
+/** The proposer decides. Requires a single proposer, and that every message can be delivered. */
 const terminating: Claims = (system, deciders) => ({ termination: termination(system, deciders) })
 
-/** Where the first proposer may retry: it may decide in its second ballot. */
+/** A witness that the first proposer can decide in a later ballot. */
 const retrying: Claims = (system) => ({
   mayDecideLater: system.reachable((s) => s.state["p1"].decided !== null && s.state["p1"].begun > 1),
 })
 
-/** Where it may be told that it is outbid: it may decide afterwards. */
+/** A witness that the first proposer can decide after a nack. */
 const goingOn: Claims = (system) => ({
   mayGoOn: system.reachable((s) => s.state["p1"].decided !== null && (s.told["p1"] ?? -1) >= 0),
 })
@@ -123,13 +123,13 @@ const answering: Claims = (system, proposers, acceptors) => nacks(system, { prop
 const unaided: Claims = () => ({})
 
 /**
- * What is said of how it ends counts on repeats where messages may arrive again, unless one proposer is alone or it is
- * claimed that nobody needs any.
+ * Lets terminal-state properties rely on redelivery if the network duplicates messages and proposers compete, unless
+ * the list includes `withoutRedelivery`.
  */
 const howItEnds = ({ duplication, proposers }: Constants, claims: ReadonlyArray<Claims>) =>
   duplication && proposers > 1 && !claims.includes(unaided) ? countingOnRepeats : (properties: Properties) => properties
 
-/** The system with these constants. */
+/** Builds the model with these quorums, and these properties in addition to the safety properties. */
 const decide = (quorums: Quorums, ...claims: ReadonlyArray<Claims>) => (constants: Constants): Model<any> => {
   const { acceptors, crashes, crashing, proposers, stops } = constants
   const definition = definitionOf(constants, quorums, {
@@ -143,11 +143,11 @@ const decide = (quorums: Quorums, ...claims: ReadonlyArray<Claims>) => (constant
   return system.model(howItEnds(constants, claims)(Object.assign(always, ...claimed)))
 }
 
-/** The same with a timer that is long enough: a proposer begins anew only when nothing is on its way. */
+/** Like `decide`, with long timeouts: a proposer starts a new ballot only when no message is in flight. */
 const patiently = (quorums: Quorums, ...claims: ReadonlyArray<Claims>) => (constants: Constants): Model<any> =>
   whenQuiet(decide(quorums, ...claims)(constants))
 
-/** Rows of two. */
+/** Grid quorums with two columns. */
 const twoColumns = (acceptors: Acceptors): QuorumSystem =>
   grid(range(1, Math.ceil(acceptors.length / 2)).map((row) => acceptors.slice(2 * row - 2, 2 * row)))
 
@@ -160,8 +160,8 @@ const disjoint = (acceptors: Acceptors): QuorumSystem =>
   quorumSystem({ members: acceptors, phase1: acceptors.map((acceptor) => [acceptor]), mayBeDisjoint: true })
 
 /**
- * Paxos in which some processes break a rule, or `believes` in another definition than that of its specification. All
- * processes of a role are alike, so it is enough if one of them crashes.
+ * A row with a seeded bug. With `believes`, the processes are built from a different definition than their
+ * specification. The processes of a role are symmetric, so only the first may crash.
  */
 const broken = (
   name: string,
@@ -182,7 +182,7 @@ const broken = (
       crashRecovery: { total: constants.crashes, of: [`${who}1`] },
       crashStop: { total: constants.stops, of: roles[1] },
     })
-    // What is asked stays on its way only where it may arrive again.
+    // `answering` needs requests to stay in flight, which they do only under duplication.
     const claims = [replying, terminating, ...constants.duplication ? [answering] : []]
     const system = withVotes(singleDecreePaxos(believes(definition)), definition)
     const model = sabotage(system, { ...how, who, property }, (broken) =>
@@ -197,7 +197,7 @@ const broken = (
 /** An acceptor stops responding after its first vote. */
 const unlessVoted: Instead = (usual, { vote }) => vote === null ? usual() : ignore
 
-/** A proposer goes on to phase 2 when one promise is missing. */
+/** A proposer starts phase 2 with one promise less than a quorum. */
 const promiseMissing = ({ quorums, ...definition }: Definition): Definition => ({
   ...definition,
   quorums: { ...quorums, phase1: quorums.phase1.map((quorum) => quorum.slice(1)) },
@@ -210,11 +210,11 @@ const voteMissing = ({ quorums, ...definition }: Definition): Definition => ({
 })
 
 /**
- * Paxos without an end to ballots. A proposer begins its next one when it is outbid, or when nothing is on its way: so
- * nobody loses patience too early.
+ * Paxos with unbounded ballots and no premature timeouts: a proposer starts its next ballot only when it has been
+ * preempted, or no message is in flight.
  *
- * @param assuming - what is taken for granted of the network.
- * @param change - how proposers break a rule, if they do.
+ * @param assuming - adds the assumption about the network.
+ * @param change - an optional seeded bug in the proposers.
  */
 const endless =
   (assuming: (model: Model<any>) => Model<any>, change?: Sabotage["change"]) => (constants: Constants): Model<any> => {
@@ -251,13 +251,13 @@ const reliable = {
 const crashing = { ...reliable, crashes: 1 }
 /** Each message arrives once, and is dropped if it comes at the wrong time. */
 const dropping = { ...reliable, duplication: false } as const
-/** Messages of one process to another arrive in their order. */
+/** FIFO channels. */
 const inOrder = { ...dropping, order: "fifo" } as const
-/** One proposer, which may begin two ballots. */
+/** One proposer, which may start two ballots. */
 const alone = { proposers: 1, retries: 1 } as const
 const losing = { ...dropping, acceptors: 2, proposers: 1, retries: 2, losses: 2 } as const
 const fiveAcceptors = { ...inOrder, ...alone, acceptors: 5, stops: 2 } as const
-/** Two proposers, and one acceptor: more do not keep them from outbidding each other. */
+/** Duelling proposers. One acceptor suffices, since more would not prevent the livelock. */
 const duel = { ...inOrder, acceptors: 1, negativeAnswers: true } as const
 const outbidding = { ...reliable, acceptors: 2, negativeAnswers: true } as const
 

@@ -39,8 +39,8 @@ export const timesRepeated = (of: ReadonlyArray<string>) =>
   })
 
 /**
- * What is looked at: what is on its way, in one place or in channels, or lost; who has repeated itself, and what
- * servers are at.
+ * The variables that timing assumptions read: messages in flight, the loss budget, retransmission counts and process
+ * states.
  */
 type PatientVariables = Pick<CommonVariables<Processes>, "left" | "state" | "status"> & {
   readonly network: BagOf<Envelope>
@@ -83,8 +83,9 @@ const WHEN_QUIET = "timers fire only when no message is in flight"
 export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "patient", WHEN_QUIET, isQuiet)
 
 /**
- * Gives long timeouts to the model of a service with the ghost {@link timesRepeated}, `repeated`. A server retransmits
- * once per message lost so far. A client does so once more when there is a leader, since an earlier request is dropped.
+ * Gives long timeouts to the model of a service with the ghost {@link retransmissionCount}, `repeated`. A server
+ * retransmits once per message lost so far. A client retransmits one extra time when there is a leader, since an
+ * earlier request is dropped.
  *
  * @param losses - how many messages may be lost.
  * @param servers - their names.

@@ -29,7 +29,7 @@ import { suite } from "../shipped-suite.ts"
 import { abdRegisterPage } from "./abd-register/page.ts"
 import { completes, everyCrash, everyPair, serviceFeatures } from "./workload.ts"
 
-/** For processes whose types the compiler does not know. */
+/** Untyped constructors, for seeded bugs. */
 const { next, reply } = untyped
 
 const constants = {
@@ -47,16 +47,16 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong. */
+/** The network, faults and quorums of a configuration. */
 interface Circumstances extends Timing {
   readonly network?: Network
   /** Replaces the faults that the constants give. */
   readonly faults?: Faults
-  /** Which replicas are enough: more than half, unless given. */
+  /** The quorum system. Defaults to majorities. */
   readonly quorums?: (replicas: ReadonlyArray<string>) => QuorumSystem
 }
 
-/** Each writer has values of its own, as many as it may write. */
+/** Each writer has its own values, one per write. */
 const definitionOf = (
   { readers, reads, replicas, writers, writes }: Constants,
   { quorums = majority }: Circumstances,
@@ -102,16 +102,16 @@ const answered = (system: Register, constants: Constants, circumstances: Circums
 
 const { broken, claiming, violating } = claims(registerOf, [safe, answered], {})
 
-/** From one process to another, messages arrive in their order. */
+/** FIFO channels. */
 const inOrder: Circumstances = { network: fifo() }
 
-/** Writing is cheap, and reading is dear. */
+/** Write one, read all. */
 const writeToOne = (members: ReadonlyArray<string>) => flexible(members, { phase1: members.length, phase2: 1 })
 
-/** The other way round. */
+/** Read one, write all. */
 const readFromOne = (members: ReadonlyArray<string>) => flexible(members, { phase1: 1, phase2: members.length })
 
-/** Clients believe that nobody else writes. */
+/** Seeded bug: each client assumes that it is the only writer. */
 const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<string>) =>
   abdClient({
     self,
@@ -121,7 +121,7 @@ const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<stri
     isSoleWriter: true,
   })
 
-/** A replica that takes each version for a later one. */
+/** Seeded bug: a replica treats every incoming version as newer than its own. */
 const olderTaken: Change = {
   receive: { Store: (usual, { version }) => usual({ version: { ...version, number: -1 } }) },
 }
@@ -162,14 +162,14 @@ export const abdRegisterSuite: Suite = suite({
   },
   configurations: [
     holds("one-writer", base, claiming({}, safe, answered), 18040, 81812, 21),
-    // What was sent may arrive again for ever, or never.
+    // A message may be delivered any number of times, or never.
     holds("duplicated", base, claiming({ network: unordered({ duplication: "unbounded" }) }, safe), 33173, 363701, 21),
     holds("reads-again", { ...base, reads: 2 }, claiming(inOrder, safe, answered), 134188, 604988, 34),
     holds("writes-again", { ...base, writes: 2 }, claiming(inOrder, safe), 524731, 2545302, 28),
     holds("two-readers", { ...two, readers: 2 }, claiming({}, safe, answered), 15446, 56143, 24),
     holds("two-writers", { ...two, writers: 2 }, claiming({}, safe, answered), 31884, 117399, 28),
     { ...holds("two-readers-3", { ...base, readers: 2 }, claiming(inOrder, safe), 5843078, 37241911, 34), long: true },
-    // One of three replicas stops: everybody is answered.
+    // One of three replicas stops, and every operation still completes.
     holds("minority-stops", { ...base, stops: 1 }, claiming({}, safe, answered), 74443, 406631, 21),
     fuzzed(
       "all-faults-5",
@@ -190,22 +190,23 @@ export const abdRegisterSuite: Suite = suite({
         "crashRecovery",
       ),
     ),
-    // Two of them: nobody is told anything wrong, but who asks waits for ever.
+    // Two of three replicas stop. Safety holds, but operations block.
     violating("majority-stops", { ...base, readers: 0, stops: 2 }, "answered", 5, {}),
-    // A replica crashes, and comes back with its disk.
+    // A replica crashes, and recovers its durable state.
     holds("replica-crashes", { ...base, crashes: 1 }, claiming({}, safe, answered), 157418, 875166, 21),
-    // A client crashes, and asks for something else when it is back.
+    // A client crashes, and starts a new operation after recovery.
     holds("writer-crashes", writerCrashes, claiming({}, safe, answered), 42430, 145242, 22),
     holds("reader-crashes", readerCrashes, claiming({}, safe, answered), 13563, 50378, 26),
     // A write needs one replica, and a read all of them.
     holds("writes-to-one", two, claiming({ quorums: writeToOne }, safe, answered), 474, 1175, 15),
     // A read asks one replica, and a write needs all of them.
     holds("reads-from-one", two, claiming({ quorums: readFromOne }, safe, answered), 1126, 3663, 15),
-    // One answer is enough, in both phases.
+    // One response counts as a quorum in both phases.
     violating("sabotage-one-answer", base, "linearizable", 8, {
       quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),
     }),
-    // A read returns what only one replica may have, and stores it nowhere: the next one finds an older version.
+    // A read skips the write-back of a value that only one replica may have, so the next read can find an older
+    // version.
     broken("sabotage-no-write-back", { ...base, reads: 2 }, "linearizable", 12, "c2", {
       receive: {
         Queried: (usual) => {
@@ -215,15 +216,16 @@ export const abdRegisterSuite: Suite = suite({
         },
       },
     }),
-    // A replica forgets in a crash what it has stored.
+    // A replica loses its stored version in a crash.
     broken("sabotage-version-forgotten", { ...base, crashes: 1 }, "linearizable", 16, "r", { forgets: ["version"] }),
     // Two writers do not ask for the latest version.
     broken("sabotage-version-not-asked", { ...two, writers: 2 }, "linearizable", 19, "c", asSoleWriter),
-    // Answers to an earlier operation count.
+    // Responses to an earlier operation count towards the quorum.
     broken("sabotage-late-answer-counts", { ...base, writes: 2 }, "linearizable", 19, "c", {
       receive: (usual, state, message) => usual(state, { ...message, operation: state.operations }),
     }, inOrder),
-    // A replica takes an older version than it has. With two replicas, both must: that is one step more than with three.
+    // A replica overwrites a newer version with an older one. With two replicas both must do so, which takes one more
+    // step than with three.
     broken("sabotage-older-version-taken", { ...two, readers: 2 }, "linearizable", 21, "r", olderTaken),
     {
       ...broken(
@@ -237,9 +239,9 @@ export const abdRegisterSuite: Suite = suite({
       ),
       long: true,
     },
-    // A writer forgets in a crash which version it has made last, and gives it to another value.
+    // A writer loses its last version number in a crash, and reuses it for another value.
     broken("sabotage-number-forgotten", writerCrashes, "oneValue", 6, "c1", { forgets: ["written"] }),
-    // A client forgets in a crash how many operations it has begun, and takes late answers for those to the next one.
+    // A client loses its operation counter in a crash, and attributes late responses to its next operation.
     broken("sabotage-operation-forgotten", readerCrashes, "linearizable", 17, "c2", { forgets: ["operations"] }),
   ],
 })

@@ -55,7 +55,7 @@ import {
   workloadOf,
 } from "./workload.ts"
 
-/** For processes whose types the compiler does not know. */
+/** Untyped constructors, for seeded bugs. */
 const { next, send } = untyped
 
 const constants = {
@@ -70,13 +70,13 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong, who finds out, and how clients read. */
+/** The faults, failure detector and read mode of a configuration. */
 interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly network?: Network
   readonly reads?: "anywhere" | "asUpdates"
-  /** Who is in the chain at first; all unless given. */
+  /** The initial members of the chain. Defaults to all servers. */
   readonly members?: ReadonlyArray<string>
   /** The position at which all readers read, instead of one each. */
   readonly readsAt?: number
@@ -130,20 +130,20 @@ const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(co
 
 const members: Claims = (system, { servers }) => ({ servesAsMember: servesAsMember(system, names("s", servers)) })
 
-/** A server that fails costs one view without it, and one to join again. */
+/** Each failure causes at most two view changes: the removal and the rejoin. */
 const views: Claims = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
 
 const { broken, claiming, violating } = claims(chains, [safe, answers], {})
 
-/** Whoever of them stops, the view service finds out. */
+/** Any server may crash permanently, and the view service detects it. */
 const stops = ({ failures, servers }: Constants): Circumstances => ({
   faults: { crashStop: { total: failures, of: names("s", servers) } },
 })
-/** Whoever of them restarts has lost its state. */
+/** Any server may restart without its state. */
 const restarts = ({ failures, servers }: Constants): Circumstances => ({
   faults: { crashRecovery: { total: failures, of: names("s", servers) } },
 })
-/** Nobody fails; somebody is taken for failed, goes on for a while, and comes back as the tail. */
+/** No crashes. A wrongly suspected server keeps running, and rejoins as the tail. */
 const slow = (network: Network = fifo()) => ({ failures }: Constants): Circumstances => ({
   network,
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
@@ -223,7 +223,7 @@ const pair = { ...base, servers: 2 }
 const writes = { ...base, readers: 0 }
 const pairWrites = { ...writes, servers: 2 }
 const five = { ...base, servers: 5, writers: 2 }
-/** Nobody asks for anything: this is about views alone, so there may be more failures. */
+/** No requests: checking only view changes leaves room for more failures. */
 const idle = { ...pair, writers: 0, readers: 0 }
 
 /** The suite `replication/chain-replication`. */
@@ -267,7 +267,7 @@ export const chainReplicationSuite: Suite = suite({
     ),
     holds("restarts-3", writes, claiming(restarts, safe, answers), 137671, 623865, 38),
     { ...holds("restarts-read", pair, claiming(restarts, safe, answers), 659449, 3242214, 36), long: true },
-    // The tail is not in the chain any more, and does not know.
+    // The tail does not know that it has been removed from the chain.
     violating("only-slow", pair, "linearizable", 8, (constants) => ({ ...slow()(constants), reads: "anywhere" })),
     holds(
       "only-slow-writes",
@@ -379,7 +379,7 @@ export const chainReplicationSuite: Suite = suite({
     broken("sabotage-missed-view-deferred", base, "nobodyWaits", 20, "s3", {
       receive: { NewView: (usual, state) => state.sessions === null ? ignore : usual() },
     }, middleStopsDuringJoin),
-    // What a server in the middle had, and had not passed on, is said again by nobody.
+    // Updates that a failed middle server had not forwarded are never resent.
     broken("sabotage-nothing-sent-again", writes, "nobodyWaits", 9, "s", {
       receive: { NewView: (usual) => without(usual(), ({ message }) => message?._tag === "Update") },
     }, stops),
@@ -398,13 +398,13 @@ export const chainReplicationSuite: Suite = suite({
           ),
       },
     }, {}),
-    // A server takes an update although it has not those before it.
+    // A server accepts an update out of order.
     broken("sabotage-gap-taken", { ...writes, writers: 2 }, "updatePropagation", 5, "s", {
       receive: {
         Update: (usual, state, message) => usual(state, { ...message, count: state.count + state.sent.length + 1 }),
       },
     }, inAnyOrder),
-    // A server answers with what is still on its way to the tail.
+    // A server returns a value that has not reached the tail.
     broken("sabotage-dirty-read", { ...pair, readers: 2 }, "linearizable", 8, "s", {
       receive: {
         Request: (usual, state, message, { from }) =>
@@ -429,7 +429,7 @@ export const chainReplicationSuite: Suite = suite({
             : usual(),
       },
     }, restarts),
-    // A new tail is given only what the one before it has said that it has.
+    // The state sent to a new tail omits the unacknowledged updates.
     broken("sabotage-history-without-sent", pair, "linearizable", 12, "s", {
       receive: {
         NewView: (usual, before) =>
@@ -441,11 +441,11 @@ export const chainReplicationSuite: Suite = suite({
             )),
       },
     }, restarts),
-    // A server takes the update of an earlier view, which comes so late that the server is behind somebody else now.
+    // A server accepts a delayed update from an earlier view, although its predecessor has changed.
     broken("sabotage-not-fenced", { ...writes, servers: 2, failures: 2 }, "updatePropagation", 14, "s", {
       receive: { Update: (usual, state, message) => usual(state, { ...message, view: state.view.number }) },
     }, slow(unordered())),
-    // A client does not ask again in a new view.
+    // A client does not retry in a new view.
     broken("sabotage-asks-once", writes, "answers", 7, "c", {
       receive: { NewView: (usual) => without(usual(), () => true) },
     }, stops),

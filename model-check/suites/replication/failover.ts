@@ -77,14 +77,14 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong, who finds out, and which safeguards are missing. */
+/** The faults, failure detector and disabled safeguards of a configuration. */
 interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly without?: ReadonlyArray<keyof Safeguards>
-  /** Where there is a clock, servers find out by heartbeats. */
+  /** With a clock, servers detect failures by heartbeats. */
   readonly clock?: HeartbeatClock
-  /** By how many ticks the time-out for these is too short. */
+  /** The number of ticks by which the heartbeat timeout is too short. */
   readonly missing?: number
   /** Whether ghosts record retries and handovers. */
   readonly recordsRetries?: boolean
@@ -137,7 +137,7 @@ const services = (constants: Constants, circumstances: Circumstances) => {
 
 type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 
-/** Also where the primary answers before its replicas have the request. */
+/** The properties that are also checked with asynchronous replication. */
 const safe: Claims = (system, constants, circumstances) => ({
   ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
   ...primaryBackupProperties(system, serversOf(constants), "manager"),
@@ -154,7 +154,7 @@ const undisturbed: Claims = (system, constants) => ({ undisturbed: leadsUndistur
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
 const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
-/** A spare and a promotion cost one view each; a server that fails one without it, and one to join again. */
+/** A spare or a promotion causes one view change. A failure causes up to two: the removal and the rejoin. */
 const orderly: Claims = (system, constants) => ({
   ...backupsAreCopies(system, serversOf(constants)),
   ...viewsChange(system, {
@@ -163,7 +163,7 @@ const orderly: Claims = (system, constants) => ({
   }),
   watchesItsOwn: watchesItsOwn(system, serversOf(constants)),
 })
-/** Where nobody joins or comes back. */
+/** For configurations without joins or recoveries. */
 const moved: Claims = (system, { failures, promotions }) => ({ leadMoves: leadMoves(system, failures + promotions) })
 
 const { broken, claiming, violating } = claims(services, [safe, copied, answers, undisturbed], {})
@@ -175,7 +175,7 @@ const stops = (without: Missing = []) => (constants: Constants): Circumstances =
   faults: { crashStop: { total: constants.failures, of: serversOf(constants) } },
   without,
 })
-/** Nobody fails; somebody is taken for failed, or cannot be heard, and goes on. */
+/** No crashes. A slow or unreachable server is wrongly suspected, and keeps running. */
 const slow = (without: Missing = []) => ({ failures }: Constants): Circumstances => ({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
   without,
@@ -222,10 +222,10 @@ const joins = { ...base, spares: 1 }
 const idleThree = { ...twice, servers: 3, writers: 0 }
 const alone = { ...joins, servers: 1 }
 const five = { ...joins, servers: 4, writers: 2, readers: 1, promotions: 1 }
-/** Nobody fails, and the operator moves the lead. */
+/** A switchover without failures. */
 const moves = { ...base, failures: 0, promotions: 1 }
 const movesToSpare = { ...moves, spares: 1 }
-/** Nobody asks for anything: this is about who leads. */
+/** No requests: only leadership is exercised. */
 const idle = { ...moves, failures: 1, writers: 0 }
 
 /** The suite `replication/failover`. */
@@ -315,7 +315,7 @@ export const failoverSuite: Suite = suite({
     broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),
     broken("sabotage-join-dropped", alone, "nobodyWaits", 9, "manager", dropsJoin, restartsUnnoticed),
 
-    // The operator moves the lead, and the primary has answered for what it had alone: redis/redis#6062.
+    // A switchover after the primary has acknowledged an unreplicated write: redis/redis#6062.
     violating("moved-behind-its-back", moves, "keepsAcknowledged", 6, { without: ["waitsForCopies", "handsOver"] }),
     holds("handed-over", moves, claiming({ without: ["waitsForCopies"] }, safe, answers, orderly, moved), 145, 302, 16),
     holds(
@@ -327,15 +327,15 @@ export const failoverSuite: Suite = suite({
       13,
     ),
 
-    // The old primary gets the lead back with its old state: patroni/patroni#2787.
+    // The old primary is re-elected with stale state: patroni/patroni#2787.
     violating("stale-primary-wins", { ...twice, writers: 0 }, "isSuccessor", 5, slow(["comparesViews"])),
     holds("stale-primary-refused", twice, claiming(slow(), safe, copied, answers), 31119, 113199, 30),
 
-    // A primary that reaches nobody goes on alone, and answers: elastic/elasticsearch#14252.
+    // An isolated primary keeps acknowledging writes: elastic/elasticsearch#14252.
     violating("isolated-primary-answers", base, "mayTakeOver", 4, slow(["waitsForManager"])),
     holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, orderly), 884, 2215, 19),
 
-    // The lead goes to a server that has nothing yet: rabbitmq/rabbitmq-server#2749.
+    // A server without the state is promoted: rabbitmq/rabbitmq-server#2749.
     violating("moved-to-empty", { ...movesToSpare, writers: 0 }, "leadsWithState", 3, {
       without: ["leadsWithState", "handsOver"],
     }),
@@ -348,11 +348,11 @@ export const failoverSuite: Suite = suite({
       26,
     ),
 
-    // A replica has not heard of the last view, is refused, and is not told why: valkey-io/valkey#2169.
+    // A replica has missed the latest view, and its promotion is rejected without a reason: valkey-io/valkey#2169.
     violating("never-elected", joins, "nobodyWaits", 6, stops(["tellsRefused"])),
     holds("elected-when-told", joins, claiming(stops(), safe, copied, answers), 63831, 271782, 31),
 
-    // A replica that leads the next view still confirms what the old primary copies to it.
+    // The primary of the next view still acknowledges requests that the old primary replicates to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
 
     holds("heartbeats", base, claiming(beating, safe, copied, answers, undisturbed, orderly, moved), 1404, 3990, 25),

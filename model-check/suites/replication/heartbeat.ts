@@ -21,7 +21,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong, and by how much the time-out is too short. */
+/** The timing and faults of a configuration. `missing` is the number of ticks by which the timeout is too short. */
 interface Circumstances extends Timing {
   readonly delay?: { readonly min: number; readonly max: number }
   readonly clock?: HeartbeatClock
@@ -53,7 +53,7 @@ const { broken, claiming, violating } = claims(watched, [inTheEnd, never], {
   faults: { crashStop: { total: 1, of: ["s1"] } },
 })
 
-/** Clocks go twice as fast as the time that messages take is measured in, and messages always take some. */
+/** Local clocks advance by 2 per global tick, and every message takes one global tick. */
 const finer = { clock: { rate: { min: 2, max: 2 } }, delay: { min: 1, max: 1 } }
 
 const base = { servers: 1, period: 2 }
@@ -112,7 +112,7 @@ export const heartbeatSuite: Suite = suite({
     // A long garbage collection.
     violating("paused", base, "accurate", 7, { faults: { pause: { total: 1, of: ["s1"] } } }),
     broken("sabotage-beats-once", base, "accurate", 10, "s", tryingOnce),
-    // Whoever was heard of once is never suspected again.
+    // The monitor does not reset its timer on a heartbeat, so it misses a later crash.
     broken("sabotage-waits-once", base, "complete", 11, "watcher", {
       receive: { Heartbeat: (usual) => without(usual(), () => true) },
     }),

@@ -57,7 +57,7 @@ import {
   workloadOf,
 } from "./workload.ts"
 
-/** For processes whose types the compiler does not know. */
+/** Untyped constructors, for seeded bugs. */
 const { next, send } = untyped
 
 const constants = {
@@ -70,7 +70,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong, and who finds out. */
+/** The network, faults and failure detector of a configuration. */
 interface Circumstances extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
@@ -117,7 +117,7 @@ const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
 const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
-/** A server that fails costs one view without it, and one to join again. */
+/** Each failure causes at most two view changes: the removal and the rejoin. */
 const copies: Claims = (system, { failures, servers }) => ({
   ...backupsAreCopies(system, names("s", servers)),
   ...viewsChange(system, { changes: 2 * failures, views: "views" }),
@@ -125,12 +125,12 @@ const copies: Claims = (system, { failures, servers }) => ({
 
 const { broken, claiming } = claims(services, [safe, answers], {})
 
-/** Servers stop, and the view service finds out. */
+/** Servers crash permanently, and the view service detects it. */
 const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Circumstances => ({
   faults: { crashStop: { total: failures, of: names("s", servers) } },
   network,
 })
-/** Nobody fails; somebody is taken for failed, goes on for a while, and comes back as a backup. */
+/** No crashes. A wrongly suspected server keeps running, and rejoins as a backup. */
 const slow = (network: Network = fifo()) => ({ failures }: Constants): Circumstances => ({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
   network,
@@ -160,7 +160,7 @@ const base = { servers: 2, writers: 1, readers: 1, reads: 1, failures: 1 }
 const twice = { ...base, reads: 2 }
 const writes = { ...base, readers: 0 }
 const expiring = { ...writes, servers: 1, writers: 2, failures: 0 }
-/** Nobody asks for anything: this is about views alone, so there may be more failures. */
+/** No requests: checking only view changes leaves room for more failures. */
 const idle = { ...writes, writers: 0, failures: 2 }
 
 /** The primary answers before its backups have the request. */
@@ -174,7 +174,7 @@ const answersEarly: Change = {
   },
 }
 
-/** The primary reads alone. */
+/** The primary serves reads without confirmation from its backups. */
 const readsAlone: Change = {
   receive: {
     Request: (usual, state, { operation, sequence }, { from }) => {
@@ -185,7 +185,10 @@ const readsAlone: Change = {
   },
 }
 
-/** The view service lets a server come first that has joined, and was not given the state; and that begins with none. */
+/**
+ * The view service may promote a joining server before its state transfer, and that server starts from the initial
+ * state.
+ */
 const promotedWithoutState = (process: AnyProcess, name: string): AnyProcess => {
   const joins: Instead = (usual) =>
     andThen(usual(), (state: any) => next({ ...state, sessions: state.sessions ?? { object: "v0", answers: {} } }))
@@ -212,7 +215,7 @@ export const primaryBackupSuite: Suite = suite({
   configurations: [
     holds("stops", twice, claiming(stops(), safe, answers), 14425, 44101, 23),
     holds("stops-unordered", twice, claiming(stops(unordered()), safe, answers), 18357, 60883, 23),
-    // What was sent may arrive again for ever: also a copy of what the backup has long had.
+    // Any message may be redelivered indefinitely, including a copy that the backup has already applied.
     holds(
       "stops-repeated",
       twice,
@@ -284,13 +287,13 @@ export const primaryBackupSuite: Suite = suite({
     broken("sabotage-answers-early-slow", base, "linearizable", 9, "s", answersEarly, slow()),
     broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsAlone, stops()),
     broken("sabotage-reads-alone-slow", base, "linearizable", 9, "s", readsAlone, slow()),
-    // A backup takes a request, here a read, although it has not those before it. So the read is answered with what is not copied yet.
+    // A backup accepts a read out of order, so the read returns a value that is not replicated yet.
     broken("sabotage-gap-taken", twice, "linearizable", 14, "s", {
       receive: {
         Copy: (usual, state, message) => usual({ ...state, count: Math.max(state.count, message.count - 1) }, message),
       },
     }, stops(unordered())),
-    // A server goes on to help the primary of an earlier view.
+    // A server keeps acknowledging requests from the primary of an earlier view.
     broken("sabotage-not-fenced", base, "linearizable", 11, "s", {
       receive: {
         Copy: (usual, state, message) =>
@@ -323,7 +326,7 @@ export const primaryBackupSuite: Suite = suite({
       promotedWithoutState,
       slow(),
     ),
-    // A client does not ask again in a new view.
+    // A client does not retry in a new view.
     broken("sabotage-asks-once", base, "answers", 6, "c", {
       receive: { NewView: (usual) => without(usual(), () => true) },
     }, stops()),

@@ -102,7 +102,7 @@ const lagging: Past = {
   s2: { term: 1, votedFor: "s1", log: [] },
 }
 
-/** Messages are limited, and the rules of servers check that. */
+/** Message sizes are limited, and a monitored server rule checks the limits. */
 const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
 
 /** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */
@@ -186,7 +186,7 @@ export const raftClusterSuite: Suite = suite({
       4215,
       19,
     ),
-    // It gives its next request the number of one that was answered before it had crashed.
+    // A restarted client reuses the sequence number of a request that completed before the crash.
     broken(
       "sabotage-numbers-forgotten",
       { ...base, terms: [1, 0], requests: 2, crashes: 1 },

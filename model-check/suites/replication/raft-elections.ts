@@ -22,7 +22,7 @@ const constants = {
 const plain = { preVote: false, checkQuorum: false }
 const repaired = { preVote: true, checkQuorum: true }
 
-/** Three servers are connected, and two more with one of them each: the example of Howard and Abraham. */
+/** The example of Howard and Abraham: three fully connected servers, and two more with one link each. */
 const outsiders = { servers: 5, links: ["s1-s2", "s1-s3", "s2-s3", "s2-s4", "s3-s5"] }
 /** Only the central server reaches a majority. */
 const star = { servers: 5, links: ["s1-s2", "s1-s3", "s1-s4", "s1-s5"] }

@@ -127,7 +127,7 @@ const unanswered: Claims = (system, constants, circumstances) => {
   return { ...others, mayBeAskedAgain }
 }
 
-/** The lemmas and rules. The servers must be watched. */
+/** The lemmas and step rules. Requires `isWatched`. */
 const lemmas: Claims = (system, { terms }, { lease }) => {
   const servers = names("s", terms.length)
   return {
@@ -149,7 +149,7 @@ const once: Claims = (system, { reads, terms }) => ({
   asksOnce: asksOnce(system, { reads, servers: names("s", terms.length) }),
 })
 
-/** Progress. */
+/** A leader is elected, and answers every request. */
 const achieves: Claims = (system, { terms, writes }, { readers = 1 }) => ({
   achievesWhileLed: achievesWhileLed(system, {
     clients: names("c", readers + Math.min(writes, 1)),
@@ -462,7 +462,7 @@ export const raftReadsSuite: Suite = suite({
       timers: inTurn,
     }),
     broken("sabotage-reads-alone", base, "linearizable", 25, "s", sabotage.readsAlone, { timers: inTurn }),
-    // Where messages keep their order, it knows when it is confirmed.
+    // Needs reordering: on FIFO channels, the leader commits its first entry before the read is confirmed.
     broken(
       "sabotage-reads-early",
       base,

@@ -26,7 +26,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong. Workers may be started as often as the constants say, unless that is given. */
+/** The network faults of a configuration. `attempts` overrides the constant of that name. */
 interface Circumstances extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
@@ -56,7 +56,7 @@ const { broken, claiming, violating } = claims(task, [once, inTheEnd], {})
 
 const base = { workers: 2, keyOf: "task", attempts: 1, crashes: 0 } as const
 
-/** Any message may be lost, at any time, and it does not matter how often a worker was started. */
+/** Unbounded loss and retries. The view ignores the attempt counter, which keeps the state space finite. */
 const lossy: Circumstances = {
   loss: "unbounded",
   duplication: "unbounded",
@@ -88,7 +88,7 @@ export const redundantWorkersSuite: Suite = suite({
       19,
     ),
     holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, startsAgain), 1193, 4811, 11),
-    // Whatever is lost, and however often, each worker goes on until it knows.
+    // Under unbounded loss, each worker retries until it learns that the task is done.
     holds("lossy", base, claiming(lossy, once, inTheEnd), 149, 767, 9),
     fuzzed(
       "all-faults-5",
@@ -97,13 +97,13 @@ export const redundantWorkersSuite: Suite = suite({
       { walks: 100, depth: 100 },
       "retry + loss + duplication + crashRecovery",
     ),
-    // Two workers do the same, and nothing else happens.
+    // Two workers duplicate the task even without faults.
     violating("no-key", { ...base, keyOf: "nothing" }, "once", 2, {}),
     violating("key-of-worker", { ...base, keyOf: "worker" }, "once", 2, {}),
-    // A supervisor takes its worker for dead, which is only slow.
+    // A supervisor wrongly suspects a slow worker.
     violating("slow-taken-for-dead", { ...base, workers: 1, attempts: 2, keyOf: "nothing" }, "once", 3, {}),
     violating("key-of-attempt", { ...base, workers: 1, attempts: 2, keyOf: "attempt" }, "once", 3, {}),
-    // The service forgets in a crash which keys it has seen.
+    // The service loses its idempotency keys in a crash.
     broken("sabotage-key-forgotten", { ...base, crashes: 1 }, "once", 3, "service", { forgets: ["keys"] }),
     // A worker is not started again when its request was lost.
     broken(

@@ -46,19 +46,19 @@ import { completes, everyPair, reusesNumbers, serviceFeatures } from "./workload
 
 const slow = { ...base, suspicions: 1 }
 const twoCrashes = { ...slow, crashes: 2 }
-/** The same, and nobody asks for anything. */
+/** Two crashes, without requests. */
 const idleCrashes = { ...twoCrashes, writers: 0 }
 
 const threeRestart = { ...base, replicas: 5, writers: 0, crashes: 3, recovery: "viewOnDisk" } as const
 const recovering = { ...slow, writers: 0, crashes: 1, recovery: "viewOnDisk" } as const
 
-/** So many other replicas as make a majority with this one. */
+/** f other replicas, which form a majority together with this one. */
 const fOthers = (self: string, all: ReadonlyArray<string>): ReadonlyArray<string> => {
   const others = all.filter((name) => name.startsWith("r") && name !== self)
   return others.slice(0, others.length / 2)
 }
 
-/** A replica that leaves its view gives its log to the new primary at once, whoever else has left it. */
+/** Seeded bug: a replica sends `DoViewChange` without waiting for f `StartViewChange` messages. */
 const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess => {
   const hearsOf = (other: string) => (state: any) =>
     state.status._tag === "ViewChange"
@@ -68,7 +68,7 @@ const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<stri
   return changed(process, { timers: atOnce, receive: { StartViewChange: atOnce, DoViewChange: atOnce } })
 }
 
-/** Who recovers takes the first log that it is given, as if enough others had answered, too. */
+/** Seeded bug: a recovering replica adopts the first log that it receives, without waiting for a quorum. */
 const oneAnswer = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess =>
   changed(process, {
     receive: {
@@ -80,16 +80,16 @@ const oneAnswer = (process: AnyProcess, self: string, all: ReadonlyArray<string>
     },
   })
 
-/** Whoever speaks from another view is heard. */
+/** Seeded bug: a replica treats every message as belonging to its current view. */
 const asOfNow: Instead = (usual, state, message) => usual(state, { ...message, view: state.view })
 
-/** The new primary takes the log of somebody who has missed the last view. */
+/** Seeded bug: the new primary adopts the log of a replica that missed the previous view. */
 const missed: Instead = (usual, state, message) => {
   const own = state.status.lastNormal ?? state.view
   return usual(state, { ...message, lastNormal: message.lastNormal < own ? own + 1 : message.lastNormal })
 }
 
-/** What replicas of five do only when the third one leads, or a later one. */
+/** Events among five replicas that need a view change beyond the second view. */
 const later = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
   ...["r2", "r3", "r4", "r5"].filter((primary) => primary !== replica && (replica > "r3" || primary > "r3"))
     .map((primary) => `${replica}: timer ${primary}`),
@@ -265,7 +265,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     broken("sabotage-missed-view", { ...base, suspicions: 2 }, "keepsAcknowledged", 15, "r", {
       receive: { DoViewChange: missed },
     }, repeated),
-    // Of four backups one is enough.
+    // The primary commits after an acknowledgement from one of four backups.
     broken("sabotage-minority-has-it", { ...base, replicas: 5 }, "committedByMajority", 4, "r", {
       receive: {
         PrepareOk: (usual, state, message) => {
@@ -274,7 +274,7 @@ export const viewstampedReplicationSuite: Suite = suite({
         },
       },
     }, {}),
-    // The primary does not look whether it has a request already.
+    // The primary does not deduplicate requests.
     broken("sabotage-logged-twice", base, "onceInLog", 3, "r", {
       receive: {
         Request: (usual, state) =>
@@ -282,7 +282,7 @@ export const viewstampedReplicationSuite: Suite = suite({
       },
     }, repeated),
     broken("sabotage-silent-primary", base, "learns", 8, "r", { timers: { commit: () => ignore } }, {}),
-    // Clients do not hear of a new view.
+    // Clients are not notified of a new view.
     broken("sabotage-clients-not-told", { ...base, stops: 1 }, "answers", 7, "r", {
       receive: (usual) => without(usual(), ({ message }) => message?._tag === "NewView"),
     }, {}),

@@ -7,7 +7,7 @@ import { majority } from "../../../src/consensus/index.ts"
 import { unordered } from "../../../src/index.ts"
 import { abdRegister } from "../../../src/replication/index.ts"
 
-it("does not blame clients that may ask as often as they like", () => {
+it("reports no violation for clients with unbounded requests", () => {
   const definition = {
     quorums: majority(["r1"]),
     initial: "v0",

@@ -14,7 +14,7 @@ const decided = (s: any, process: string): string => {
 
 const RECORDS = { prepareRecord: "prepare", commitRecord: "commit", abortRecord: "abort", endRecord: "end" }
 
-/** The coordinator has a vote, and perhaps all. */
+/** Narrates the receipt of a vote, or the commit if it was the last vote. */
 const counted = (told: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
   decided(after, COORDINATOR) === decided(before, COORDINATOR) ? told : "All votes are in. The coordinator commits."
 

@@ -11,7 +11,7 @@ const decided = (s: any, process: string): string => s.state[process].decision
 const isReady = (s: any, process: string): boolean =>
   process === COORDINATOR ? s.state[process].phase === "preCommitted" : s.state[process].preCommitted
 
-/** Who leads after a timeout, and what that comes to. */
+/** Narrates a timeout: the process either decides or suspects the leader. */
 const afterTimeout = (
   { after, before, process, timer }: { after: any; before: any; process: string; timer: string },
 ) => {

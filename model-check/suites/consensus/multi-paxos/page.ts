@@ -9,7 +9,7 @@ const isClient = (process: string): boolean => process.startsWith("c")
 
 const roleOf = (s: any, process: string): string => s.state[process].role._tag
 
-/** What a client has asked for, as it stands in a log. */
+/** The label of a log entry: its client and sequence number. */
 const called = (entry: any): string => entry._tag === "Noop" ? "nothing" : `${entry.client}.${entry.sequence}`
 
 /** The page of Multi-Paxos. */

@@ -34,7 +34,7 @@ const applyingTwice: Instead = (usual, state) =>
 const takingLowestVote: Instead = (usual, state, message) => {
   const { role } = state
   if (role._tag !== "Candidate") return usual()
-  // Of two votes for a slot only the lower is left, so that the protocol's own choice is the lowest.
+  // Keep only the lower of two votes for a slot, so that the unmodified handler picks the lowest.
   const lower = (votes: ReadonlyArray<SlotVote>, others: ReadonlyArray<SlotVote>) =>
     votes.filter(({ ballot, slot }) => !others.some((other) => other.slot === slot && other.ballot < ballot))
   const reported = { ...message, votes: lower(message.votes, role.votes) }
@@ -44,7 +44,7 @@ const takingLowestVote: Instead = (usual, state, message) => {
 /** A server stops responding after its first vote. */
 const unlessVoted: Instead = (usual, state) => state.votes.length > 0 ? ignore : usual()
 
-/** A leader or a candidate repeats nothing of what it has sent, apart from these messages. */
+/** A leader or candidate retransmits only messages with these tags. */
 const repeatingOnly = (...tags: ReadonlyArray<string>) => ({
   timers: {
     heartbeat: (usual) =>

@@ -142,7 +142,7 @@ export const told: Claims = (service, { requests }) => ({ toldAlike: toldAlike(s
 /** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
 export const asked: Claims = (service, { quorums }) => logAnswers(service, quorums.members)
 
-/** What holds of all services with these quorums. */
+/** The properties that every configuration checks. */
 const always: Claims = (service, definition) => ({
   ...multiDecree(service, definition),
   ...keptOnce(service, definition.quorums.members),
@@ -152,7 +152,7 @@ const always: Claims = (service, definition) => ({
   }),
 })
 
-/** A service; where messages arrive once, it is remembered how often its processes repeat themselves. */
+/** Builds the service. On networks that deliver each message once, a ghost counts retransmissions. */
 const serviceOf = ({ network }: Constants, definition: Definition, believed = definition): Service => {
   const service = withSlotVotes(multiPaxos(believed), definition)
   if (network === "kept") return service
@@ -164,7 +164,8 @@ const serviceOf = ({ network }: Constants, definition: Definition, believed = de
 export const unaided: Claims = () => ({})
 
 /**
- * Unless that is claimed, what is said of how it ends counts on repeats, where what was sent may arrive again forever.
+ * Collects the properties. Under unbounded duplication, terminal-state properties may rely on redelivery, unless the
+ * list includes `withoutRedelivery`.
  */
 const claimed = (
   { network }: Constants,
@@ -176,7 +177,7 @@ const claimed = (
   return network === "kept" && !claims.includes(unaided) ? countingOnRepeats(properties) : properties
 }
 
-/** Timers are long enough, where messages arrive once. */
+/** Assumes long timeouts on networks that deliver each message once. */
 const timed = ({ losses, network }: Constants, model: Model<any>, { quorums }: Definition): Model<any> =>
   network === "kept" ? model : patient(model, { losses, servers: quorums.members })
 
@@ -227,7 +228,7 @@ export const oneVoteChooses = (servers: Servers): QuorumSystem =>
   flexible(servers, { phase1: servers.length, phase2: 1 })
 
 /**
- * Makes the two servers of {@link anyoneLeads} lead in turn. The first leads once both clients have a request. The
+ * Makes the two servers of {@link onePromiseElects} lead in turn. The first leads once both clients have a request. The
  * second leads once the first has voted for both requests. The first leads again once it has voted for one request in
  * two slots, and re-proposes both.
  */
@@ -269,7 +270,7 @@ export const repeating: Claims = (service, { quorums }) => ({
   }),
 })
 
-/** A service of which is claimed that everybody is answered in the end, also if somebody breaks a rule. */
+/** A model that checks that every request is eventually answered, optionally with a seeded bug. */
 const endless = (
   constants: Constants,
   definition: { readonly rounds: ReadonlyArray<Budget>; readonly network: Network },

@@ -13,7 +13,7 @@ const leads = (s: any, process: string): boolean =>
 
 const isIn = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
 
-/** A report in the field, as a link. */
+/** A Markdown link to a GitHub issue. */
 const report = (repository: string, number: number): string =>
   `[${repository}#${number}](https://github.com/${repository}/issues/${number})`
 

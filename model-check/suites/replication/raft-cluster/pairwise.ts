@@ -11,7 +11,7 @@ type Server = StateOf<ReturnType<typeof raftServer>>
 const serversIn = ({ state }: any): ReadonlyArray<Server> =>
   Object.keys(state).filter((name) => name.startsWith("s")).map((name) => state[name])
 
-/** The feature that some server is in such a state. */
+/** A feature that is present if some server satisfies the predicate. */
 export const atSomeServer = (isSo: (server: Server) => boolean) => (s: any): boolean => serversIn(s).some(isSo)
 
 /** A leader has an entry of an earlier term, or a snapshot that ends with one. */

@@ -101,7 +101,7 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     /** A server never campaigns once its log has the entry that removes it, as up to release 0.3.0. */
     removedNeverCampaigns: {
       timers: {
-        // It takes its whole log for committed, and so its removal too.
+        // The server treats its whole log as committed, including its own removal.
         election: (usual, state) =>
           andThen(
             usual({ ...state, commitIndex: state.snapshot.lastIncludedIndex + state.log.length }),

@@ -13,7 +13,7 @@ export const extended = { preVote: true, checkQuorum: true, stickyLeader: true, 
 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
 
-/** Heartbeats are `patient`, and an election timer fires only when no message is in flight and `may` allows it. */
+/** Like `lazyHeartbeats`, and an election timer fires only when no message is in flight and `may` allows it. */
 const electingWhen = (assumption: string, may: (s: any, server: string) => boolean) => (model: Model<any>) =>
   withTiming(
     patient(model),

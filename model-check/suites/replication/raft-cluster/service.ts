@@ -169,7 +169,7 @@ export const safe: Claims = (system, constants) => ({
   ...raftClusterProperties(system, { object, terms: termsOf(constants) }),
 })
 
-/** The lemmas and rules. The servers must be watched. */
+/** The lemmas and step rules. Requires `isWatched`. */
 export const lemmas: Claims = (system, constants) => ({
   ...raftLemmas(system, serversOf(constants)),
   ...keeping(system, raftRules),
@@ -237,7 +237,7 @@ export const stable: Claims = ({ step }) => ({
   ),
 })
 
-/** Split votes do not go on until the terms are used up. */
+/** Split votes end before the terms run out. */
 export const elects: Claims = ({ always }, constants) => ({
   splitVotesEnd: always(({ state }) =>
     Object.entries(termsOf(constants)).every(([name, last]) => (state[name] as Server).currentTerm < last)
@@ -291,12 +291,12 @@ export const patient = (model: Model<any>): Model<any> =>
       })
     },
   )
-/** Like `patient`, and the client waits for a leader. */
+/** Like `lazyHeartbeats`, and the client waits for a leader. */
 export const askingLeaders = (model: Model<any>): Model<any> =>
   stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has learned of a leader", {
     "c1.ask": ({ state }) => state.c1.view.number > 0,
   })
-/** Like `patient`, and a client retries only when no message is in flight. */
+/** Like `lazyHeartbeats`, and a client retries only when no message is in flight. */
 export const retrying = (model: Model<any>): Model<any> =>
   withTiming(
     patient(model),
@@ -304,7 +304,10 @@ export const retrying = (model: Model<any>): Model<any> =>
     "a client retries only when no message is in flight",
     (s, { timer }) => timer !== "retry" || isQuiet(s),
   )
-/** Like `patient`, with changes in the first three entries only: compaction would make room for ever more. */
+/**
+ * Like `lazyHeartbeats`, with membership changes only in the first three entries. Compaction would otherwise allow
+ * unboundedly many.
+ */
 export const changingTwice = (model: Model<any>): Model<any> => {
   const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
   return stepsWhen(patient(model), "changing early", "membership changes only in the first three log entries", {
@@ -312,12 +315,12 @@ export const changingTwice = (model: Model<any>): Model<any> => {
     "s2.change": isEarly("s2"),
   })
 }
-/** Like `patient`, with the history variable for the abstract Raft. */
+/** Like `lazyHeartbeats`, with the history variable for the abstract Raft. */
 export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patient(model))
 
 /**
- * s3 is partitioned from s1 for good, and from s2 until s2 leads, which is after s1 has committed all requests. So s3
- * lacks several entries of an earlier term, and with snapshots the leader may have discarded them.
+ * s3 is partitioned from s1 permanently, and from s2 until s2 leads, which is after s1 has committed all requests. So
+ * s3 lacks several entries of an earlier term, and with snapshots the leader may have discarded them.
  */
 export const fallingBehind = (requests: number) => (model: Model<any>): Model<any> => {
   const inTurn = withTiming(
@@ -347,7 +350,7 @@ export const fallingBehind = (requests: number) => (model: Model<any>): Model<an
       },
     },
   }))
-  // That others may not lead any more excuses nothing that a leader does not do.
+  // Ignore the bound on terms: the leader must make progress even if no other server may campaign.
   return { ...behind, boundOf: () => undefined }
 }
 
@@ -363,5 +366,5 @@ export const crashing =
 /** Messages may be reordered, and duplicated without bound. */
 export const repeating: Circumstances = { network: unordered({ duplication: "unbounded" }) }
 
-/** The rules of servers are checked, and heartbeats are `patient`. */
+/** Monitors the servers' step rules, with `lazyHeartbeats`. */
 export const watched: Circumstances = { isWatched: true, timers: patient }

@@ -6,12 +6,12 @@
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { answerOf, isSent, saysWhatIsAsked, serviceWords } from "../../service-telling.ts"
 
-/** What happens in a step. */
+/** A step, as passed to narration functions. */
 type Happening = Parameters<typeof saysWhatIsAsked>[0]
 
 const isReplica = (process: string): boolean => process.startsWith("r")
 
-/** What is in the log of a replica. */
+/** Formats the log of a replica. */
 const logOf = (s: any, replica: string): string =>
   s.state[replica].log.map(({ operation }: any) => operation.value ?? operation._tag.toLowerCase()).join(", ") ||
   "empty"
@@ -22,7 +22,7 @@ const leads = (s: any, replica: string): boolean => {
   return status._tag === "Normal" && replicas[(view - 1) % replicas.length] === replica
 }
 
-/** Somebody has said that there is another view. */
+/** Narrates the receipt of a view-change message. */
 const changing = (happening: Happening): string => {
   const { after, before, from, process } = happening
   if (leads(after, process) && !leads(before, process)) {

@@ -57,7 +57,7 @@ import {
   workloadOf,
 } from "../workload.ts"
 
-/** What a configuration of the suite says. */
+/** The constants of the suite. */
 export const constants = {
   replicas: atLeast(3, "replicas, an odd number"),
   writers: atLeast(0, "clients that write"),
@@ -73,7 +73,7 @@ export const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong, who finds out, and when. */
+/** The network, faults, failure detector and timing of a configuration. */
 interface Circumstances extends Timing, Workload {
   readonly detector?: Partial<Detector>
   readonly crashing?: (replicas: ReadonlyArray<string>) => ReadonlyArray<string>
@@ -82,7 +82,7 @@ interface Circumstances extends Timing, Workload {
   readonly faults?: Faults
   /** Whether a ghost records the clients' retries. */
   readonly recordsRetries?: boolean
-  /** Whether it is remembered which rules replicas break. */
+  /** Whether a ghost records the step rules that replicas violate. */
   readonly isWatched?: boolean
 }
 
@@ -130,35 +130,35 @@ type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-/** What holds whatever arrives, and when. */
+/** Safety properties, which hold under any delivery schedule. */
 export const safe: Claims = (system, constants, circumstances) => ({
   ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
   ...viewstampedProperties(system, names("r", constants.replicas)),
 })
 
-/** Why it is safe, where replicas are watched. */
+/** The lemmas and step rules on which safety rests. Requires `isWatched`. */
 export const lemmas: Claims = (system, { recovery, replicas }) => ({
   ...viewstampedLemmas(system, { recovery, replicas: names("r", replicas) }),
   ...keeping(system, viewstampedRules),
 })
 
-/** The same circumstances, and replicas are watched. */
+/** Adds monitoring of the step rules to a scenario. */
 export const watched =
   (under: Circumstances | ((constants: Constants) => Circumstances)) => (constants: Constants): Circumstances => ({
     ...typeof under === "function" ? under(constants) : under,
     isWatched: true,
   })
 
-/** Who has left a view does not go back to it, whatever arrives, and when. */
+/** Once a view has started, no majority works in an earlier one, under any delivery schedule. */
 export const supersedes: Claims = (system, { replicas }) => ({
   supersedes: viewsSupersede(system, names("r", replicas)),
 })
 
-/** Where each message arrives: replicas know their view, and it begins. */
+/** Replicas know their view, and every view change finishes. Requires reliable delivery. */
 export const knows: Claims = (system, { recovery, replicas }) =>
   viewsAreKnown(system, { isOnDisk: recovery === "viewOnDisk", replicas: names("r", replicas) })
 
-/** Where each message arrives: everybody is answered in the end. */
+/** Every request is eventually answered. Requires reliable delivery. */
 export const answers: Claims = (system, constants) => ({
   nobodyWaits: nobodyWaits(system, clientsOf(constants)),
   answers: serviceAnswers(system, clientsOf(constants)),
@@ -167,17 +167,17 @@ export const answers: Claims = (system, constants) => ({
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
 export const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
 
-/** Where moreover primaries tell what is committed: all learn it in the end. */
+/** Every replica eventually executes its whole log. Requires reliable delivery and `Commit` messages. */
 export const learns: Claims = (system, { replicas }) => ({ learns: viewstampedLearns(system, names("r", replicas)) })
 
-/** What is looked at of those who fail. */
+/** The variables that the bound on concurrent failures reads. */
 type Observed = State<Pick<CommonVariables<Processes>, "state" | "status">>
 
-/** Backups learn what is committed with the next request only. */
+/** Disables `Commit` messages, so backups learn the commit number only with the next request. */
 export const silent = (model: Model<any>): Model<any> =>
   withTiming(model, "primaries are silent", "primaries send no Commit heartbeats", (_, { timer }) => timer !== "commit")
 
-/** Of 2 f + 1 replicas at most f have failed at a time. Who still recovers is one of them. */
+/** At most f of 2f + 1 replicas are down or recovering at a time. */
 const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
   const hasFailed = (s: Observed, name: string): boolean =>
     s.status[name] === "down" ||
@@ -190,7 +190,7 @@ const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
       Object.entries(model.actions).filter(([name]) => /crash$/i.test(name)).map(([name, crash]) => [name, {
         ...crash,
         run: (s: Observed, args: {}) => {
-          // Most often there is no such crash anyway, which is known without looking at all replicas.
+          // Run the action first: it is usually disabled, which avoids reading every replica.
           const update = crash.run(s, args)
           return update && mayFail(s) && update
         },
@@ -199,13 +199,13 @@ const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
   }))
 }
 
-/** Whatever was sent may arrive late, again and again, or never. */
+/** Messages may be delayed, duplicated without bound, or never delivered. */
 export const repeated = {
   network: unordered({ duplication: "unbounded" }),
   timers: silent,
 } satisfies Circumstances
 
-/** Moreover replicas crash, and recover. */
+/** Like `duplicating`, with at most f replicas down or recovering at a time. */
 export const crashing = (constants: Constants): Circumstances => ({
   ...repeated,
   timers: (model) => fFail(silent(model), constants),
@@ -214,7 +214,7 @@ export const crashing = (constants: Constants): Circumstances => ({
 /** All but the first primary. */
 const backups = ([, ...others]: ReadonlyArray<string>): ReadonlyArray<string> => others
 
-/** Only the second replica ever begins a view change. */
+/** Only the second replica starts view changes. */
 export const secondBegins = (model: Model<any>): Model<any> =>
   withTiming(
     model,
@@ -223,20 +223,20 @@ export const secondBegins = (model: Model<any>): Model<any> =>
     (_, { process, timer }) => process === "r2" && timer !== "commit",
   )
 
-/** Backups crash, and only the second replica ever begins a view change. */
+/** Backups crash, and only the second replica starts view changes. */
 export const backupsCrash = (constants: Constants): Circumstances => ({
   ...repeated,
   crashing: backups,
   timers: (model) => fFail(secondBegins(model), constants),
 })
 
-/** Each message arrives once. Who has crashed was not heard of for so long that it is suspected, although it is back. */
+/** Each message arrives once. A crashed replica stays suspected after it restarts. */
 export const noticed = (constants: Constants): Circumstances => ({
   timers: (model) => fFail(silent(model), constants),
   detector: { recovered: "suspected" },
 })
 
-/** The same, and only backups crash. */
+/** Like `crashesDetected`, but only backups crash. */
 export const backupsRestart = (constants: Constants): Circumstances => ({ ...noticed(constants), crashing: backups })
 
 /** The first client restarts. */
@@ -282,7 +282,7 @@ export const everything = (constants: Constants): Circumstances => ({
 })
 
 /**
- * Time passes: the primary speaks every second tick, and may stop.
+ * A model with a clock: the primary sends a heartbeat every two ticks, and may stop.
  *
  * @param missing - by how many ticks the time-out of its backups is too short.
  */
@@ -307,7 +307,7 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
 
 export const { broken, claiming, violating } = claims(services, [safe, supersedes, answers, learns, knows], {})
 
-/** Three replicas and a client that writes; nothing goes wrong. */
+/** Three replicas, one writing client, and no faults. */
 export const base = {
   replicas: 3,
   writers: 1,
