@@ -1,5 +1,5 @@
 /**
- * Row constructors for suites: they combine a system, its circumstances, its properties and optional seeded bugs.
+ * Row constructors for suites: they combine a system, its scenario, its properties and optional seeded bugs.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { withoutProperties } from "../suite-definition/witness.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
 
 /**
- * The properties of a system `S` with constants `K` under circumstances `C`, or functions that each create one
+ * The properties of a system `S` with constants `K` in a scenario `C`, or functions that each create one
  * property.
  */
 export type Claim<S, K, C> =
@@ -21,15 +21,15 @@ export interface Timing {
   readonly timers?: (model: Model<any>) => Model<any>
 }
 
-/** Circumstances, which may depend on constants. */
+/** A scenario, or a function from the constants to one. */
 type Under<K, C> = C | ((constants: K) => C)
 
 /**
  * Creates the row constructors of a suite.
  *
- * @param systemOf - the system with these constants, under these circumstances.
+ * @param systemOf - the system with these constants, in this scenario.
  * @param all - all properties of the system, including those that its seeded bugs violate.
- * @param usual - the default circumstances of a seeded bug.
+ * @param usual - the default scenario of a seeded bug.
  */
 export const claims = <K, C extends Timing, S extends { readonly model: (properties: any) => Model<any> }>(
   systemOf: (constants: K, circumstances: C) => S,

@@ -89,7 +89,7 @@ import { tutorialLockSuite } from "./tutorials/redis-lock.ts"
 import { tutorialRoundRobinSuite } from "./tutorials/round-robin.ts"
 import { tutorialCommitSuite } from "./tutorials/two-phase-commit.ts"
 
-/** `test/model-check/suites/insertion-order.slow.test.ts` runs the order audit, so that other checks need not. */
+/** Skips the order audit, which `test/model-check/suites/insertion-order.slow.test.ts` runs for all shipped suites. */
 const audited = (suite: Suite): Suite => ({
   ...suite,
   configurations: suite.configurations.map((configuration) => ({

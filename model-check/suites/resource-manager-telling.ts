@@ -21,7 +21,7 @@ export const RM_WORDS: Words = {
       : `${args["rm"]} receives “abort”, and aborts.`,
 }
 
-/** Their properties, in words. */
+/** The commit properties, in words. */
 export const RM_CLAIMS: NonNullable<{ readonly [property: string]: string }> = {
   consistent: "no resource manager commits while another aborts",
   decidesOnce: "a decision never changes",

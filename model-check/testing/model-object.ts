@@ -35,7 +35,7 @@ export interface ModelObject<V extends Variables, A>
   readonly operations: ReadonlyArray<ActionOperation<A>>
 }
 
-/** The state before there is one: a model may have several initial states. */
+/** A pseudo-state that stands for all initial states of the model. */
 const BEGINNING = 0
 
 /**
@@ -81,7 +81,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const states: Array<ReadonlyArray<CompiledState>> = []
   const numbers = new Map<string, number>()
-  /** What was learned later is 0 at the end of those states that have not heard of it. */
+  /** Interns a state. Trailing zeros are ignored, because vectors grow as new fields are discovered. */
   const numberOf = (state: CompiledState): number => {
     const key = state.subarray(0, state.findLastIndex((field) => field !== 0) + 1).join()
     const number = numbers.get(key) ?? states.push([state]) - 1
@@ -89,7 +89,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
     return number
   }
   states.push(model.initial.map((_, index) => compiled.initial(index)))
-  // Their arguments are known once it was asked what can be done.
+  // Computing the enabled steps discovers the action instances.
   compiled.enabled(compiled.initial())
   return {
     initial: BEGINNING,
@@ -97,7 +97,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
       ({ ...parameters, _tag: name }) as unknown as ActionOperation<A>
     ),
     step: (number, { _tag: action, ...parameters }, answer) => {
-      // A name that does not exist would be as if the model did not allow it.
+      // Validate the names first; otherwise a typo would look like a disabled action.
       const expected = new Expected(model, { action, parameters })
       return (states[number] ?? []).flatMap((state) => {
         const after = compiled.step(state, String(expected.event.action), parameters)

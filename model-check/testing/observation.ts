@@ -49,7 +49,7 @@ export const isTelling = (variable: Variable, seen: unknown): boolean => {
     Object.entries(seen as Values).some(([key, value]) => isTelling(parts[key] as Variable, value))
 }
 
-/** The members of a bag, or of a set, where it does not matter how often one is named. A string has none. */
+/** The members of a bag or, deduplicated, of a set. A string does not count as a collection. */
 const members = (of: unknown, kind: "set" | "bag"): ReadonlyArray<unknown> | undefined => {
   if (typeof of === "string" || !(Symbol.iterator in Object(of))) return undefined
   const all = [...of as Iterable<unknown>]
@@ -62,7 +62,7 @@ const members = (of: unknown, kind: "set" | "bag"): ReadonlyArray<unknown> | und
  * @throws InvalidDefinition for an unknown variable, key or field.
  */
 export function* unlike(variables: Variables, state: Values, seen: unknown, path = ""): Generator<string> {
-  // A map, or a promise, would look as if it said nothing.
+  // A Map or a promise has no own entries, and would match any state.
   if (!isPlain(seen)) {
     const reason = `observe returns ${show(seen)}${path && ` for ${path}`}`
     throw new InvalidDefinition({

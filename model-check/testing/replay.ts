@@ -38,7 +38,7 @@ type Values = { readonly [name: string]: unknown }
 
 const text = (values: Values): string => encode(asJson.values(values))
 
-/** What the variables are that are not as they were. */
+/** Describes the variables that differ from the stored state. */
 const changes = (now: Values, before: Values): string => {
   const [is, was] = [asJson.values(now), asJson.values(before)]
   return Object.keys({ ...was, ...is }).filter((name) => encode(is[name]) !== encode(was[name]))
@@ -46,13 +46,13 @@ const changes = (now: Values, before: Values): string => {
     .join("; ")
 }
 
-/** The steps of a way, the last one first: so a long way takes no more than its steps. */
+/** A path as a linked list from its last step, so that extending it copies nothing. */
 interface Taken {
   readonly instance: number
   readonly before: Taken | undefined
 }
 
-/** A behaviour that the trace may stand for, as far as it has been gone. */
+/** A behaviour that matches the trace so far. */
 interface Way {
   readonly start: number
   readonly last: Taken | undefined
@@ -68,7 +68,7 @@ const courseOf = ({ last, start }: Way): Course => {
 
 const decode = Schema.decodeUnknownResult(TraceJson)
 
-/** The same for a way, which has no states: so nothing but its steps can be others than they were. */
+/** Replays an explorer path. It stores no states, so only its steps can differ. */
 const replayWay = (given: Model<any>, way: string): Replay => {
   const model = withoutView(given)
   const compiled = new CompiledModel(model)
@@ -127,7 +127,7 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
   const [first, ...steps] = keptSteps(model, given.success.steps)
   if (first === undefined) throw new InvalidDefinition({ reason: "cannot replay a trace without an initial state" })
   const walker = new Walker(model, { stutters: true })
-  /** The way at whose end the walker is. */
+  /** The candidate at whose end the walker stands. */
   let at: Way | undefined
   const gone = (start: number, last: Taken | undefined, walk: Walk): Way => {
     const { violation } = walk
@@ -139,7 +139,7 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
     at = way
   }
   const started = model.initial.map((_, start) => gone(start, undefined, walker.follow({ start, taken: [] })))
-  // Several, where the same JSON stands for different values.
+  // Several states can match, if different values have the same JSON.
   let reached = started.filter(({ state }) => text(state) === text(first.state))
   let difference: Replay["difference"]
   if (reached.length === 0) {
@@ -149,7 +149,7 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
   for (const [index, step] of steps.entries()) {
     if (step === undefined) continue
     const { action, parameters, state } = step
-    // Where nothing can happen, the next step is different too.
+    // Continue past a deadlock, so that the next step is reported as a difference.
     if (reached.some(({ violation }) => violation !== undefined && violation.kind !== "deadlockFree")) break
     const wanted = text(parameters)
     const taken = reached.flatMap((way) => {

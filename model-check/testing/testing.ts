@@ -1,6 +1,6 @@
 /**
  * Assertions for any test runner: model checking, fuzzing, model-based testing, trace validation and counterexample
- * replay. A failure's message has the difference from what was expected, and the trace.
+ * replay. A failure's message shows the expected and actual results, and the trace.
  *
  * @categoryDescription Model checking
  * Asserting that a model or a suite holds, or that a seeded bug is caught.
@@ -90,7 +90,7 @@ export interface ViolatesOptions extends TestOptions {
 
 type Checked = Omit<Outcome, "report" | "error">
 
-/** A model that is in no suite. */
+/** Wraps a standalone model as a configuration without a suite. */
 const single = (model: Model<any>, expected: Outcome["expected"]): Checked => ({
   suite: "",
   configuration: model.name,
@@ -106,7 +106,7 @@ const outcomeOf = (checked: Checked, options: CheckOptions): Effect.Effect<Outco
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...checked, report, error: reason })),
   )
 
-/** What is not as expected of an outcome, with the traces that show it; nothing if all is. */
+/** The failure message for an unexpected outcome, with its traces; `undefined` if the outcome is as expected. */
 const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): string | undefined => {
   const { expected, report } = outcome
   const wrong = [...differences(report, expected), ...besides]
@@ -130,19 +130,19 @@ const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): strin
   ].join("\n")
 }
 
-/** The report of an outcome, if all of it is as expected. */
+/** Succeeds with the report if the outcome is as expected, and fails otherwise. */
 const reportOf = (outcome: Outcome, besides?: ReadonlyArray<string>): Effect.Effect<Report<any>, NotAsExpected> => {
   const message = complaint(outcome, besides)
   return message === undefined ? Effect.succeed(outcome.report) : Effect.fail(new NotAsExpected({ message }))
 }
 
-/** Where nothing is claimed, nothing can be wrong. */
+/** Reports a model without properties, whose check is vacuous. */
 const nothingClaimed = (report: Report): ReadonlyArray<string> =>
   report.properties.length === 0 ? ["it has no property, so the check is vacuous"] : []
 
 /**
- * What a model that holds leaves untested, although it is there for it. One system need not do all that its processes can, so of a
- * system only the properties count.
+ * The coverage gaps of a model that holds. For a system only properties count, because one configuration need not
+ * exercise every handler.
  */
 const silent = (
   { model, report }: Outcome,
@@ -357,7 +357,7 @@ export const checkSuite = (
       outcomes.push(outcome)
       complaints.push(...[complaint(outcome)].filter((said) => said !== undefined))
     }
-    // Where one is not as expected, nobody knows what it leaves out.
+    // Coverage is meaningful only if every outcome was as expected.
     if (complaints.length === 0) {
       const holding = outcomes.filter(({ expected }) => expected.verdict === "holds").map(({ report }) => report)
       const isPart = !all && configurations.some(({ expected, long }) => long === true && expected.verdict === "holds")

@@ -33,7 +33,9 @@ export interface TraceAssertionOptions extends OracleOptions {
 const isSeveral = (trace: LoggedTrace): trace is ReadonlyArray<ReadonlyArray<TraceEvent>> =>
   trace.length > 0 && trace.every(Array.isArray)
 
-/** Where the behaviour is drawn that explains as many events as any, if one explains some. */
+/**
+ * Draws the behaviour that explains the most events, if it has any steps, and returns the line with the file's path.
+ */
 const drawnNearest = (model: Model<any>, verdict: TraceVerdict, message: string): ReadonlyArray<string> => {
   const [{ next, trace } = { next: [], trace: { steps: [] } }] = verdict.verdict === "inconsistent"
     ? verdict.nearest

@@ -135,14 +135,14 @@ declare module "vitest" {
   {}
 }
 
-/** The result for vitest of a check that fails if something is not as expected. */
+/** Runs a model assertion, and converts its outcome to a Vitest matcher result. */
 const result = async (
   isNot: boolean,
   instead: string,
   received: unknown,
   checked: (model: Model<any>) => Effect.Effect<unknown, NotAsExpected>,
 ): Promise<{ readonly pass: boolean; readonly message: () => string }> => {
-  // Whatever goes wrong would satisfy it: a limit, a typo.
+  // Any failure, even a limit or a typo, would satisfy the negation.
   if (isNot) throw new Error(`this matcher does not support \`not\`; write ${instead}`)
   if (!isModel(received)) throw new TypeError("expect(…) was not given a model")
   return Effect.runPromise(Effect.match(checked(received), {
@@ -151,7 +151,7 @@ const result = async (
   }))
 }
 
-/** The result for vitest of judging a history, by the object that is given or by its own. */
+/** Checks a history against the given specification, or its own, and returns a Vitest matcher result. */
 const judged = (received: unknown, given?: JudgedObject | AssertionOptions, more?: AssertionOptions) => {
   const isHistory = Array.isArray(received) || Array.isArray(Object(received).operations)
   if (!isHistory) throw new TypeError("expect(…) was not given a history")
@@ -178,7 +178,7 @@ expect.extend({
     return result(this.isNot, "toViolate(property)", received, (model) => holds(model, options))
   },
   async toHoldInSimulation(received: unknown, options?: SimulationAssertionOptions) {
-    // An incomplete search would satisfy it.
+    // An incomplete search would satisfy the negation.
     if (this.isNot) {
       throw new Error("this matcher does not support `not`; assert on the verdict of simulate(scenario) instead")
     }
@@ -186,7 +186,7 @@ expect.extend({
     return { pass: failure === undefined, message: () => failure ?? "" }
   },
   async toBeProved(received: unknown, options?: ProveOptions) {
-    // A refusal, or the solver's limit, would satisfy it.
+    // A rejected proof or a solver limit would satisfy the negation.
     if (this.isNot) throw new Error("toBeProved cannot be negated; expect the verdict of prove(proof) instead")
     const { proofText, prove } = await import("../proof/index.ts")
     const result = await Effect.runPromise(prove(received as Proof, options))

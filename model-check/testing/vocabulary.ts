@@ -1,5 +1,5 @@
 /**
- * The parts of operations and results that a test may leave out, because the judged object implies them.
+ * The parts of operations and results that a test may leave out, because the sequential specification implies them.
  *
  * @module
  */

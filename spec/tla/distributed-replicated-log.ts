@@ -51,7 +51,7 @@ export interface DistributedReplicatedLogConstants {
   readonly lag: number
 }
 
-/** All logs with at most `most` entries. */
+/** All logs with at most `max` entries. */
 const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
   most === 0 ? [[]] : [[], ...logsUpTo(values, most - 1).flatMap((log) => values.map((value) => [value, ...log]))]
 

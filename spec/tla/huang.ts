@@ -67,7 +67,7 @@ export const Huang = (
   const { parts, processes } = knownOptions("Huang", constants, ["processes", "parts"])
   const others = names("p", processes)
   const P: ReadonlyArray<Process> = ["leader", ...others]
-  // A weight that violates the constraint has been halved once more.
+  // One extra halving is needed to represent the weights that violate the constraint.
   const ONE = 2 * parts
   const weights = range(0, ONE)
   const { action, always, leadsTo, model, step } = variables({

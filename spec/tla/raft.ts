@@ -132,7 +132,7 @@ export const StandardRaft = (constants: {
   const forAll = <A>(value: A) => Object.fromEntries(Server.map((server) => [server, value]))
   const others = (server: Server) => Server.filter((other) => other !== server)
 
-  /** What a message changes that arrives and is answered. */
+  /** The update that consumes a request and sends its response. */
   const reply = (request: Message, response: Message) => ({
     sent: add(response),
     waiting: { ...remove(request), ...add(response) },
@@ -239,7 +239,7 @@ export const StandardRaft = (constants: {
         return !(entries.length === 0 && s.sent.has(request)) &&
           { pendingResponse: { [i]: { [j]: true } }, sent: add(request), waiting: add(request) }
       }),
-      /** Also by a message that has arrived before. */
+      /** Any message ever sent can raise its receiver's term, even one that was already delivered. */
       UpdateTerm: action(
         { m: each("sent") },
         ({ currentTerm }, { m: { dest, term } }) =>

@@ -48,19 +48,19 @@ const large: ReadonlyArray<Known> = !all ? [] : [
   ["Voting, ballots 0..2", Voting({ acceptors: 3, values: 2, ballots: 3 }), [6_752, 41_017, 16]],
 ]
 
-describe("the specifications agree with TLC to the state, as the naive twin counts", () => {
+describe("the specifications match TLC's counts exactly", () => {
   it.each([...known, ...large])("%s", (_, model, [distinct, generated, depth]) => {
     const report = naiveTwin(model)
     expect(report).toMatchObject({ verdict: "holds", distinct, generated, depth })
     for (const name of Object.keys(model.properties)) expect(report.properties[name]?.verdict).toBe("holds")
   })
 
-  it("CR: TLC does not count the states outside of the constraint, which are the last level too", () => {
+  it("CR: after excluding the states outside the constraint, which include the last level", () => {
     const report = Effect.runSync(check(CR({ servers: 2, values: 2, reads: 1, writes: 1 })))
     expect([report.distinct - report.outside!, report.generated, report.depth - 1]).toEqual([422, 1_955, 15])
   })
 
-  it("ACP_NB: each step of a participant counts once for each of them, and a decision to abort for each vote against", () => {
+  it("ACP_NB: after weighting steps by TLC's witnesses, one per participant or per no vote", () => {
     const { edges, initial, states } = Effect.runSync(graph(ACP_NB({ participants: 2 }), 5_000))
     const witnesses = {
       request: 1,
@@ -79,7 +79,7 @@ describe("the specifications agree with TLC to the state, as the naive twin coun
     expect([states.length, generated.reduce((sum, count) => sum + count, initial.length)]).toEqual([4_284, 23_988])
   })
 
-  it("Voting: so many states differ by more than the names of acceptors and values", () => {
+  it("Voting: up to symmetry of acceptors and values", () => {
     const { edges, initial, states } = Effect.runSync(graph(Voting({ acceptors: 3, values: 2, ballots: 2 }), 1_000))
     const orders = [
       ["a1", "a2", "a3"],

@@ -27,7 +27,7 @@ const tried = sabotaged.filter(({ expected: { property }, model }) => model.prop
 const soon = tried.filter(({ model }) => isFoundSoon(model))
 const endless = sabotaged.filter(({ expected: { property }, model }) => model.properties[property]?.about === "cycles")
 
-describe("each counterexample that goes on for ever is a fair behaviour that never does what it must", () => {
+describe("each liveness counterexample replays as a fair lasso that violates its property", () => {
   it.each(endless)("$name", ({ expected: { property }, model }) => {
     const found = Effect.runSync(check(model, { keepGoing: true })).properties.find(({ name }) => name === property)
     const { difference, violation } = replay({
@@ -38,8 +38,8 @@ describe("each counterexample that goes on for ever is a fair behaviour that nev
   })
 })
 
-describe("each sabotaged variant has a shortest counterexample of the length given, as the naive twin finds", () => {
-  it("many of them are left to the twin", () => {
+describe("the naive twin confirms the pinned counterexample length of each seeded bug", () => {
+  it("over two thirds of the bugs are small enough for the twin", () => {
     expect(soon.length).toBeGreaterThan(tried.length * 2 / 3)
   })
 

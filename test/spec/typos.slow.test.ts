@@ -5,8 +5,8 @@ import { problemsOf } from "../compiler.ts"
 import { all, replay } from "../replay.ts"
 
 /**
- * Typos: in every action and every property of `spec` and of the suites, each name that is read and each literal is
- * misspelt, one after the other, and the compiler must say so.
+ * Misspells, in turn, each property access and string literal in the actions and properties of `spec` and the suites,
+ * and expects a compiler error for each.
  */
 const root = new URL("../..", import.meta.url).pathname
 const { compilerOptions } = JSON.parse(readFileSync(`${root}tsconfig.json`, "utf8")) as {
@@ -17,7 +17,7 @@ const paths = ["spec/*/*.ts", "model-check/suites/*/*.ts"].flatMap((pattern) => 
 
 const ASKED = new Set(["action", "always", "deadlockFree", "reachable", "refines", "step"])
 
-/** The last name in what is called: `always` in `always(…)` and in `system.always(…)`. */
+/** The last name of the callee: `always` in `always(…)` and in `system.always(…)`. */
 const calleeOf = ({ expression }: ts.CallExpression): string => {
   if (ts.isPropertyAccessExpression(expression)) return expression.name.text
   return ts.isIdentifier(expression) ? expression.text : ""
@@ -25,7 +25,7 @@ const calleeOf = ({ expression }: ts.CallExpression): string => {
 
 const isFunction = (node: ts.Node): boolean => ts.isArrowFunction(node) || ts.isFunctionExpression(node)
 
-/** Where something can be misspelt in a function: at the end of a name that is read, and of a literal. */
+/** The offsets at which to insert a typo: the ends of accessed property names and of string literals. */
 const placesIn = (node: ts.Node): ReadonlyArray<number> => {
   const places: Array<number> = []
   const visit = (child: ts.Node): void => {
@@ -37,7 +37,7 @@ const placesIn = (node: ts.Node): ReadonlyArray<number> => {
   return places
 }
 
-/** A function that is given to an action or a property, and where something in it can be misspelt. */
+/** A function passed to an action or a property, with its typo offsets. */
 interface Asked {
   readonly from: number
   readonly to: number
@@ -72,7 +72,7 @@ const sources = paths.map((path): Source => {
 
 const TYPO = "Typo"
 
-/** Misspells the `round`-th place of each function: what one typo hides of another, another round shows. */
+/** Misspells the `round`-th place of each function. One typo per function, so that none masks another. */
 const misspelt = ({ functions, text }: Source, round: number) => {
   const changed = functions.filter(({ places }) => round < places.length)
   const places = changed.map(({ places }) => places[round] as number)
@@ -87,7 +87,7 @@ const misspelt = ({ functions, text }: Source, round: number) => {
   }
 }
 
-/** Each compiles everything, so the seed chooses one of them, where not all are tried. */
+/** Each round compiles everything, so unless all tests are requested, the seed selects one. */
 const rounds = Array.from(
   { length: Math.max(...sources.flatMap(({ functions }) => functions.map(({ places }) => places.length))) },
   (_, round) => round,
@@ -107,7 +107,7 @@ const unseen = (): ReadonlyArray<string> =>
   })
 
 describe("a typo in an action or a property", () => {
-  it("is looked for in many places", () => {
+  it("is tried in over 500 places", () => {
     expect(sources.flatMap(({ functions }) => functions.flatMap(({ places }) => places)).length).toBeGreaterThan(500)
   })
 

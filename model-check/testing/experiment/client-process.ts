@@ -17,13 +17,13 @@ const { answersWithin, client, due, hasWords, owned, plainAnswers, servers, turn
 const name = `client ${client}`
 
 const tell = (message: ClientMessage, told = () => {}): void => void process.send?.(message, told)
-/** Tells the last that there is to tell. */
+/** Sends a final message, and exits once it is flushed. */
 const end = (message: ClientMessage): void => tell(message, () => process.exit())
 const stackOf = (thrown: unknown): string => thrown instanceof Error ? thrown.stack ?? thrown.message : String(thrown)
 const gates = new Gates(due, (fault) => tell({ _tag: "Reached", fault }))
 
 let turn = 0
-/** Where the disk is full, that is no failure of the system. */
+/** A write error, such as a full disk, ends the client instead of counting as a failed operation. */
 const history = new class extends HistoryFile<any, any> {
   override record(event: Parameters<HistoryFile["record"]>[0]): void {
     try {
@@ -34,18 +34,21 @@ const history = new class extends HistoryFile<any, any> {
     }
   }
 }(settings.history)
-/** Which operation is not answered yet. */
+/** The tag of the pending operation. */
 let open: string | undefined
-/** Whether an operation of this turn has failed. Whatever the turn throws then may come from that. */
+/** Whether an operation of this turn has failed, in which case the turn is allowed to throw. */
 let hasFailed = false
-/** For how many moments of its own, of ten, it has waited. While it is stopped, it has none: what arrived meanwhile is heard first. */
+/**
+ * Watchdog ticks without progress; ten make a timeout. A paused process counts none, so it can handle queued responses
+ * when it resumes.
+ */
 let moments = 0
 
 const seed = draw(settings.seed, client, 2 ** 32)
 let drawn = 0
 const random = (): number => draw(seed, drawn++, 2 ** 32) / 2 ** 32
 
-/** Says what is wrong with an answer that is none, such as what a lock package gives to whoever has the lock. */
+/** Describes an invalid result, such as the handle that a lock library returns. */
 const noAnswer = (tag: string, result: unknown): string => {
   const given = result === undefined ? "nothing" : inspect(result, { depth: 0, breakLength: Infinity })
   const plain = tag in plainAnswers ? ", or nothing, like \"async () => { await … }\"" : ""
@@ -67,7 +70,7 @@ const call: Client["call"] = async (operation, work) => {
       owned.includes(tag) ? { owner: name, ...operation } : operation,
       async () => {
         const answer = work()
-        // The question is on its way by now, and the answer does not count before the fault has happened.
+        // The request is now in flight. Hold back its result until the fault has been injected.
         const fault = gates.reach(turn, "during", tag)
         const told = await answer
         await fault
@@ -104,7 +107,7 @@ const takeTurns = async (take: (client: Client) => unknown): Promise<void> => {
       failed = 0
     } catch (error) {
       if (!hasFailed) return end({ _tag: "Threw", turn, reason: stackOf(error) })
-      // As clients should that try again. Else a server that is gone for a while would be asked in vain by all turns that are left.
+      // Exponential back-off with jitter; otherwise a short outage would use up all remaining turns.
       await pause(Math.min(1_000, 50 * 2 ** failed++) * random())
     }
   }
@@ -117,7 +120,7 @@ process.on("uncaughtException", (error) => {
   }`
   end({ _tag: "Threw", turn, reason })
 })
-// Without the experiment, nobody would stop it.
+// Exit with the parent process, to avoid becoming an orphan.
 process.on("disconnect", () => process.exit())
 
 try {

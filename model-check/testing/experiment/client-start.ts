@@ -53,14 +53,14 @@ export interface ClientProcess {
   readonly kill: () => void
 }
 
-/** In milliseconds. The machine may have much else to do. */
+/** In milliseconds; generous, because the machine may be heavily loaded. */
 const LOADS_WITHIN = 120_000
 
 const host = fileURLToPath(new URL(`client-process.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url))
 
 /**
- * Nobody relies on the lock of a dead client any more: from now on it may go to another one. So it is recorded as if somebody else had asked to unlock it,
- * and never heard of that.
+ * A killed client's lock may legitimately pass to another client. So record an `Unlock` on its behalf, with an unknown
+ * outcome.
  */
 const bury = ({ client, history, owned }: ClientSettings): void => {
   if (!owned.includes("Unlock")) return
@@ -99,10 +99,10 @@ export const startClient = Effect.fnUntraced(function*(
     }
   }
   const start = Effect.sync(() =>
-    // What the test runner is started with is not for the client. Node 22 would warn of each that it takes away its types.
+    // Do not inherit the test runner's flags, and silence Node 22's warning about type stripping.
     fork(host, [JSON.stringify(settings)], { execArgv: ["--disable-warning=ExperimentalWarning"] })
       .on("message", heard)
-      // Not "exit", which may come before the last that it has told.
+      // Not "exit", which can fire before the client's last message arrives.
       .on("close", (code, signal) => {
         const reason = `its process exited unexpectedly, with ${signal ?? `status ${code}`}`
         fail(new ClientFailed({ client, turn: undefined, reason }))
@@ -119,7 +119,7 @@ export const startClient = Effect.fnUntraced(function*(
     (release) => Effect.sync(release),
   )
   const say = (message: FaultHappened | "begin") => {
-    // It may have ended, or be about to.
+    // The client may have exited, or be about to.
     if (child.connected) child.send(message, () => {})
   }
   return {

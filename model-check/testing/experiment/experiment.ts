@@ -89,9 +89,9 @@ const refuseOnWindows = ({ faults = [], servers = {} }: ExperimentOptions): void
 }
 
 /**
- * The file of a client.
+ * Resolves the client file to a URL.
  *
- * @param caller - the file that asks for it, if that is known.
+ * @param caller - the file that called `experiment`, if known.
  */
 const clientFile = (file: string | URL, caller: string | undefined): Effect.Effect<string, ClientRefused> => {
   const folders = [...caller === undefined ? [] : [dirname(caller)], process.cwd()]
@@ -106,9 +106,9 @@ const clientFile = (file: string | URL, caller: string | undefined): Effect.Effe
 }
 
 /**
- * Where a client reaches the servers. A link is only where something happens to it: it takes time, too.
+ * Sets up a client's routes to the servers. A proxy adds latency, so one is used only where a fault requires it.
  *
- * @returns the addresses, by the names of the servers, and the links that are among them.
+ * @returns the addresses by server name, and the proxy links.
  */
 const connected = Effect.fnUntraced(function*(
   client: number,
@@ -206,7 +206,7 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
 export const experiment = async <Operation, Result>(
   options: ExperimentOptions<Operation, Result>,
 ): Promise<Run<Operation, Result>> => {
-  // It ends with the line and the column.
+  // Strip the line and column.
   const caller = placeOf(new Error())?.replace(/:\d+:\d+$/, "")
   const { answersWithin = 1, clients, maxSeconds = 1, object, seed = 0, signal } = withKnownKeys(
     "an experiment",

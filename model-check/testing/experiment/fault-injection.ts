@@ -39,10 +39,10 @@ export const faultInjection = Effect.fnUntraced(function*(
   const fibers = yield* FiberSet.make<void, ServerRefused>()
   const run = yield* FiberSet.runtime(fibers)()
   const happened = new Map<number, number>()
-  /** Servers that were started again, by what they were at first. */
+  /** Maps each original server to its restarted instance. */
   const successors = new Map<Server, Server>()
 
-  /** Something that has an end: after a while, or when the scope ends. */
+  /** Keeps a fault active for a duration, or until the scope closes. */
   const lasting = (milliseconds: number | undefined, begin: () => () => void, begun: Effect.Effect<void>) =>
     Effect.acquireUseRelease(
       Effect.sync(begin),
@@ -51,7 +51,7 @@ export const faultInjection = Effect.fnUntraced(function*(
     )
 
   const restarted = Effect.fnUntraced(function*(server: Server, restart: () => PromiseLike<Server>) {
-    // What has begun to start is there in the end, so that whoever asked for it can stop it.
+    // Let a restart finish even if interrupted, so that the test can stop the new server.
     const successor = yield* Effect.uninterruptible(Effect.tryPromise({
       try: async () => restart(),
       catch: (error) => new ServerRefused({ server: server.name, reason: `it failed to restart: ${String(error)}` }),
@@ -92,7 +92,7 @@ export const faultInjection = Effect.fnUntraced(function*(
     happen: (number, client) => {
       const fault = faults[number] as InjectedFault
       const begun = Effect.sync(() => client?.goOn(number))
-      // Several may come to the same step. The first one is enough.
+      // Several clients may reach the same trigger; only the first injects the fault.
       if (happened.has(number)) return void run(begun)
       happened.set(number, now())
       run(begin(fault, client, begun))

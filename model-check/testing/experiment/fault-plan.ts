@@ -54,7 +54,7 @@ export interface Scene {
   readonly clients: number
   /** How many turns each takes. */
   readonly turns: number
-  /** The operations that the object has; none if that is not known. */
+  /** The object's operation tags; empty if unknown. */
   readonly steps: ReadonlyArray<string>
   readonly servers: ReadonlyArray<Server>
 }

@@ -9,12 +9,12 @@ import type { Due } from "./fault-plan.ts"
 export class Gates {
   readonly #due: Set<Due>
   readonly #tell: (fault: number) => void
-  /** What lets the client go on, by the fault for which it waits. */
+  /** The callbacks that resume the client, by awaited fault. */
   readonly #waiting = new Map<number, () => void>()
-  /** What was answered in this turn. */
+  /** The operations that have completed in this turn. */
   readonly #answered = new Set<string>()
 
-  /** @param tell - reports that the client has reached the trigger of a fault. */
+  /** @param notify - reports that the client has reached the trigger of a fault. */
   constructor(due: ReadonlyArray<Due>, tell: (fault: number) => void) {
     this.#due = new Set(due)
     this.#tell = tell

@@ -16,7 +16,7 @@ export const LINE_START = "{\"process\":"
 
 /** A JSON replacer that writes a bigint with all its digits. */
 export const exact = (_: string, value: unknown): unknown =>
-  // The types do not know it yet.
+  // TypeScript does not declare `JSON.rawJSON` yet.
   typeof value === "bigint" ? (JSON as any).rawJSON(String(value)) : value
 
 /** Milliseconds on the monotonic clock that all processes of a machine share. */
@@ -59,9 +59,9 @@ export class HistoryFile<Operation = unknown, Result = unknown> {
    * @throws file system errors, such as `ENOSPC`.
    */
   record({ process, ...event }: HistoryEvent<Operation, Result> & { readonly reason?: string }): void {
-    // A function that forgot to return the answer is told so by the judge, and the line is still one.
+    // Write a missing result as null, so that the line stays valid and the checker can report the mistake.
     const answer = "result" in event && event.result === undefined ? { result: null } : {}
-    // One call of the system for each line: those of several processes do not mix.
+    // One system call per line, so that lines from different processes do not interleave.
     appendFileSync(this.#file, `${JSON.stringify({ process, ...event, ...answer, milliseconds: now() }, exact)}\n`)
   }
 

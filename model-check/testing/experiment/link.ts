@@ -20,7 +20,7 @@ export class Link {
   port: number
   readonly #troubles = new Set<Trouble>()
   readonly #sockets = new Set<Socket>()
-  /** Lets pass what was kept back. */
+  /** Resolves when a fault ends, to release held-back traffic. */
   #heard = Promise.withResolvers<void>()
 
   /** @param port - of a server on 127.0.0.1. */
@@ -56,7 +56,7 @@ export class Link {
     return [...this.#troubles].some(({ _tag }) => _tag === tag)
   }
 
-  /** Carries what one says to the other, in the same order. */
+  /** Forwards traffic in one direction, preserving its order. */
   #carry(from: Socket, to: Socket): void {
     this.#sockets.add(from)
     let before = Promise.resolve()

@@ -6,7 +6,7 @@
 import { spawn, spawnSync } from "node:child_process"
 import { readdirSync, readFileSync } from "node:fs"
 
-/** For each process, the one that has started it. */
+/** Maps each process ID to its parent's. */
 const parents = (): ReadonlyMap<number, number> => {
   if (process.platform !== "linux") {
     const { stdout } = spawnSync("ps", ["-A", "-o", "pid=,ppid="], { encoding: "utf8" })
@@ -16,10 +16,10 @@ const parents = (): ReadonlyMap<number, number> => {
     readdirSync("/proc").filter((name) => /^\d+$/.test(name)).map((pid) => {
       try {
         const stat = readFileSync(`/proc/${pid}/stat`, "utf8")
-        // The name of the program stands in brackets, and may have some of its own.
+        // The program name is in parentheses, and may itself contain some.
         return [Number(pid), Number(stat.slice(stat.lastIndexOf(")")).split(" ")[2])]
       } catch {
-        // It has ended meanwhile.
+        // The process has exited since the listing.
         return [Number(pid), 0]
       }
     }),
@@ -32,7 +32,7 @@ export const isStartedHere = (pid: number, all = parents()): boolean => {
   return parent !== undefined && pid !== process.pid && (parent === process.pid || isStartedHere(parent, all))
 }
 
-/** Sends a signal. Whoever has ended does not mind. */
+/** Sends a signal, ignoring a process that has already exited. */
 const signal = (pid: number, name: NodeJS.Signals): void => {
   try {
     process.kill(pid, name)
@@ -41,7 +41,10 @@ const signal = (pid: number, name: NodeJS.Signals): void => {
   }
 }
 
-/** Stops a process before it can start another one, and then those that it has started. One that has ended may have left its number to somebody else's. */
+/**
+ * Stops a process tree top-down, so that no process can fork unnoticed. Ancestry is rechecked, because the ID of an
+ * exited process may have been reused.
+ */
 const stopped = (pid: number): ReadonlyArray<number> => {
   if (!isStartedHere(pid)) return []
   signal(pid, "SIGSTOP")
@@ -60,12 +63,12 @@ export const killTree = (pid: number): void => {
  * @returns a function that cancels this.
  */
 export const whenThisEnds = (name: "KILL" | "CONT", pids: ReadonlyArray<number>): () => void => {
-  // It reads nothing if this process ends. In a group of its own, it outlives an interrupted test.
+  // `read` fails with EOF when this process exits. The shell is detached, so that it survives an interrupted test.
   const heir = spawn("sh", ["-c", "read line || kill -s \"$0\" \"$@\"", name, ...pids.map(String)], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   })
-  // Where there is no such shell, processes notice themselves that nobody talks to them.
+  // Without `sh`, clients still exit when their IPC channel closes.
   heir.on("error", () => {}).stdin.on("error", () => {})
   return () => void heir.stdin.end("all is well\n")
 }

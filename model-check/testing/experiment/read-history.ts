@@ -31,17 +31,17 @@ const eventIn = (text: string, line: number, column: number): HistoryEvent<any, 
   const json = new JsonText({ text, line, column })
   json.must(isEvent)
   const event = json.value as HistoryEvent<any, any>
-  // The file may have a number.
+  // The file may identify a process by number.
   return { ...event, process: String(event.process) }
 }
 
-/** The event that follows a torn one on the same line, if there is one: that of the process that was the next to append something. */
+/** Recovers the event that another process appended after a torn write, on the same line. */
 const eventAfter = (text: string, line: number): HistoryEvent<any, any> | undefined => {
   for (let at = text.indexOf(LINE_START, 1); at > 0; at = text.indexOf(LINE_START, at + 1)) {
     try {
       return eventIn(text.slice(at), line, at + 1)
     } catch {
-      // This is a part of what is torn.
+      // This match is inside the torn event.
     }
   }
   return undefined

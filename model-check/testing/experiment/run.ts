@@ -37,10 +37,10 @@ export interface Run<Operation = unknown, Result = unknown> {
   readonly save: (path: string) => void
 }
 
-/** To the microsecond. */
+/** Rounds to microseconds. */
 const rounded = (milliseconds: number): number => Math.round(milliseconds * 1_000) / 1_000
 
-/** Why no client has come to the step of a fault. */
+/** Explains why a fault was never triggered. */
 const reasonOf = ({ client, due, fault }: PlannedFault, done: ReadonlySet<unknown>): string => {
   const undone = [due?.since, due?.step].find((step) => step !== undefined && !done.has(step))
   const who = client === undefined ? "no client reached" : `client ${client} did not reach`
@@ -66,7 +66,7 @@ export const runOf = <Operation, Result>(
     ...event,
     milliseconds: rounded(milliseconds - start),
   }))
-  /** By the clock, but in the order of the lines: a process may append late what it has timed early. */
+  /** Timestamps made strictly increasing in line order, since a process may append an event well after timing it. */
   const times: Array<number> = []
   for (const { milliseconds } of events) times.push(Math.max(milliseconds, (times.at(-1) ?? -1) + 1e-6))
   const operations = operationsOf<Operation, Result>(events).map(({ invoked, outcome, ...operation }) => ({

@@ -60,7 +60,7 @@ export interface FuzzedBehaviours<S = PlainState> extends fc.Arbitrary<FuzzedBeh
 
 /** The context of a value: its walk, and the chunk of steps whose removal is tried next. */
 interface Origin {
-  /** Instance numbers are valid only for the walker that gave them out. */
+  /** Instance numbers are valid only for the walker that assigned them. */
   readonly walker: Walker
   readonly course: Course
   readonly size: number

@@ -148,7 +148,7 @@ it.each<[string, Row<Constants>, Pairwise["excluded"]?]>([
   expect(() => suiteOf([row], excluded)).toThrow(`the suite pings ${message}`)
 })
 
-it("counts as explored only what was explored to the end", () => {
+it("counts only completely explored configurations in the extent", () => {
   const pings = suiteOf([
     holds("small", two, stopping, 10),
     holds("large", two, crashing, 50),

@@ -38,7 +38,7 @@ describe("the constants of a suite", () => {
     expect(configurations[0]?.model({ size: 3, mode: "slow" }).name).toBe("from -3")
   })
 
-  it("are described as their Schemas are", () => {
+  it("take their descriptions from their Schemas", () => {
     const made = suite({ ...about, constants, configurations: [] })
     expect(Object.entries(made.constants).map(([name, { description }]) => `${name}: ${description}`))
       .toEqual(["size: how large", "mode: how"])
@@ -57,7 +57,7 @@ describe("the constants of a suite", () => {
         suite({
           ...about,
           constants,
-          // @ts-expect-error there is a sise
+          // @ts-expect-error `sise` is not declared
           configurations: [{ ...holds, constants: { ...good, sise: 1 }, model: build }],
         }),
       "its configuration one sets a constant that is not declared: sise",
@@ -68,7 +68,7 @@ describe("the constants of a suite", () => {
         suite({
           ...about,
           constants,
-          // @ts-expect-error a string is no number
+          // @ts-expect-error a string is not a number
           configurations: [{ ...holds, constants: { ...good, size: "1" }, model: build }],
         }),
       "its configuration one sets size=1: an integer from 1 is expected",
@@ -113,7 +113,7 @@ describe("the constants of a suite", () => {
     ],
     [
       "what it shows is no function",
-      // @ts-expect-error a number is no function
+      // @ts-expect-error a number is not a function
       () => suite({ ...about, constants: {}, configurations: [], show: { n: 1 } }),
       "the suite sizes shows n, which is not a function of the state",
     ],
@@ -125,7 +125,7 @@ describe("the constants of a suite", () => {
       },
       "the constant size of the suite sizes cannot be used: its Schema comes from a different copy of effect",
     ],
-  ])("are refused when %s", (_, define, message) => {
+  ])("are rejected when %s", (_, define, message) => {
     expect(define).toThrow(InvalidDefinition)
     expect(define).toThrow(message)
   })
@@ -149,13 +149,13 @@ describe("the constants of a suite", () => {
     expect(() => make([1, 0.5])).toThrow("its configuration one sets rounds=[1,0.5]: a comma-separated list")
   })
 
-  it("cannot be what has no text", () => {
-    // @ts-expect-error an object does not stand on a line
+  it("cannot be objects", () => {
+    // @ts-expect-error an object has no command-line form
     const pair = () => suite({ ...about, constants: { pair: Schema.Struct({ a: Schema.Int }) }, configurations: [] })
     expect(pair).toThrow("has no description")
   })
 
-  it("must be those that a model takes", () => {
+  it("must match the model's parameter type", () => {
     const ofColours = ({ colour }: { readonly colour: string }) => counter(colour.length)
     const define = () =>
       // @ts-expect-error there is no colour
@@ -164,7 +164,7 @@ describe("the constants of a suite", () => {
   })
 })
 
-/** What comes of a text, for a Schema: the value, or why there is none. */
+/** Parses a text with a Schema, and returns the value or the error message. */
 const parsed = (schema: Schema.Top, text: string): unknown => {
   const { read } = constantOf(schema.annotate({ description: "" }) as ConstantSchema, "it")
   return Object.values(read(text))[0]
@@ -198,11 +198,11 @@ describe("the text of a constant", () => {
     [RoundsOrAll, "1,2", [1, 2]],
     [Schema.Union([Schema.String, Rounds]), "1,2", "1,2"],
     [Schema.String, "[1,2]", "[1,2]"],
-  ])("is read by its Schema: %#", (schema, text, value) => {
+  ])("is parsed by its Schema: %#", (schema, text, value) => {
     expect(parsed(schema, text)).toEqual(value)
   })
 
-  it("is read from what is shown of it", () => {
+  it("round-trips through its printed form", () => {
     for (const rounds of [[], [1], [1, 1, 0]]) {
       expect(parsed(Rounds, showConstants({ rounds }).slice("rounds=".length))).toEqual(rounds)
     }
@@ -258,13 +258,13 @@ describe("the text of a constant", () => {
       "a comma-separated list of an integer then true or false is expected",
     ],
     [RoundsOrAll, "none", "all or a comma-separated list whose every item is an integer is expected"],
-  ])("is refused with what is expected: %#", (schema, text, message) => {
+  ])("is rejected with a description of the expected value: %#", (schema, text, message) => {
     expect(parsed(schema, text)).toBe(message)
   })
 })
 
 describe("a configuration as a row", () => {
-  it("is what it would be written out", () => {
+  it("equals the same configuration written in full", () => {
     const { configurations } = suite({
       ...about,
       constants,
@@ -286,7 +286,7 @@ describe("a configuration as a row", () => {
     expect(configurations[0]?.model).toBe(build)
   })
 
-  it("has the constants of its suite", () => {
+  it("must have the constants of its suite", () => {
     const configurations = [
       // @ts-expect-error there is no such mode
       holding("one", { size: 1, mode: "medium" }, build),

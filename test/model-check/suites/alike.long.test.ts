@@ -4,11 +4,14 @@ import type { Configuration } from "../../../model-check/suite-definition/suite.
 import { suites } from "../../../model-check/suites/index.ts"
 import type { Model } from "../../../src/index.ts"
 
-/** How many states there are; before a short counterexample there are few. */
+/** The state count, estimated from the counterexample's length for a violated configuration. */
 const sizeOf = ({ expected }: Configuration): number =>
   expected.verdict === "holds" ? expected.distinct ?? Infinity : 2 ** (expected.steps ?? Infinity)
 
-/** Whether a model says who is alike. One that refines something for each participant by himself is refused. */
+/**
+ * Whether a model declares symmetric processes. Per-participant refinements are asymmetric, so those models are
+ * skipped.
+ */
 const isAlike = ({ alike, properties }: Model<any>): boolean => alike !== undefined && !("votes of p1" in properties)
 
 const declaring = suites.flatMap(({ configurations, name }) => {
@@ -20,7 +23,7 @@ const declaring = suites.flatMap(({ configurations, name }) => {
   return small.length === 0 ? [] : [{ name, small }]
 })
 
-it("declares whose processes are alike", () => {
+it("the expected suites declare symmetric processes", () => {
   expect(declaring.map(({ name }) => name)).toEqual([
     "commit/two-phase-commit",
     "commit/presumed-abort",
@@ -48,14 +51,14 @@ it("declares whose processes are alike", () => {
   ])
 })
 
-it.each(declaring)("$name says the same when they count as alike", ({ small }) => {
+it.each(declaring)("$name gives the same verdicts with symmetry reduction", ({ small }) => {
   for (const { constants, model, name } of small) {
     const explored = (symmetry: boolean) => {
       const search = new ExplicitSearch(model(constants), { symmetry })
       while (!search.run(60_000));
       const { depth, distinct, properties, stopped, symmetric } = search.report()
       const said = properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])
-      // How far a search has come when a violation ends it depends on the order within a level.
+      // The counts at a violation depend on the order within a level.
       return stopped === undefined
         ? { distinct, isReduced: symmetric !== undefined, said: { depth, said } }
         : { distinct, isReduced: false, said: { said: said.filter(([, verdict]) => verdict === "violated") } }

@@ -48,7 +48,7 @@ const { broken, claiming, violating } = claims(
 )
 const found = (model: Model<any>) => naiveTwin(model, {})
 
-it("makes models of a system under some circumstances, of which something is claimed", () => {
+it("builds a model from a system, a scenario and properties", () => {
   const model = claiming(
     ({ counters }) => ({ faults: { crashStop: counters }, timers: (made) => variant(made, "timed", () => ({})) }),
     { goesOn: (system) => system.always(({ status }) => status["p1"] === "up") },
@@ -63,7 +63,7 @@ it("makes models of a system under some circumstances, of which something is cla
   })
 })
 
-it("makes the row of a system in which somebody breaks a rule, and of what that violates", () => {
+it("builds the row of a seeded bug, with the property that it violates", () => {
   const row = broken("sabotage-forgets", { counters: 1, most: 2 }, "small", 1, "p", {
     inputs: { add: () => next({ count: 7 }) },
   })
@@ -74,7 +74,7 @@ it("makes the row of a system in which somebody breaks a rule, and of what that 
   expect(found(model).properties).toEqual({ small: { verdict: "violated", steps: 1 } })
 })
 
-it("makes the row of a system that violates a property of which it is claimed that it does not", () => {
+it("builds the row of a system that violates a property without a seeded bug", () => {
   const row = violating("crashes", { counters: 1, most: -1 }, "small", 0, { faults: { crashStop: 1 } })
   expect(row.expected).toEqual({ verdict: "violated", property: "small", steps: 0 })
   expect(found(row.model(row.constants)).properties).toEqual({ small: { verdict: "violated", steps: 0 } })

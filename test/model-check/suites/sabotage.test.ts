@@ -30,7 +30,7 @@ const three = system({
   network: unordered(),
 })
 
-/** The processes as they are after a sabotage. */
+/** The processes after seeding a bug. */
 const sabotaged = (given: Partial<Sabotage>): ReadonlyArray<AnyProcess> => {
   let found: ReadonlyArray<AnyProcess> = []
   sabotage(three, { property: "small", ...given }, ({ always, definition }) => {
@@ -43,8 +43,8 @@ const one = (change: Change) => sabotaged({ who: "q", change })[2] as AnyProcess
 const add = { _tag: "Message", message: { _tag: "Add", n: 1 } } as const
 const context = { now: 0, from: "p1" }
 
-describe("sabotage", () => {
-  it("is done by the one who is named, by all with that name before a number, or by everybody", () => {
+describe("a seeded bug", () => {
+  it("applies to a named process, to all with a name prefix, or to all processes", () => {
     const who = (given: Partial<Sabotage>) =>
       sabotaged({ ...given, change: { receive: { Add: () => ignore } } })
         .map((process) => react("p", process, { count: 0 }, add, context)._tag === "Ignored")
@@ -54,7 +54,7 @@ describe("sabotage", () => {
     expect(who({})).toEqual([true, true, true])
   })
 
-  it("may give what a process usually does another state, or another message", () => {
+  it("can call the original handler with another state or message", () => {
     const changed = one({
       receive: {
         Add: (usual, state, { n }) => n === 1 ? usual({ count: state.count + 5 }) : usual(state, { _tag: "Add", n: 0 }),
@@ -65,18 +65,18 @@ describe("sabotage", () => {
     expect(react("q", changed, { count: 1 }, two, context)).toMatchObject({ state: { count: 1 } })
   })
 
-  it("may take a message for another", () => {
+  it("can handle a message as one with another tag", () => {
     const changed = one({ receive: { Done: (usual, state) => usual(state, { _tag: "Add", n: 3 }) } })
     const done = { _tag: "Message", message: { _tag: "Done" } } as const
     expect(react("q", changed, { count: 1 }, done, context)).toMatchObject({ state: { count: 4 } })
   })
 
-  it("may do more at the start", () => {
+  it("can extend the start handler", () => {
     const changed = one({ start: (usual) => andThen(usual(), (state) => next(state, setTimer("retry"))) })
     expect(changed.start).toEqual(next({ count: 0 }, setTimer("retry")))
   })
 
-  it("may leave out commands", () => {
+  it("can drop commands", () => {
     const changed = one({
       receive: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
       restart: (usual) => without(usual(), () => true),
@@ -90,12 +90,12 @@ describe("sabotage", () => {
       .toEqual(next({ count: 1 }, send("p1", { _tag: "Add", n: 2 })))
   })
 
-  it("may keep a durable field in memory only", () => {
+  it("can make a durable field volatile", () => {
     const { durable, volatile } = one({ forgets: ["count"] })
     expect([Object.keys(durable), Object.keys(volatile)]).toEqual([[], ["count"]])
   })
 
-  it("shows the one property that it violates", () => {
+  it("is checked only against the property that it violates", () => {
     const change = { receive: { Add: () => untyped.next({ count: 2 }) } }
     const model = sabotage(three, { who: "p", property: "small", change }, ({ always }) => ({
       small: always(({ count }) => count.p1 < 2),
@@ -115,7 +115,7 @@ describe("sabotage", () => {
     ["an input", { change: { inputs: { add: () => ignore } } }, "has no add; expected one of: ask"],
     ["a field", { change: { forgets: ["counts"] } }, "has no counts; expected one of: count"],
     ["a property", { property: "smal" }, "there is no property smal; expected one of: small, large"],
-  ])("is refused where it names %s that does not exist", (_, given, reason) => {
+  ])("is rejected if it names %s that does not exist", (_, given, reason) => {
     expect(() => sabotaged(given)).toThrow(reason)
   })
 })

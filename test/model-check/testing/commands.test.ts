@@ -19,7 +19,7 @@ const queue = model({
   },
 })
 
-/** A queue with room for so many, which forgets who comes later. */
+/** A bounded queue that drops arrivals when full. */
 class Places {
   readonly #most: number
   readonly #waiting: Array<"a" | "b"> = []
@@ -51,11 +51,11 @@ const checked = (most: number) =>
   )
 
 describe("commands from a model", () => {
-  slow("find nothing where the system does what the model does", async () => {
+  slow("pass if the system matches the model", async () => {
     expect((await checked(4)).failed).toBe(false)
   })
 
-  it("find what is different, and fast-check leaves out what it does not take", async () => {
+  it("find a divergence, which fast-check shrinks to the necessary steps", async () => {
     const { counterexample, errorInstance } = await checked(1)
     expect(String(counterexample?.[0])).toMatch(/^arrive\(who: .\),arrive\(who: .\),serve,serve/)
     expect(String(errorInstance)).toMatch(
@@ -90,7 +90,7 @@ describe("commands from a model", () => {
     await expect(command(0).run(begin(), undefined)).rejects.toThrow("served is b, expected nobody")
   })
 
-  it("take what turns up later, as the messages of a system", async () => {
+  it("include instances that are discovered later, such as message deliveries", async () => {
     const { begin, command } = commandsOf(
       twoPhaseCommit({ participants: 2, maxDecisionRequests: 0, network: unordered() }).model(),
       { deliver: () => ({}), timeout: () => ({}), "p1.vote": () => ({}), "p2.vote": () => ({}) } as never,

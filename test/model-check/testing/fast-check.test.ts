@@ -38,7 +38,7 @@ describe("behaviours", () => {
     ])
   })
 
-  it("shrink for a predicate of the test's own, on typed states", () => {
+  it("shrink for a custom predicate on typed states", () => {
     const staysAbove = fc.property(behaviours(counter), ({ steps }) => steps.every(({ state }) => state.n > -2))
     const [{ steps }] = fc.check(staysAbove, { seed: 1 }).counterexample!
     expect(steps.map(({ action }) => action)).toEqual([null, "down", "down"])
@@ -67,7 +67,7 @@ describe("behaviours", () => {
     expect([again.numRuns, String(again.counterexample)]).toEqual([1, String(first.counterexample)])
   })
 
-  it("count what they reach", () => {
+  it("count how often each reachable property is reached", () => {
     const arbitrary = behaviours(counter, { depth: 10 })
     const negative = fc.sample(arbitrary, { numRuns: 40, seed: 1 })
       .filter(({ steps }) => steps.some(({ state }) => state.n < 0)).length

@@ -6,7 +6,7 @@ import { fifo, machine, named, system, unordered } from "../../../src/index.ts"
 const Note = Schema.TaggedStruct("Note", { n: Schema.Int })
 const note = (n: number) => ({ _tag: "Note" as const, n })
 const { input, next, process, send } = machine({ volatile: { n: Schema.Int }, messages: Note })
-/** Sends as many notes as it is asked to, the first at the start. */
+/** Sends one note at the start, and another for each input. */
 const sender = process({
   initial: { n: 1 },
   start: (state) => next(state, send("q", note(1))),
@@ -14,7 +14,7 @@ const sender = process({
 })
 const receiver = process({ initial: { n: 0 }, receive: { Note: (_, { n }) => next({ n }) } })
 
-describe("a trace of version 0.2, in which messages to who has stopped were on their way", () => {
+describe("a version 0.2 trace with in-flight messages to a stopped process", () => {
   const modelOf = (network: ReturnType<typeof unordered | typeof fifo>) => {
     const { always, model } = system({
       name: "notes",
@@ -42,7 +42,7 @@ describe("a trace of version 0.2, in which messages to who has stopped were on t
         }),
       ],
     ] as const,
-  )("is replayed as if they had not been: %j", (network, lost, onTheirWay) => {
+  )("is replayed without those messages: %j", (network, lost, onTheirWay) => {
     const model = modelOf(network as ReturnType<typeof unordered>)
     const none = { p: 0, q: 0 }
     const stateOf = (n: number, loss: number, stops: number, traffic: object) => ({
@@ -79,7 +79,7 @@ describe("a trace of version 0.2, in which messages to who has stopped were on t
     expect(difference).toBeUndefined()
     expect(violation?.property).toBe("few")
     expect(trace.steps.map(({ action }) => action)).toEqual([null, "stop", "p.more", "p.more"])
-    // Another difference is found at the step at which it is.
+    // A real difference is still reported at its original step number.
     const odd = { ...steps[4]!, state: stateOf(7, 0, 0, onTheirWay(2, 3)) }
     expect(replay(model, { steps: [...steps.slice(0, 4), odd] }).difference?.step).toBe(4)
   })

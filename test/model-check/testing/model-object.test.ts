@@ -8,8 +8,8 @@ import { randomHistory, type Subject, subjects } from "../oracle/histories/rando
 
 const cell = variables({ value: [0, 1, 2] })
 
-describe("a model as an object", () => {
-  it("judges as the object does that it describes", () => {
+describe("a model as a sequential specification", () => {
+  it("gives the same verdicts as the equivalent built-in object", () => {
     const { action, model } = cell
     const register = objectOf(model({
       name: "register",
@@ -40,7 +40,7 @@ describe("a model as an object", () => {
     expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(10)
   })
 
-  it("may begin in any of its initial states, and only in one", () => {
+  it("may start in any initial state, until a result determines which", () => {
     const { action, model } = cell
     const { initial, operations, step } = objectOf(model({
       name: "any",
@@ -55,7 +55,7 @@ describe("a model as an object", () => {
     expect(step(two, { _tag: "next" }, undefined)).toEqual([])
   })
 
-  it("refuses what it does not have", () => {
+  it("rejects unknown actions, parameters and variables", () => {
     const { action, model } = cell
     const { initial, step } = objectOf(model({
       name: "one",
@@ -69,7 +69,7 @@ describe("a model as an object", () => {
     expect(() => step(initial, { _tag: "set", to: 1 }, { result: { valu: 1 } as any })).toThrow("valu")
   })
 
-  it("finds what goes wrong when calls overlap, by operations and an order of answers that fast-check has drawn", async () => {
+  it("finds a race between overlapping calls under fast-check's scheduler", async () => {
     const { action, model } = variables({ seats: record(["a", "b"], ["nobody", "x", "y"]) })
     const seats = objectOf(model({
       name: "seats",
@@ -82,7 +82,7 @@ describe("a model as an object", () => {
         refuse: action({ seat: ["a", "b"], who: ["x", "y"] }, (s, { seat }) => s.seats[seat] !== "nobody" && {}),
       },
     }))
-    /** Whether two clients are told what the model allows, whatever comes first. */
+    /** Checks that the history of two clients is linearizable under random schedules. */
     const tried = (isAtomic: boolean) =>
       fc.check(
         fc.asyncProperty(
@@ -100,7 +100,7 @@ describe("a model as an object", () => {
                 if (!isAtomic) await pause()
                 if (isFree) taken.set(seat, who)
                 await pause()
-                // What was asked is known by the answer: it was booked, or refused.
+                // The response determines the operation: a booking or a rejection.
                 const operation = { _tag: isFree ? "book" : "refuse", seat, who }
                 operations.push({ process: who, operation, invoked, outcome: { _tag: "Ok", result: {}, at: at++ } })
               }
@@ -117,7 +117,7 @@ describe("a model as an object", () => {
     expect(counterexample?.[1]).toHaveLength(1)
   })
 
-  it("says what a recorded system can be asked", async () => {
+  it("provides the operations of a recorded system", async () => {
     const { action, model } = cell
     const object = objectOf(model({
       name: "counter",

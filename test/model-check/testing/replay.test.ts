@@ -9,13 +9,13 @@ import { encode, isModelError, type Model, type Trace, variables } from "../../.
 import { randomValueModel, valueModelDescription } from "../../random-value-model.ts"
 import { inFull, models, replay as seeded } from "../../replay.ts"
 
-/** As it is in a file. */
+/** A trace after a round trip through JSON. */
 const written = (model: Model<any>, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
 
 class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
 
 describe("a trace that was written as JSON", () => {
-  it("comes back with the values that it had", () => {
+  it("is restored with its original values", () => {
     const values = [
       Option.none(),
       Option.some(5n),
@@ -54,7 +54,7 @@ describe("a trace that was written as JSON", () => {
     )
   })
 
-  it("is the same for equal values, in whatever order their members came", () => {
+  it("is identical for equal collections, regardless of insertion order", () => {
     const json = (numbers: ReadonlyArray<number>) =>
       JSON.stringify(asJson.values({
         set: new Set(numbers),
@@ -64,11 +64,11 @@ describe("a trace that was written as JSON", () => {
     expect(json([2, 10, 1])).toBe(json([1, 2, 10]))
   })
 
-  it("is a behaviour of the model, whatever that is", () => {
+  it("replays without a difference on random models", () => {
     let steps = 0
     fc.assert(
       fc.property(valueModelDescription, fc.array(fc.nat(), { maxLength: 8 }), (description, choices) => {
-        // Whether a walk is stuck is seen when it is to go on.
+        // Omit deadlock properties: a walk detects a deadlock only when it tries another step.
         const random = randomValueModel(description)
         const claimed = Object.entries(random.properties).filter(([, { kind }]) => kind !== "deadlockFree")
         const model = { ...random, properties: Object.fromEntries(claimed) }
@@ -89,7 +89,7 @@ describe("a trace that was written as JSON", () => {
   })
 })
 
-describe("a counterexample of yesterday", () => {
+describe("replaying a stored counterexample", () => {
   const { action, always, deadlockFree, model } = variables({
     holder: ["nobody", "a", "b"],
     working: Schema.ReadonlySet(Schema.String),
@@ -119,7 +119,7 @@ describe("a counterexample of yesterday", () => {
   }).properties[0] ?? {}
   const again = (model: Model<any>) => replay(model, JSON.parse(JSON.stringify(trace)))
 
-  it("is one today, if nothing is mended", () => {
+  it("reproduces the violation if the model is unchanged", () => {
     const { difference, trace, violation } = again(lock())
     expect([difference, violation?.property, trace.steps.length]).toEqual([undefined, "exclusive", 4])
   })
@@ -139,13 +139,13 @@ describe("a counterexample of yesterday", () => {
       "after lose, working is [], but was [a]",
     ],
     ["begins elsewhere", lock({}, "a"), 0, "the model has no such initial state: holder is a, but was nobody"],
-  ])("says where the model does something else now: a step %s", (_, model, step, reason) => {
+  ])("reports the first difference if a step %s", (_, model, step, reason) => {
     const { difference, trace, violation } = again(model)
     expect(difference).toEqual({ step, reason })
     expect([trace.steps.length, violation?.property]).toEqual([step, reason.endsWith("enabled") ? "ends" : undefined])
   })
 
-  it("may end where nothing can happen, or violate something before", () => {
+  it("reports a deadlock in the last state, and no violation for a harmless prefix", () => {
     const steps = [
       { action: null, parameters: {}, state: { holder: "nobody", working: [] } },
       { action: "take", parameters: { who: "b" }, state: { holder: "b", working: ["b"] } },
@@ -156,7 +156,7 @@ describe("a counterexample of yesterday", () => {
     expect(replay(lock(), { steps }).violation).toBeUndefined()
   })
 
-  it("violates nothing by a step that changes nothing", () => {
+  it("does not apply step properties to a stuttering step", () => {
     const { action, model, step } = variables({ n: Schema.Int })
     const upwards = model({
       name: "upwards",
@@ -173,7 +173,7 @@ describe("a counterexample of yesterday", () => {
     expect(replay(upwards, { steps })).toEqual({ trace: { steps }, violation: undefined, difference: undefined })
   })
 
-  it("is found in any behaviour that it may stand for, also before its end", () => {
+  it("finds a violation in any behaviour that matches the JSON, even before its end", () => {
     const { action, always, model } = variables({ value: Schema.Unknown, steps: Schema.Int })
     const either = model({
       name: "either",
@@ -197,7 +197,7 @@ describe("a counterexample of yesterday", () => {
   it.each([
     [{ steps: [] }, "cannot replay a trace without an initial state"],
     [{ step: 3 }, /^cannot replay a malformed trace: /],
-  ])("must be a trace: %o", (trace, said) => {
+  ])("rejects a malformed trace: %o", (trace, said) => {
     expect(() => replay(lock(), trace as unknown as Trace)).toThrow(said)
   })
 })

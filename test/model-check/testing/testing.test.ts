@@ -38,14 +38,14 @@ const refusal = (effect: Effect.Effect<unknown, { readonly message: string }>): 
   Effect.runSync(Effect.flip(effect)).message
 
 describe("holds", () => {
-  it("gives the report of a model that holds", () => {
+  it("returns the report of a model that holds", () => {
     expect(Effect.runSync(holds(counter({ natural }), { distinct: 4, generated: 5, depth: 4 }))).toMatchObject({
       verdict: "holds",
       distinct: 4,
     })
   })
 
-  it("fails with the trace of one that does not", () => {
+  it("fails with the counterexample of a violated model", () => {
     const said = refusal(holds(counter({ natural, low })))
     expect(said.replace(PICTURE, "")).toBe(`a counter: verdict violated (low), expected holds\n${TRACE}`)
     const [, file = ""] = PICTURE.exec(said) ?? []
@@ -66,16 +66,16 @@ describe("holds", () => {
       "high was never exercised: its premise was never true",
     ],
     [counter({ natural }), { unreachable: { reset: "it wraps" } }, "reset is listed as unreachable, but was reached"],
-  ])("fails where `holds` would be wrong, or say nothing: %#", (of, options, said) => {
+  ])("fails on wrong counts, an incomplete search or a vacuous check: %#", (of, options, said) => {
     expect(refusal(holds(of, options))).toBe(`a counter: ${said}`)
   })
 
-  it("accepts what cannot be put to the test, with its reason", () => {
+  it("accepts an unexercised action that is listed as unreachable", () => {
     const unreachable = { reset: "it stops before" }
     expect(Effect.runSync(holds(counter({ natural }, 2), { unreachable })).distinct).toBe(3)
   })
 
-  it("fails with what is wrong with a model, and the path that led there", () => {
+  it("fails with a model error and the trace to it", () => {
     expect(refusal(holds(counter({ natural }, 9)))).toMatch(
       /^a counter: action increment sets n to 6, which is outside its domain: .*\n {2}trace to the error:\n/,
     )
@@ -83,14 +83,14 @@ describe("holds", () => {
 })
 
 describe("violates", () => {
-  it("gives the report of a model that violates a property, whatever else it violates before", () => {
+  it("returns the report of the violated property, even if another is violated earlier", () => {
     const { properties } = Effect.runSync(
       violates(counter({ never: always(() => false), low }), "low", { steps: 3 }),
     )
     expect(properties.map(({ name, trace }) => [name, trace?.steps.length])).toEqual([["low", 4]])
   })
 
-  it("fails where it holds, fails otherwise than expected, or does not exist", () => {
+  it("fails if the property holds, has a different trace length, or does not exist", () => {
     const both = counter({ natural, low })
     expect(refusal(violates(both, "natural"))).toBe("a counter: verdict holds, expected violated (natural)")
     expect(refusal(violates(both, "low", { steps: 2 })).replace(PICTURE, "")).toBe(
@@ -132,7 +132,7 @@ describe("checkSuite", () => {
     })
   const unreachable = { reset: "only the one that is violated gets there" }
 
-  it("gives the outcomes of a suite that is as expected, without those that take long", () => {
+  it("returns the outcomes of a passing suite, skipping long configurations", () => {
     const outcomes = Effect.runSync(checkSuite(counters(3, unreachable)))
     expect(outcomes.map(({ configuration, report }) => [configuration, report.verdict])).toEqual([
       ["two", "holds"],
@@ -140,13 +140,13 @@ describe("checkSuite", () => {
     ])
   })
 
-  it("fails with all that is not as expected", () => {
+  it("reports every unexpected outcome", () => {
     expect(refusal(checkSuite(counters(4, unreachable), { all: true }))).toMatch(
       /^counters\/two: 3 distinct states, expected 4\n\ncounters\/nine: action increment sets n to 6/,
     )
   })
 
-  it("fails with what no configuration puts to the test", () => {
+  it("fails if no configuration exercises an action", () => {
     const all = counters(3)
     expect(refusal(checkSuite({ ...all, configurations: all.configurations.slice(0, 2) }))).toBe([
       "counters: reset is not exercised by any configuration that holds: it was never enabled",
@@ -154,7 +154,7 @@ describe("checkSuite", () => {
     ].join("\n\n"))
   })
 
-  it("does not fail with what a configuration may reach that takes long", () => {
+  it("tolerates coverage gaps that a skipped long configuration may fill", () => {
     expect(Effect.runSync(checkSuite(counters(3)))).toHaveLength(2)
   })
 
@@ -170,7 +170,7 @@ describe("checkSuite", () => {
 })
 
 describe("assertHolds", () => {
-  it("gives a promise, which is rejected with the trace", async () => {
+  it("returns a promise that rejects with the counterexample", async () => {
     await expect(assertHolds(counter({ natural }))).resolves.toMatchObject({ verdict: "holds" })
     await expect(assertHolds(counter({ low }))).rejects.toThrow(TRACE)
   })
@@ -187,7 +187,7 @@ describe("the matchers of vitest", () => {
     await expect(expect(counter({ natural })).toViolate("natural")).rejects.toThrow("verdict holds, expected violated")
   })
 
-  it("refuse what any mistake would satisfy, and what is no model", async () => {
+  it("reject negation, and values that are not models", async () => {
     await expect(expect(counter({ low })).not.toHold()).rejects.toThrow("write toViolate(property)")
     await expect(expect(counter({ natural })).not.toViolate("low")).rejects.toThrow("write toHold()")
     await expect(expect(counter).toHold()).rejects.toThrow("was not given a model")

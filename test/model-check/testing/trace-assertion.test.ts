@@ -11,7 +11,7 @@ const WHY = `TwoPhase: No behaviour explains this event, if every step was logge
   tmCommit   (event 3)
 The earlier events are explained by:`
 
-it("a trace refines a model, or the failure says which event does not", () => {
+it("accepts a trace that refines the model, and otherwise names the rejected event", () => {
   assertRefines(model, right)
   expect(right).toRefine(model)
   expect(() => assertRefines(model, wrong)).toThrow(NotAsExpected)
@@ -30,7 +30,7 @@ it("the logs of several machines are merged", () => {
   expect(() => expect([manager.slice(1), resources]).toRefine(model)).toThrow("tmCommit   (event 2 of log 1)")
 })
 
-it("a trace without events shows nothing, so the test fails, whatever it expects", () => {
+it("an empty trace fails the test, even with `not`", () => {
   const said = "TwoPhase: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }"
   expect(() => assertRefines(model, [])).toThrow(said)
   for (const trace of [[], [[], []]]) {
@@ -40,20 +40,20 @@ it("a trace without events shows nothing, so the test fails, whatever it expects
   }
 })
 
-it("the message says what was false for the event that cannot be", () => {
+it("the message explains why the rejected event was not enabled", () => {
   expect(() => expect(wrong).toRefine(model)).toThrow(
     "tmCommit is not enabled, because tmState = init, tmPrepared has rm1, tmPrepared has no rm2.",
   )
 })
 
-it("the message names a page that draws what came before, and says what cannot be", () => {
+it("the message links to a diagram of the accepted prefix and the rejected event", () => {
   expect(() => assertRefines(model, wrong)).toThrow(/\n {2}diagram: .+\.html$/)
   const page = globSync("node_modules/.cache/touchstone/TwoPhase-*.html").map((file) => readFileSync(file, "utf8"))
     .find((page) => page.includes("The model then rejects: tmCommit</p>"))
   expect(page?.match(/<span class="says">/g)).toHaveLength(3)
 })
 
-it("where nobody knows, or nothing can be judged, the test fails, whatever it expects", () => {
+it("an unknown verdict fails the test, even with `not`, as do invalid arguments", () => {
   const many = Array.from({ length: 4 }, () => [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }]).flat()
   const said = "No verdict: the memory limit was reached"
   const limits = { bytes: 1 }

@@ -10,13 +10,13 @@ import { startClient } from "../../../../model-check/testing/experiment/client-s
 const folder = mkdtempSync(join(tmpdir(), "touchstone-client-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-/** Does nothing at all until a child has ended, as a busy process may. */
+/** Blocks the event loop until a child has exited, as a busy process might. */
 const busyUntilEnded = (pid: number): void => {
   const pause = new Int32Array(new SharedArrayBuffer(4))
   while (!/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"))) Atomics.wait(pause, 0, 0, 5)
 }
 
-it("hears that a client is done, though it learns first that its process has ended", async () => {
+it("receives a client's Done message even if its exit is reported first", async () => {
   const file = join(folder, "client.mjs")
   writeFileSync(file, "export default () => {}")
   const settings = {
@@ -26,7 +26,8 @@ it("hears that a client is done, though it learns first that its process has end
   const given = await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
     const client = yield* startClient(settings, () => {})
     yield* client.ready
-    // Node looks after all children that have ended when one has, behind what it had to read before.
+    // Node reaps all exited children together, after its pending reads. So a second child lets the exit overtake the
+    // message.
     return yield* Effect.promise(() =>
       new Promise((resolve, reject) => {
         const other = spawn("echo")

@@ -6,7 +6,7 @@ import { lockServer } from "./lock-servers.ts"
 
 const clients = { file: "./locking.ts", count: 3, turns: 10 }
 
-it("a lock that holds, used by several processes", async () => {
+it("a correct lock is linearizable under several client processes", async () => {
   await using lock = await lockServer()
   const run = await experiment({ object: mutex(), clients, servers: { lock } })
   expect(run.operations).toHaveLength(60)
@@ -15,13 +15,13 @@ it("a lock that holds, used by several processes", async () => {
   expect(run).toBeLinearizable()
 })
 
-it("one that does not", async () => {
+it("a broken lock is not linearizable", async () => {
   await using lock = await lockServer("careless")
   const run = await experiment({ object: mutex(), clients, servers: { lock } })
   expect(run).not.toBeLinearizable()
 })
 
-it("what is never answered is counted, and has an end", async () => {
+it("unanswered operations time out and are counted", async () => {
   await using lock = await lockServer("deaf")
   const run = await experiment({ object: mutex(), clients, servers: { lock }, answersWithin: 300 })
   expect(run.operations.map(({ outcome }) => outcome._tag)).toEqual(["Unknown", "Unknown", "Unknown"])

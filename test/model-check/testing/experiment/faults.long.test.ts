@@ -7,7 +7,7 @@ import { lockServer } from "./lock-servers.ts"
 const clients = { file: "./locking.ts", count: 2, turns: 5 }
 const object = mutex()
 
-it("a client that is paused does nothing meanwhile, and keeps a lock that does not end", async () => {
+it("a paused client makes no calls, and keeps a lock without expiry", async () => {
   await using lock = await lockServer()
   const faults = [pause({ client: 0, during: "Lock..Unlock", milliseconds: 500 })]
   const run = await experiment({ object, clients, servers: { lock }, faults })
@@ -21,7 +21,7 @@ it("a client that is paused does nothing meanwhile, and keeps a lock that does n
   expect(Math.max(...gaps)).toBeGreaterThan(490)
 })
 
-it("a lease is lost by a client that is paused, which is right for a lease, and for no other lock", async () => {
+it("a paused client loses its lease, which is linearizable for a lease but not for a mutex", async () => {
   await using lock = await lockServer("leased")
   const faults = [pause({ after: "Lock", turn: 0, milliseconds: 700 })]
   const run = await experiment({
@@ -34,7 +34,7 @@ it("a lease is lost by a client that is paused, which is right for a lease, and 
   expect(run).not.toBeLinearizable(object)
 })
 
-it("the lock of a client that was killed is never given back, which is a finding", async () => {
+it("a killed client's unreleased lock leaves another client's operation unanswered", async () => {
   await using lock = await lockServer()
   const faults = [kill({ after: "Lock", turn: 0 })]
   const run = await experiment({ object, clients, servers: { lock }, faults, answersWithin: 2_000 })
@@ -42,7 +42,7 @@ it("the lock of a client that was killed is never given back, which is a finding
   expect(run).toBeLinearizable()
 })
 
-it("the lock of a client that was killed may go to another one: nobody relies on it any more", async () => {
+it("a killed client's lock may pass to another client", async () => {
   await using lock = await lockServer("leased", 2_000)
   const faults = [kill({ after: "Lock", turn: 0 })]
   const run = await experiment({ object, clients, servers: { lock }, faults })
@@ -50,7 +50,7 @@ it("the lock of a client that was killed may go to another one: nobody relies on
   expect(run).toBeLinearizable()
 })
 
-it("a server that is killed starts again, and clients go on", async () => {
+it("clients recover after a killed server restarts", async () => {
   await using first = await lockServer()
   await using second = await lockServer()
   const faults = [kill(first, { before: "Lock", turn: 1, restart: async () => second, milliseconds: 10 })]
@@ -59,15 +59,15 @@ it("a server that is killed starts again, and clients go on", async () => {
   expect(run.operations.at(-1)?.outcome._tag).toBe("Ok")
 })
 
-describe("the way to a server", () => {
-  it("is slow: each question and each answer takes longer", async () => {
+describe("a fault on the link to a server", () => {
+  it("latency delays both requests and responses", async () => {
     await using lock = await lockServer()
     const run = await experiment({ object, clients, servers: { lock }, faults: [late(lock, 50)] })
     expect(run.slowest).toBeGreaterThan(95)
     expect(run).toBeLinearizable()
   })
 
-  it("is cut: what was asked has failed, and what is asked next goes through", async () => {
+  it("a partition fails requests until it heals", async () => {
     await using lock = await lockServer()
     const faults = [cut(lock, { before: "Lock", turn: 2, milliseconds: 500 })]
     const run = await experiment({ object, clients: { ...clients, count: 1, turns: 20 }, servers: { lock }, faults })
@@ -75,7 +75,7 @@ describe("the way to a server", () => {
     expect(run.operations.at(-1)?.outcome._tag).toBe("Ok")
   })
 
-  it("is silent: nobody is told, and what was kept back arrives", async () => {
+  it("a silent partition causes no error, and delivers held-back traffic when it heals", async () => {
     await using lock = await lockServer()
     const faults = [silent(lock, { client: 1, before: "Lock", milliseconds: 1_000 })]
     const run = await experiment({ object, clients, servers: { lock }, faults })

@@ -12,10 +12,10 @@ const folder = mkdtempSync(join(tmpdir(), "touchstone-history-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 let files = 0
-/** A file of which nothing is there yet. */
+/** A fresh path, at which no file exists yet. */
 const newFile = (): string => join(folder, `${files++}.jsonl`)
 
-it("several processes record into one file, and one that is killed leaves its operation open", async () => {
+it("several processes record into one file, and a killed one leaves its operation pending", async () => {
   const path = newFile()
   const script = `
     import { HistoryFile } from ${
@@ -44,7 +44,7 @@ it("several processes record into one file, and one that is killed leaves its op
   expect(reader.end()).toHaveLength(201)
 })
 
-describe("a history that was torn", () => {
+describe("a torn write", () => {
   const whole = (): string => {
     const path = newFile()
     const history = new HistoryFile(path)
@@ -56,7 +56,7 @@ describe("a history that was torn", () => {
   }
   const [first = "", second = "", third = ""] = whole().split("\n")
 
-  it("at its end, wherever that is, loses nothing else", () => {
+  it("at any offset of the last line loses only that event", () => {
     for (let length = 0; length < third.length; length++) {
       const path = newFile()
       writeFileSync(path, `${first}\n${second}\n${third.slice(0, length)}`)
@@ -69,7 +69,7 @@ describe("a history that was torn", () => {
     }
   })
 
-  it("at its end is read by the command, too", () => {
+  it("in the last line is tolerated by the command's reader too", () => {
     for (let length = 1; length < third.length; length++) {
       const reader = new HistoryReader("register")
       reader.readText(`${first}\n${second}\n${third.slice(0, length)}`)
@@ -78,7 +78,7 @@ describe("a history that was torn", () => {
     }
   })
 
-  it("before others went on, loses nothing else", () => {
+  it("followed by another process's line loses only the torn event", () => {
     for (let length = 1; length < first.length; length++) {
       const path = newFile()
       writeFileSync(path, first.slice(0, length))
@@ -90,7 +90,7 @@ describe("a history that was torn", () => {
   })
 })
 
-it("what is no history is refused, with the line", () => {
+it("rejects a malformed file, with the line number", () => {
   const path = newFile()
   writeFileSync(path, "hello\n")
   expect(() => readHistory(path)).toThrow("line 1, column 1")
@@ -98,7 +98,7 @@ it("what is no history is refused, with the line", () => {
   expect(() => readHistory(path)).toThrow("line 1, column 1: an event must be an object with a _tag")
 })
 
-it("an answer that was forgotten is still a line, and the judge says what is wrong", async () => {
+it("records a missing result as a valid line, which the checker reports as malformed", async () => {
   const path = newFile()
   const history = new HistoryFile(path)
   await history.run("a", { _tag: "Read" }, () => undefined)
@@ -109,7 +109,7 @@ it("an answer that was forgotten is still a line, and the judge says what is wro
   })
 })
 
-it("integers keep their digits, and each event has its time", () => {
+it("preserves big integers, and timestamps each event", () => {
   const path = newFile()
   const history = new HistoryFile(path)
   history.record({ process: "a", _tag: "Invoked", operation: { _tag: "Write", value: 2n ** 64n } })

@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), "touchstone-left-behind-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const pidFile = join(folder, "pid")
-/** A client that says which process it is, and then hears nothing any more. */
+/** A client that writes its process ID and then spins forever. */
 const endless = join(folder, "endless.mjs")
 writeFileSync(
   endless,
@@ -30,7 +30,7 @@ const isThere = (pid: number): boolean => {
   }
 }
 
-/** The process of the client, once it runs. */
+/** Waits for the client to start, and returns its process ID. */
 const clientOf = async (): Promise<number> => {
   await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, "utf8") !== "", { timeout: 60_000 }).toBe(true)
   const pid = Number(readFileSync(pidFile, "utf8"))
@@ -39,7 +39,7 @@ const clientOf = async (): Promise<number> => {
   return pid
 }
 
-it("an experiment that is broken off leaves no process behind", async () => {
+it("an aborted experiment leaves no process behind", async () => {
   const end = new AbortController()
   const clients = { file: endless, count: 1 }
   const run = experiment({ object: register(0), clients, signal: end.signal }).then(() => "over", () => "broken off")
@@ -49,7 +49,7 @@ it("an experiment that is broken off leaves no process behind", async () => {
   expect(isThere(pid)).toBe(false)
 })
 
-it("nor does one whose own process is killed", async () => {
+it("an experiment whose own process is killed leaves no process behind", async () => {
   const script = join(folder, "experiment.mts")
   const [door, objects] = ["model-check/testing/experiment/index.ts", "src/index.ts"].map((file) =>
     JSON.stringify(join(import.meta.dirname, "../../../..", file))

@@ -1,7 +1,9 @@
 /**
- * A server of one lock, as `lock-servers.ts` starts it. Each line asks for something: `lock NAME`, `unlock NAME`. It is answered when that is done.
+ * A server for one lock, started by `lock-servers.ts`. Each request is a line, `lock NAME` or `unlock NAME`, and gets a
+ * response when it completes.
  *
- * With the argument `careless` it gives the lock to the first two who ask. With `leased` the lock ends by itself, after as many milliseconds as stand behind that. With `deaf` nobody is answered.
+ * The first argument selects a mode: `careless` grants the lock to the first two clients together, `leased` expires it
+ * after the milliseconds in the second argument, and `deaf` never responds.
  *
  * @module
  */
@@ -11,10 +13,10 @@ import { setTimeout as pause } from "node:timers/promises"
 
 const [how, lease] = process.argv.slice(2)
 let holder: string | undefined
-/** What ends the lock. */
+/** The timer that expires the lease. */
 let end: NodeJS.Timeout | undefined
 const isTaken = () => holder !== undefined
-/** Who has asked, until there are two. */
+/** The first two clients to request the lock. */
 const first = new Set<string | undefined>()
 
 const answer = async (asked: string): Promise<string> => {

@@ -3,7 +3,7 @@ import { once } from "node:events"
 import { join } from "node:path"
 import type { Server } from "../../../../model-check/testing/experiment/index.ts"
 
-/** Starts a server of one lock in a process of its own, which `how` says how it works: see there. */
+/** Starts a lock server in its own process. See `lock-server.ts` for the modes. */
 export const lockServer = async (how = "right", lease = 300): Promise<Server & AsyncDisposable> => {
   const child = fork(join(import.meta.dirname, "lock-server.ts"), [how, `${lease}`], { execArgv: [] })
   const [port] = await once(child, "message")

@@ -1,5 +1,5 @@
 /**
- * A client that takes the lock of `lock-server.ts`, and gives it back.
+ * A client that acquires and releases the lock of `lock-server.ts`.
  *
  * @module
  */

@@ -21,7 +21,7 @@ const folder = mkdtempSync(join(tmpdir(), "touchstone-clients-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 let files = 0
-/** The file of a client. */
+/** Writes a client file, and returns its path. */
 const client = (text: string): string => {
   const file = join(folder, `${files++}.mjs`)
   writeFileSync(file, text)
@@ -32,7 +32,7 @@ const reading = client(`export default ({ call }) => call({ _tag: "Read" }, () =
 const tried = (options: Partial<ExperimentOptions>) =>
   experiment({ object: register(0), clients: { file: reading, count: 1, turns: 2 }, ...options })
 
-it("says in one sentence what cannot work on Windows, before it starts anything", async () => {
+it("rejects servers and faults on Windows before starting anything", async () => {
   const server = { name: "store", pid: process.pid, port: 1 }
   const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32")
   const refused = [
@@ -46,7 +46,7 @@ it("says in one sentence what cannot work on Windows, before it starts anything"
   }
 })
 
-describe("a client that is none", () => {
+describe("a client file is rejected", () => {
   it.each([
     [
       "is missing",
@@ -55,13 +55,13 @@ describe("a client that is none", () => {
     ],
     ["exports no function", client("export const turn = () => {}"), "its default export is not a function"],
     ["does not load", client("throw new Error(\"no settings\")"), "no settings"],
-  ])("since it %s", async (_, file, message) => {
+  ])("if it %s", async (_, file, message) => {
     const refusal = { _tag: "ClientRefused", message: expect.stringContaining(message) }
     await expect(tried({ clients: { file, count: 1 } })).rejects.toMatchObject(refusal)
   })
 })
 
-describe("a client that fails", () => {
+describe("a client fails", () => {
   it.each([
     [
       "it throws something of its own",
@@ -89,14 +89,14 @@ describe("a client that fails", () => {
       0,
       "await each call before the next",
     ],
-  ])("since %s", async (_, text, turn, message) => {
+  ])("if %s", async (_, text, turn, message) => {
     const clients = { file: client(text), count: 1, turns: 2 }
     const failure = { _tag: "ClientFailed", client: 0, turn, message: expect.stringContaining(message) }
     await expect(tried({ clients, answersWithin: 1_000 })).rejects.toMatchObject(failure)
   })
 })
 
-it("what a lock package gives to whoever has the lock is no answer, which is told", async () => {
+it("rejects a lock library's handle as a result, and describes the expected format", async () => {
   const file = client(`class Handle { own = this }
 export default ({ call }) => call({ _tag: "Lock" }, async () => new Handle())`)
   await expect(tried({ object: mutex(), clients: { file, count: 1 } })).rejects.toThrow(
@@ -104,7 +104,7 @@ export default ({ call }) => call({ _tag: "Lock" }, async () => new Handle())`)
   )
 })
 
-it("an experiment has an end, also if a client has none", async () => {
+it("an experiment times out if a client loops forever", async () => {
   const clients = { file: client("export default () => { for (;;); }"), count: 1 }
   await expect(tried({ clients, maxSeconds: 1 })).rejects.toThrow("client 0 failed: it did not finish within 1 s")
 })
@@ -128,7 +128,7 @@ it("an experiment touches no process that the test has not started, and no other
   )
 })
 
-it("an experiment without an object or a client is refused", async () => {
+it("rejects an experiment without an object or without clients", async () => {
   await expect(tried({ object: undefined as never })).rejects.toThrow(
     "needs a specification as its object, such as mutex()",
   )
@@ -136,7 +136,7 @@ it("an experiment without an object or a client is refused", async () => {
   await expect(tried({ clients: { file: reading, count: 0 } })).rejects.toThrow("the number of clients is 0")
 })
 
-it("a fault that cannot be is refused before anything starts", async () => {
+it("rejects an invalid fault before starting anything", async () => {
   const server = { name: "redis", pid: 0, port: 1 }
   const refused = (fault: ReturnType<typeof kill>, message: string) =>
     expect(tried({ object: mutex(), faults: [fault] })).rejects.toThrow(message)
@@ -149,7 +149,7 @@ it("a fault that cannot be is refused before anything starts", async () => {
   await refused(cut(server), "cut(redis): redis is not one of the `servers` of this experiment; add it there")
 })
 
-it("a fault that never happened is told, and such a run shows nothing", async () => {
+it("reports a fault that was never injected, and fails assertions on that run", async () => {
   const run = await tried({ faults: [kill({ client: 0, after: "Write" })] })
   expect(run.faults).toEqual([undefined])
   expect(run.missed).toEqual(["kill({ client: 0, after: \"Write\" }) never happened: no client invoked Write"])
@@ -157,7 +157,7 @@ it("a fault that never happened is told, and such a run shows nothing", async ()
   expect(run.operations).toBeLinearizable(register(0))
 })
 
-it("what nobody has answered comes with the reason", async () => {
+it("reports the failure reason if no operation completes", async () => {
   const run = await tried({
     clients: {
       file: client(`export default ({ call }) => call({ _tag: "Read" }, () => { throw new Error("no route") })`),
