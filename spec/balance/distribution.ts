@@ -13,7 +13,7 @@ import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts
 
 type Observed = State<LoadBalancingVariables>
 
-/** How likely it is that one of these outcomes happens. */
+/** The total probability of these outcomes. */
 const together = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
   outcomes.reduce(
     (sum, { probability: { denominator, numerator } }) => sum.add(numerator, denominator),
@@ -77,7 +77,7 @@ export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
  * |---|---|---|
  * | `fullestAvoided` | the most loaded backends are selected with probability p² | `∀ x : P(load[chosen] ≥ x) = p(x)²` |
  *
- * @param most - the greatest `x`.
+ * @param maxLoad - the greatest `x`.
  * @category Fairness
  */
 export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, most: number): Always => {

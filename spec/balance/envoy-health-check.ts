@@ -109,7 +109,7 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
  */
 export const asProbed = ({ always, step, thresholds }: EnvoyProbedSystem): Properties => {
   const { healthyThreshold, unhealthyThreshold } = thresholds
-  /** Whether the last results are reason enough to believe what they say. */
+  /** Whether the consecutive results have reached their threshold. */
   const isThreshold = ({ inARow, last }: State<EnvoyHealthVariables>) =>
     inARow >= (last === "success" ? healthyThreshold : unhealthyThreshold)
   return {

@@ -100,7 +100,7 @@ const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number
 }
 
 /**
- * On a change, at most `most` slots of a Maglev table move between two backends that are not part of the change.
+ * On a change, at most `maxMoved` slots of a Maglev table move between two backends that are not part of the change.
  *
  * @category Hashing
  */
@@ -144,7 +144,7 @@ export const takenInTurn = ({ always }: BalancedSystem): Always =>
       const [offset, skip] = [hashOf(name) % size, hashOf(name, 1) % (size - 1) + 1]
       return table.map((_, turn) => (offset + turn * skip) % size)
     })
-    // Each takes its places in the order of its list, one in a round.
+    // Reconstruct when each slot was claimed: a backend claims one slot per round, in preference order.
     const takenAt = new Map(lists.flatMap((list, index) =>
       list.filter((place) => table[place] === candidates[index])
         .map((place, round) => [place, round * candidates.length + index])

@@ -51,7 +51,7 @@ export type View = "fresh" | "reported" | "own"
 export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model"> {
   /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<OldViewVariables>
-  /** The loads of two backends differ by at most `most`. */
+  /** The loads of two backends differ by at most `maxImbalance`. */
   readonly noHerd: (most: number) => Always
 }
 

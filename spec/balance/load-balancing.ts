@@ -173,7 +173,7 @@ export const loadBalancing = <S extends Membership, C>(
     names.reduce((sum, name) => sum + (load[name] as number), 0)
   const candidatesOf = (s: State<LoadBalancingVariables>): ReadonlyArray<Backend> =>
     backends.filter(({ name }) => s.status[name] === "healthy")
-  /** The status of a backend changes, and a window ends. */
+  /** Changes the status of a backend, which ends its counting window. */
   const becomes = (backend: string, status: typeof BackendStatus.Type) => ({
     status: { [backend]: status },
     refused: false,
@@ -243,7 +243,7 @@ export const loadBalancing = <S extends Membership, C>(
           balancer: balancer.leave(s.balancer, backend),
         }),
     }),
-    // It counts anew which backend gets how much, at any time: so what holds of the counts holds in every window.
+    // A new counting window can start at any time, so an invariant of the counts holds in every window.
     ...(window !== undefined && {
       begin: action((s) => ({
         served: Object.fromEntries(names.map((name) => [name, s.status[name] === "healthy" ? 0 : null])),

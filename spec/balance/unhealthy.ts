@@ -31,7 +31,7 @@ import {
 } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/options.ts"
 
-/** The last result of a backend, and how often it came in a row. It is counted up to a threshold. */
+/** A backend's last result, and its number of consecutive occurrences, capped at a threshold. */
 const InARow = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
 
 /**

@@ -206,11 +206,11 @@ interface Owned {
 
 type OwnedStep = GhostStep<Owned>
 
-/** To whom a process answers. */
+/** The recipient of the first message that a step sends. */
 const answered = ({ commands }: OwnedStep["reaction"]): string | undefined =>
   commands.find((command) => command._tag === "Send")?.to
 
-/** Whether a message of another than the owner has made the lock free. */
+/** Whether a message from a client other than the owner has freed the lock. */
 const isForeign = ({ before, event, reaction }: OwnedStep): boolean =>
   event._tag === "Message" && before.owner !== null && reaction.state.owner === null &&
   answered(reaction) !== before.owner

@@ -19,7 +19,7 @@ type Updates = ReadonlyArray<number>
 
 const clientsOf = (updates: Updates) => updates.map((update, index) => ({ name: `c${index + 1}` as const, update }))
 
-/** All that some of these numbers may come to. */
+/** All subset sums of these numbers. */
 const sums = ([first, ...rest]: ReadonlyArray<number>): ReadonlyArray<number> =>
   first === undefined ? [0] : sums(rest).flatMap((sum) => [sum, sum + first])
 

@@ -14,14 +14,14 @@ import { Schema } from "effect"
 import { type Always, type GhostStep, type Language, type Processes, type RecordOf } from "../../src/index.ts"
 import { withGhost } from "../with-ghost.ts"
 
-/** A resource: something is read, and written. */
+/** The state of a resource that clients read and write. */
 interface Resource {
   readonly value: unknown
 }
 
 type Step = GhostStep<Resource>
 
-/** Whom a resource answers so in this step. */
+/** The client to which a resource sends this kind of response in this step, if any. */
 const answered = ({ reaction: { commands } }: Step, answer: "Value" | "Written"): string | undefined =>
   commands.flatMap((command) => command._tag === "Send" && command.message._tag === answer ? [command.to] : [])[0]
 

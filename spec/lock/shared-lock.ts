@@ -22,7 +22,7 @@ interface Request {
   readonly request: number
 }
 
-/** The queue of the server, and whose leases have not ended. */
+/** The server's wait queue and current leases. */
 type QueueVariables = {
   readonly state: Schema.Schema<
     { readonly server: { readonly held: ReadonlyArray<Request>; readonly queue: ReadonlyArray<Request> } }

@@ -78,7 +78,7 @@ export type FallibleVariables = {
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `fewOutages` | the number of outages is bounded | `0 ≤ outages ≤ most` |
+ * | `fewOutages` | the number of outages is bounded | `0 ≤ outages ≤ maxOutages` |
  * | `outagesEnd` | the service is healthy infinitely often | `□◇ isWell` |
  *
  * @category Calls

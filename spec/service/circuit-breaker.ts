@@ -22,14 +22,14 @@ import { type BreakerState, CallMessage, type callsThroughBreaker, callTimer } f
 import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { openCalls } from "./call.ts"
 
-/** What the specification remembers of a breaker. */
+/** The ghost state of a breaker. */
 const Passed = Schema.Struct({
   /**
-   * The calls, by their callers, that it has passed on since the circuit last changed, and that have not ended. A probe stays when it has ended, for it must
-   * change the circuit.
+   * The outstanding calls forwarded since the circuit last changed state, by caller. A completed probe stays in the
+   * list, because it must change the circuit's state.
    */
   calls: Schema.Record(Schema.String, Schema.Array(Schema.Struct({ id: Schema.Int }))),
-  /** How many of these calls had failed in a row when it was last closed. */
+  /** The consecutive failures among calls forwarded while the circuit was closed. A success resets it. */
   failed: Schema.Int,
 })
 

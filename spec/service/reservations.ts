@@ -72,7 +72,7 @@ export const AnyRequests = (definition: {
       prepare: action({ ...transaction, sees: [true, false] }, ({ seen, store }, { sees, transaction }) => {
         const { [transaction]: known } = seen
         if (known == null) return false
-        // Who has seen that nothing is left can only hope that something has come back.
+        // A transaction that read an empty stock cannot reserve at that version, so it asks only for stock to be left.
         const condition: StockCondition = sees && known.stock.left > 0 ? { version: known.stock.version } : "left"
         return ask(store, transaction, { _tag: "Prepare", transaction, item: known.item, condition })
       }),

@@ -9,7 +9,7 @@ import { type Always, defer, encode, type Language, type State } from "../../src
 import type { SagaStep } from "../../src/service/index.ts"
 import { isTold, type Kept, keptBy, type Sagas, type SagaVariables } from "./saga.ts"
 
-/** What services keep after a saga that has them alone; nothing, if it is not done then. */
+/** The services' data after running a saga in isolation, or `undefined` if it would not complete. */
 const after = (kept: Kept, saga: string, [step, ...others]: ReadonlyArray<SagaStep>): Kept | undefined => {
   if (step === undefined) return kept
   const value = step.does(kept[step.service], saga)

@@ -9,7 +9,7 @@ import type { CommonVariables, Language, Processes, Properties } from "../../src
 
 type Variables = Pick<CommonVariables<Processes>, "state" | "replies">
 
-/** What each service keeps at first: a number. */
+/** The initial count of each service. */
 type Services = { readonly [service: string]: number }
 
 const taken = ({ state }: any, services: Services): ReadonlyArray<number> =>
@@ -26,7 +26,7 @@ const isTold = ({ replies }: any, outcome: "done" | "undone"): boolean =>
  * | property | meaning | formula |
  * |---|---|---|
  * | `takenOnce` | at most one unit is taken from each service | `∀ s : taken[s] ∈ {0, 1}` |
- * | `onlyCommitted` | nothing is taken for an uncommitted order | `∀ s : taken[s] ≠ 0 ⇒ committed` |
+ * | `onlyCommitted` | an uncommitted order takes nothing | `∀ s : taken[s] ≠ 0 ⇒ committed` |
  * | `toldTheTruth` | the reported outcome is true | `∀ s : (told(done) ⇒ taken[s] = 1) ∧ (told(undone) ⇒ taken[s] = 0)` |
  *
  * @category Shop

@@ -45,7 +45,7 @@ type Observed = State<SagaVariables>
  */
 export type Sagas = { readonly [saga: string]: ReadonlyArray<SagaStep> }
 
-/** How often a step of a saga has had an effect, and how often its compensation. */
+/** The number of executions of a saga step, and of its compensation. */
 interface Times {
   readonly done: number
   readonly undone: number
@@ -108,7 +108,7 @@ export type Kept = { readonly [service: string]: Schema.Json }
 export const withJournal = (
   { sagas, services }: { readonly sagas: Sagas; readonly services: Kept },
 ): { readonly sagas: Sagas; readonly services: Kept } => {
-  // Sagas that have a step in common still have it in common.
+  // Instrument each step once, so that sagas still share their common steps.
   const steps = new Map(Object.values(sagas).flat().map((step) => [step, journaled(step)]))
   return {
     sagas: Object.fromEntries(
@@ -139,7 +139,7 @@ export const keptBy = (s: Observed, service: string): Journaled<Schema.Json> => 
 const times = (s: Observed, saga: string, step: SagaStep): Times =>
   keptBy(s, step.service).journal[entry(saga, step)] ?? NEVER
 
-/** Whether something is left of a step. */
+/** Whether a step has been executed and not compensated. */
 const isInEffect = (s: Observed, saga: string, step: SagaStep): boolean => {
   const { done, undone } = times(s, saga, step)
   return done > undone

@@ -24,12 +24,12 @@ export interface Shop extends Pick<Language<ShopVariables>, "always" | "eventual
   readonly definition: { readonly processes: Processes }
 }
 
-/** What customers `c1`, `c2`, … have ordered. */
+/** The orders of the customers `c1`, `c2`, …. */
 type Orders = ReadonlyArray<ShopOrder>
 
 type Outcome = typeof OrderResult.Type
 
-/** How much there is of each item and on each card before anybody orders. */
+/** The initial quantity of each item, and the initial balance of each card. */
 type AtFirst = { readonly [item: string]: number }
 
 /** The fields of an order service that hold its latest request to each store. */
@@ -37,7 +37,7 @@ type OrderService = Record<"inventory.asked" | "payment.asked", { readonly seque
 
 const keyOf = (customer: string) => `order of ${customer}`
 
-/** What a customer was told in the end. */
+/** The result that a customer has received, if any. */
 const toldTo = ({ state }: any, customer: string): Outcome | undefined => {
   const answer: KeyedAnswer | null = state[customer].answer
   return answer?._tag === "Completed" ? answer.result as Outcome : undefined
@@ -50,7 +50,8 @@ const serversOf = ({ definition: { processes } }: Shop, store: "inventory" | "pa
   ).map(({ name }) => name)
 
 /**
- * What a server has of the items and transactions. Nothing where it has no state, or is not up: what it had alone when it stopped, it has told nobody.
+ * A server's items and transactions, or `undefined` if it has no state or is not up. Unreplicated updates on a crashed
+ * server were never acknowledged, so they do not count.
  */
 const copyOf = ({ state, status }: any, server: string): Reservations | undefined =>
   status[server] === "up" ? state[server].sessions?.object : undefined
@@ -69,7 +70,7 @@ const stateOf = (copy: Reservations | undefined, transaction: string) => copy?.t
  * | `keepsOrders` | a confirmed order is committed on a running server of each store | `∀ o, store : told[o] = ordered ⇒ ∃ running server of store : state[o] = committed` |
  * | `refusedIsFree` | a rejected order is not charged | `∀ o : told[o] = refused ⇒ payment[o] ≠ committed` |
  *
- * @param atFirst - the initial quantity of each item, and the initial balance of each card.
+ * @param initial - the initial quantity of each item, and the initial balance of each card.
  *
  * @category Shop
  */

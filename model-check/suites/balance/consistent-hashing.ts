@@ -29,7 +29,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Points of each backend on the circle. */
+/** Virtual nodes per backend on the hash ring. */
 const POINTS = 3
 
 const { claiming, violating } = balancing(
@@ -54,7 +54,7 @@ const unbounded = claiming({ ...withoutBound, events: ["fail", "die", "join"] },
   firstClockwise,
 })
 
-/** With a bound, among backends that come and go, get sick and die. */
+/** Bounded loads, while backends join, leave, become unhealthy and crash. */
 const bounded = claiming({ events: ["fail", "die", "join"] }, chosenWell, { accounted }, (balanced, { percent }) => ({
   givenWithinBound: givenWithinBound(balanced, percent),
 }))

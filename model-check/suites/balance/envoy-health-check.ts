@@ -19,7 +19,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Probes come to whatever they like. */
+/** Probe results are arbitrary. */
 const anything = (constants: Constants): Model<any> => {
   const probed = probedByEnvoy(envoyHealthCheck(constants), constants)
   return probed.model(asProbed(probed))

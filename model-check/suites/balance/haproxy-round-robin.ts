@@ -22,7 +22,7 @@ type Constants = ConstantsOf<typeof constants>
 
 const { claiming, violating } = balancing(
   ({ scale, weights }: Constants) => ({
-    // Another balancer may stand in its place.
+    // The type is widened so that a seeded bug can substitute another balancer.
     balancer: haproxyRounds(scale) as Balancer<any, any>,
     backends: weighted(weights),
     inFlight: 1,
@@ -31,13 +31,15 @@ const { claiming, violating } = balancing(
   [chosenWell, { proportionally, nobodyStarves }],
 )
 
-/** Nothing happens to the backends. */
+/** No membership or health changes. */
 const stable = claiming({}, chosenWell, { proportionally, nobodyStarves })
 
-/** Others leave and come back: each is due within one of its turns, and whoever waits is due before. */
+/**
+ * Churn starves no backend: a rejoining one is scheduled up to one interval ahead, behind those that are already due.
+ */
 const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves })
 
-/** The claim that each has its share, where something may happen to the backends. */
+/** Checks only proportional shares, under the given backend events. */
 const sharesAlone = (...events: ReadonlyArray<"fail">) => claiming({ events }, { proportionally })
 
 /** The suite `haproxy-round-robin`. */

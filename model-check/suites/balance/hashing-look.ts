@@ -8,10 +8,10 @@ import { names } from "../../../src/index.ts"
 import type { Happening, Story, ToldProtocol } from "../../suite-definition/protocol-page.ts"
 import { balancerLook, chosenIn } from "./balancer-look.ts"
 
-/** Who chooses in a trace. */
+/** The part of a balancer that maps a key to a backend. */
 type Choosing = Pick<Balancer<any, null>, "choose">
 
-/** The keys that are shown: more than there are in a model, for few of them say little of how many move. */
+/** The keys to display. The models have too few keys to show what fraction moves. */
 const KEYS = names("k", 24)
 
 /** The lanes, state columns and sentences for a hashing balancer. */

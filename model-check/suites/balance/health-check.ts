@@ -50,7 +50,7 @@ const checked = (
     ...change,
   })
 
-/** Probes and requests come to whatever they like. */
+/** Probes and requests succeed or fail arbitrarily. */
 const anything = (constants: Constants): Model<any> => {
   const system = checked(constants)
   return system.model(healthy(system))

@@ -24,7 +24,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Whoever leaves is the last, as the paper assumes it; unless anybody may. */
+/** Lets only the last member leave, as the paper assumes, unless `leave` is `any`. */
 const leaving = (model: Model<any>, { leave }: Constants): Model<any> =>
   leave === "any" ? model : variant(model, model.name, () => ({
     actions: Object.fromEntries(

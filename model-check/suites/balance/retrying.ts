@@ -35,7 +35,10 @@ const budgeted = ({ cancels, clients, more, retries }: Constants): Model<any> =>
   return system.model({ noStorm: system.noStorm(more) })
 }
 
-/** A budget, and what is claimed of the load when a retry begins, in percent of what it would be without retries. */
+/**
+ * A retry budget of `percent`. Checks that, when a retry starts, the load is at most `load` percent of the load without
+ * retries.
+ */
 const bounded = (percent: number, load: number) => ({ cancels, clients, retries }: Constants): Model<any> => {
   const budget = { percent, minimum: 1 }
   const system = retrying({ clients: names("c", clients), retries, cancels, mayRetry: retryBudget(budget) })

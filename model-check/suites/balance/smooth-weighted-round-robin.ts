@@ -26,7 +26,7 @@ type Constants = ConstantsOf<typeof constants>
 
 const { claiming, violating } = balancing(
   ({ weights }: Constants) => ({
-    // Another balancer may stand in its place.
+    // The type is widened so that a seeded bug can substitute another balancer.
     balancer: smoothWeightedRoundRobin as Balancer<any, any>,
     backends: weighted(weights),
     inFlight: 1,
@@ -35,10 +35,12 @@ const { claiming, violating } = balancing(
   [chosenWell, { proportionally, nobodyStarves }],
 )
 
-/** Nothing happens to the backends. */
+/** No membership or health changes. */
 const stable = claiming({}, chosenWell, { proportionally, nobodyStarves })
 
-/** Others leave and come back: they begin with nothing, and whoever waits is owed more with each request. */
+/**
+ * Churn starves no backend: a rejoining one starts without credit, and a waiting one gains credit with each request.
+ */
 const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves })
 
 /** Backends become unhealthy and recover, with the claim that the shares hold immediately afterwards. */

@@ -26,10 +26,10 @@ const { claiming, violating } = balancing(
   [chosenWell, { asLikelyAsWeighted, proportionally, nobodyStarves }],
 )
 
-/** Backends come and go, get sick and die. */
+/** Backends join, leave, become unhealthy and crash. */
 const anything = claiming({ events: ["fail", "die", "join"] }, chosenWell, { asLikelyAsWeighted, thrownAsLikely })
 
-/** In the end everybody gets requests, if the dice are fair; if not, they may show the same for ever. */
+/** The scenario for starvation freedom, which holds only if the random choice is fair. */
 const inTheEnd = { inFlight: 1, events: [] }
 
 /** The suite `weighted-random`. */

@@ -46,13 +46,15 @@ const whole = (system: ReturnType<typeof locking>, { entries }: Constants) => ({
 
 const { broken, claiming, violating } = claims(locking, [whole, { starvationFree }], {})
 
-/** Connections die, and clients stop: what is done in the database is safe, and the lock becomes free. */
+/** A row lock under disconnects and crashes: it protects only database updates, and is eventually released. */
 const dying = claiming({}, (system, constants) => {
   const { exclusive: _exclusive, ...inTheDatabase } = whole(system, constants)
   return inTheDatabase
 })
 
-/** The same with a row that stays: what is done outside of the database is safe too, and the lock may stay taken. */
+/**
+ * A unique row under disconnects and crashes: it also protects work outside the database, but may never be released.
+ */
 const staying = claiming({}, (system, constants) => {
   const { noDeadlock: _noDeadlock, ...safe } = whole(system, constants)
   return safe

@@ -38,7 +38,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong. The lease is as short as it may be, unless it is given. */
+/** The fencing mode and faults of a configuration. `lease` defaults to the minimum safe length. */
 interface Circumstances extends Timing {
   readonly fencing: Fencing
   readonly faults?: Faults
@@ -47,10 +47,10 @@ interface Circumstances extends Timing {
   readonly lease?: number
 }
 
-/** A message takes no longer than that. */
+/** Message delay of at most one tick. */
 const WITHIN_A_TICK: Ticks = { min: 0, max: 1 }
 
-/** Clocks are right. Messages take any time, unless their delay is given. */
+/** Clocks do not drift. Message delay is unbounded unless `delay` is set. */
 const leases = (
   { clients, requests, term }: Constants,
   { delay, faults = {}, fencing, lease = leastLease(term, {}), loss = 0 }: Circumstances,
@@ -67,7 +67,7 @@ const leases = (
 
 type Leases = ReturnType<typeof leases>
 
-/** What holds whatever clocks show, and whoever is paused. */
+/** The properties that hold regardless of clocks and pauses. */
 const atTheResource = (system: Leases, { clients, requests }: Constants): Properties => {
   const { exclusive: _, ...mayHold } = mutualExclusion(system)
   return {
@@ -87,18 +87,18 @@ const atTheResource = (system: Leases, { clients, requests }: Constants): Proper
 
 const lockClients = ({ definition }: Leases): number => definition.processes.length - 2
 
-/** The same, and exclusion at the lock. */
+/** Adds mutual exclusion among the clients to `resourceProperties`. */
 const all = (system: Leases, constants: Constants): Properties => ({
   ...mutualExclusion(system),
   ...atTheResource(system, constants),
   holdersOwn: holdersOwn(system),
 })
 
-/** Somebody may be told that it was still the owner when it released the lock, or was no longer. */
+/** A witness of a `Released` response with this value of `wasOwner`. */
 const released = (wasOwner: boolean) => ({ reachable }: Leases) =>
   reachable((s) => s.network.some({ _tag: "Envelope", message: { _tag: "Released", wasOwner } }))
 
-/** Whoever uses the lock, or asks for it, is being answered: by the server, or by the resource. */
+/** Every client that holds or requests the lock has a request or response in flight. */
 const answered = (system: Leases, { clients }: Constants) => ({
   answered: system.always(
     { client: names("c", clients) },
@@ -110,7 +110,7 @@ const answered = (system: Leases, { clients }: Constants) => ({
 
 const { broken, claiming, violating } = claims(leases, [all], { fencing: "all" })
 
-/** Nothing goes wrong, but messages may be slow. */
+/** No faults, but unbounded message delay. */
 const slow = claiming({ fencing: "all" }, all, answered, {
   mayReleaseInTime: released(true),
   mayReleaseLate: released(false),
@@ -119,17 +119,14 @@ const slow = claiming({ fencing: "all" }, all, answered, {
 /** A client is paused, at any moment and for any time. */
 const pause: Circumstances = { fencing: "all", faults: { pause: { total: 1, of: ["c1"] } } }
 
-/**
- * All messages arrive within a tick, and the lease is so long that what a client has sent before the end of its term
- * arrives in time.
- */
+/** Messages arrive within a tick, and the lease outlasts every message that a client sends during its term. */
 const bounded = (fencing: Fencing) => ({ term }: Constants): Circumstances => ({
   fencing,
   delay: WITHIN_A_TICK,
   lease: leastLease(term, {}) + 1,
 })
 
-/** A client is paused, and that is all. */
+/** A client pause is the only fault, and message delay is bounded. */
 const pausedAlone = (fencing: Fencing) => (constants: Constants): Circumstances => ({
   ...pause,
   ...bounded(fencing)(constants),

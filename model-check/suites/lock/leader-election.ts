@@ -24,7 +24,10 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong, how others know that a lease is over, and by how much it is too short. */
+/**
+ * The clocks, faults and lease settings of a configuration. `missing` is the number of ticks by which the lease is too
+ * short.
+ */
 interface Circumstances extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
@@ -34,7 +37,7 @@ interface Circumstances extends Timing {
   readonly retryPeriod?: number
 }
 
-/** A message takes at most one tick. The lease is as short as it may be. */
+/** A message takes at most one tick. The lease has the minimum safe length, less `missing`. */
 const elections = (
   { candidates, updates }: Constants,
   { clock = {}, faults = {}, judgedBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Circumstances,
@@ -54,16 +57,16 @@ const elections = (
 }
 
 /**
- * Where time ends, a lease is so short that another one may follow until then. It is too short to be renewed in time,
- * of which the report warns.
+ * A lease short enough for a second one to start before the clock's horizon. It cannot be renewed in time, so the
+ * report has a warning.
  */
 const SHORT = { renewDeadline: 1 } as const
 
 type Claims = Claim<ReturnType<typeof elections>, Constants, Circumstances>
 
 /**
- * What must hold whatever goes wrong, and that there may be as many updates as candidates, and those that recover, may
- * make.
+ * The safety properties, and a witness that the candidates can use their whole budget of updates, which a recovery
+ * resets.
  */
 const whole = (recoveries = 0): Claims => (system, { candidates, updates }) => ({
   ...mutualExclusion(system),
@@ -71,7 +74,7 @@ const whole = (recoveries = 0): Claims => (system, { candidates, updates }) => (
   ...electionGoesOn(system, names("c", candidates), (candidates + recoveries) * updates),
 })
 
-/** A lone leader leads on as long as it may renew its lease. */
+/** A sole leader keeps its lease while it has renewals left. */
 const leading: Claims = (system, { candidates, updates }) => ({
   leadsOn: leadsOn(system, names("c", candidates), updates),
 })
@@ -83,28 +86,25 @@ const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }
   mayFollow: ({ reachable }) => reachable((s) => s.phase["c2"] === "holding" && s.status["c1"] === "stopped"),
 })
 
-/** A candidate crashes, and comes back. */
+/** A candidate crashes and recovers. */
 const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, whole(1))
 
-/**
- * The store crashes, or a candidate that has no other beside it. What is sent to a store that is down waits, more of it
- * all the time.
- */
+/** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
 const anybodyCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, whole(1))
 
-/** The store crashes, and remembers who leads. */
+/** The store crashes, and recovers the leader record. */
 const storeCrashes = (horizon: number): Circumstances => ({
   clock: { horizon },
   faults: { crashRecovery: { total: 1, of: ["store"] } },
   ...SHORT,
 })
 
-/** All clocks show the same time: then the stamp may be believed. */
+/** With synchronised clocks, expiry by timestamp is safe. */
 const stampWithoutSkew = claiming({ clock: { horizon: 6 }, judgedBy: "stamp", ...SHORT }, whole())
 
 /**
- * A leader stops, and another one leads in the end. An attempt that meets a change of the record does not count, or
- * there might be none left.
+ * The leader crashes permanently, and another candidate is eventually elected. Conflicting updates do not count towards
+ * its budget, which could otherwise run out.
  */
 const electedAgain = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): Model<any> => {
   const made = elections(constants, { ...SHORT, faults: { crashStop: { total: 1, of: ["c1"] } } })
@@ -118,7 +118,7 @@ const electedAgain = (change: (process: AnyProcess) => Partial<AnyProcess>) => (
   return system.model({ electsAgain: electsAgain(system, "c1", "c2") })
 }
 
-/** A candidate that never takes the lease of another for over. */
+/** Seeded bug: a candidate never considers another's lease expired. */
 const neverOver = electedAgain(({ timers }) => ({ timers: { ...timers, over: (state) => next(state) } }))
 
 const base = { candidates: 2, updates: 1 }

@@ -34,7 +34,7 @@ const SETS = {
   "plane of 7": lines(names("p", 7), [0, 1, 3]),
 } as const
 
-/** What goes wrong: nothing, unless given. */
+/** The faults of a configuration. Fault-free by default. */
 interface Circumstances extends Timing {
   readonly faults?: Faults
 }
@@ -64,10 +64,10 @@ const whole = (system: ReturnType<typeof nodes>, { requestSets }: Constants) => 
 
 const { broken, claiming, violating } = claims(nodes, [whole, { starvationFree }], {})
 
-/** Where leave must be given back. */
+/** Adds a witness that a node relinquishes a permission. */
 const givenBack = claiming({}, whole, { mayRelinquish })
 
-/** A member sends nothing of this when it hears of a request. */
+/** Seeded bug: a member omits the matching messages when it handles a request. */
 const withoutSending = (isLeftOut: (tag: string, to: string, from: string) => boolean): Change => ({
   receive: {
     Request: (usual, _state, _message, { from }) =>

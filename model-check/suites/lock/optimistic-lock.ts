@@ -25,7 +25,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong: nothing, and the store compares versions, unless something else is given. */
+/** The network, faults and comparison of a configuration. By default nothing fails, and the store compares versions. */
 interface Circumstances extends Timing {
   readonly compares?: OptimisticComparison
   readonly faults?: Faults
@@ -45,17 +45,17 @@ const conflicting: Claims = (system, { updates }) => conflicts(system, updates)
 
 const { broken, claiming, violating } = claims(lock, [safety, ending], {})
 
-/** A message is lost, or its receiver crashes, and so does the store. */
+/** One lost message, and up to two processes that crash and recover once each. */
 const failing = claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
 
-/** A message arrives twice, and none overtakes another. */
+/** FIFO channels with one duplicated message. */
 const repeating = fifo({ duplication: 1 })
 
 /**
- * The first client tries until it has updated the record. The others do so once, or again and again.
+ * The first client retries until it has updated the record. The others update it once, or forever.
  *
- * Numbers begin anew, so that this has an end: of versions and values only the last two are on their way, and where
- * every message arrives once, each answer is one to the last attempt.
+ * Counters wrap around to keep the state space finite. This is sound because only the last two versions and values are
+ * in flight, and without duplication every response belongs to the latest attempt.
  */
 const competing = (isForEver: boolean) => (constants: Constants): Model<any> => {
   const client = ({ receive, ...process }: AnyProcess): AnyProcess => ({

@@ -44,7 +44,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong, and by how much the lease is too short. */
+/** The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short. */
 interface Circumstances extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
@@ -53,7 +53,7 @@ interface Circumstances extends Timing {
   readonly missing?: number
 }
 
-/** Messages take any time. The lease is as short as it may be. */
+/** Message delay is unbounded. The lease has the minimum safe length, less `missing`. */
 const locks = (
   { clients, extensions, requests, term }: Constants,
   { clock = {}, duplication = 0, faults = {}, loss = 0, missing = 0 }: Circumstances,
@@ -68,7 +68,7 @@ const locks = (
     faults,
   })))
 
-/** What must hold whatever goes wrong, but for a pause. */
+/** The properties that hold under every fault except pauses. */
 const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constants): Properties => ({
   ...mutualExclusion(system),
   holdersOwn: holdersOwn(system),
@@ -83,33 +83,33 @@ const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constant
 
 const { broken, claiming, violating } = claims(locks, [whole], {})
 
-/** Nothing goes wrong, but messages may be slow. */
+/** No faults, but unbounded message delay. */
 const slow = claiming({}, whole, { answersAreDue })
 
 const clientCrashes: Circumstances = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
-/** A client stops, and its lock is free again all the same. */
+/** A client crashes permanently, and its lock still becomes free. */
 const clientStops: Circumstances = { faults: { crashStop: { total: 1, of: ["c1"] } } }
 const serverCrashes: Circumstances = { faults: { crashRecovery: { total: 1, of: ["server"] } } }
 const clientPauses: Circumstances = { faults: { pause: { total: 1, of: ["c1"] } } }
 
-/** Clocks run apart by a factor of two, and timers are late. */
+/** Clock rates differ by up to a factor of two, and timers may be late. */
 const clocksRunApart: Circumstances = { clock: { rate: { min: 1, max: 2 }, late: 1 } }
 
-/** A client is paused: what the server promises holds all the same. */
+/** A client is paused. The server's guarantees still hold. */
 const pausedClient = claiming({ faults: { pause: { total: 1, of: ["c1", "c2"] } } }, (system, constants) => {
   const { exclusive: _exclusive, holdersOwn: _holdersOwn, ...others } = whole(system, constants)
   return others
 })
 
-/** A client is paused before it holds the lock, and knows when it wakes up that what it is told is old. */
+/** Allows pauses only before a client holds the lock. Its clock check then detects a stale grant. */
 const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> => ({
   ...row,
   model: (constants) => ({ ...model(constants), constraint: noHolderPaused(locks(constants, {})) }),
 })
 
 /**
- * Clients ask again whenever they are refused: one may always be the later. Their numbers begin anew, which nobody
- * notices where messages keep their order.
+ * Clients retry after every rejection, so one may always lose the race. Request numbers are reused to keep the state
+ * space finite, which is sound on FIFO channels.
  */
 const starves = (constants: Constants): Model<any> => {
   const { term, ...sizes } = constants

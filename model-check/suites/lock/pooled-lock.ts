@@ -27,7 +27,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Which session the pool gives: that which was freed first, unless given. */
+/** `reuse` selects the free session that the pool assigns: by default, the one that was freed first. */
 interface Circumstances extends Timing {
   readonly reuse?: PoolReuse
 }
@@ -50,18 +50,18 @@ const { broken, claiming, violating } = claims(pooled, [whole, { freedByAsManyUn
 const kept = claiming({}, whole, { starvationFree })
 
 /**
- * The pool gives the session that was freed last, as PgBouncer does. A client that is alone always meets its own, and
- * sees nothing wrong.
+ * The pool reuses sessions in LIFO order, as PgBouncer does. A single client always gets the same session, which hides
+ * the bug.
  */
 const loneTester = claiming({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
 
-/** Two clients are given the session that has the lock, which therefore has it twice, until both have unlocked. */
+/** Two clients share the session that owns the lock, so it is acquired reentrantly and needs two unlocks. */
 const takenTwice = claiming({}, { freedByAsManyUnlocks }, {
   mayHaveItTwice: ({ reachable }) => reachable((s) => s.state.database.holds === 2),
 }, { poolIsFree })
 
 const session = { pooling: "session", lock: "session", clients: 2, sessions: 2, entries: 1 } as const
-/** The lock belongs to a session that a client keeps for a transaction. */
+/** A session-level lock with transaction pooling. */
 const transaction = { ...session, pooling: "transaction" } as const
 /** The lock ends with its transaction, which ends with its statement. */
 const statement = { ...session, pooling: "statement", lock: "transaction" } as const

@@ -32,7 +32,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong besides what the constants say. */
+/** The failure detector, and faults in addition to those of the constants. */
 interface Circumstances extends Timing {
   readonly detector?: NonNullable<Parameters<typeof queueLock>[0]["detector"]>
   readonly faults?: Faults
@@ -51,7 +51,7 @@ const lock = (
     detector,
   })
 
-/** What must hold where sessions expire only of clients that have stopped. */
+/** The properties that hold if only the sessions of crashed clients expire. */
 const whole = (system: ReturnType<typeof lock>, { clients }: Constants) => ({
   ...mutualExclusion(system),
   ...queueOrder(system),
@@ -65,16 +65,19 @@ const { broken, claiming, violating } = claims(lock, [whole, { starvationFree }]
 
 const queued = claiming({}, whole)
 
-/** Whoever waits has the lock in the end, if those before it release it or stop. */
+/** Every waiting client eventually gets the lock, if its predecessors release it or crash. */
 const served = claiming({}, { starvationFree })
 
-/** The ensemble crashes, and restarts with what is on its disk. */
+/** The ensemble crashes, and recovers its durable state. */
 const restarting = claiming({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, whole)
 
-/** A session expires whose client is alive. */
+/** A live client's session expires. */
 const expires: Circumstances = { detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } }
 
-/** Two may hold the lock, of which one has the greater number, and it moves on. */
+/**
+ * With a premature expiry, two clients may hold the lock. Their sequence numbers still order them, and the queue makes
+ * progress.
+ */
 const expiring = claiming(expires, (system, constants) => {
   const { exclusive: _, ...claimed } = whole(system, constants)
   return claimed

@@ -33,7 +33,10 @@ const DELAY = { min: 0, max: 1 }
 /** One clock may run twice as fast as another, and timers may be late. */
 const UNEVEN: Clock = { rate: { min: 1, max: 2 }, late: 1 }
 
-/** What goes wrong, and by how much the lease is too short: nothing, unless given. */
+/**
+ * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
+ * 0).
+ */
 interface Circumstances extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
@@ -51,13 +54,13 @@ const locks = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: C
     faults,
   })
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all tolerated faults. */
 const safety = (system: ReturnType<typeof locks>) => ({
   ...readersAndWriters(system),
   notOvertaken: notOvertaken(system),
 })
 
-/** Where nobody recovers, who has forgotten something, nobody waits forever. */
+/** Adds deadlock freedom and the expected terminal states, for configurations without crash-recovery. */
 const whole = (system: ReturnType<typeof locks>, { requests }: Constants) => ({
   ...safety(system),
   noDeadlock: noDeadlock(system),
@@ -71,11 +74,11 @@ const { broken, claiming, violating } = claims(locks, [whole], {})
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
 const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
-/** A server that admits others. */
+/** A server with a different admission rule. */
 const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
   sharedLockServer(Object.keys(timers), admits, leastLease({}))
 
-/** A reader is served before a writer who waits, as long as others read: writers may starve. */
+/** Readers overtake a waiting writer unless a writer holds the lock, so writers may starve. */
 const readersFirst: Change = {
   receive: {
     Acquire: (usual, state, { mode }) =>
@@ -86,7 +89,10 @@ const readersFirst: Change = {
   },
 }
 
-/** Clients ask again and again. Their numbers begin anew, which nobody notices where messages keep their order. */
+/**
+ * Clients request the lock forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
+ * channels.
+ */
 const forEver = (server: Change) => (constants: Constants): Model<any> => {
   const { definition } = locks(constants, {})
   const again = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))

@@ -45,7 +45,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong, and by how much the lease is too short. */
+/** The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short. */
 interface Circumstances extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
@@ -54,10 +54,13 @@ interface Circumstances extends Timing {
   readonly quorum?: number
 }
 
-/** For how many ticks a client relies on the lock. */
+/** The number of ticks for which a client relies on the lock. */
 const TERM = 1
 
-/** Messages take any time, and a client waits for each node until its term ends. The lease is as short as it may be. */
+/**
+ * Message delay is unbounded, and a client waits for each node until its term ends. The lease has the minimum safe
+ * length, less `missing`.
+ */
 const locks = (
   { clients, nodes, requests }: Constants,
   { clock = {}, faults = {}, missing = 0, persistence = "memory", quorum }: Circumstances,
@@ -75,7 +78,7 @@ const locks = (
     faults,
   })
 
-/** What must hold whatever goes wrong, but for a pause. */
+/** The properties that hold under all tolerated faults, which exclude pauses. */
 const whole = (system: ReturnType<typeof locks>, { clients, nodes, requests }: Constants): Properties => ({
   ...mutualExclusion(system),
   noDeadlock: noDeadlock(system),
@@ -88,30 +91,31 @@ const whole = (system: ReturnType<typeof locks>, { clients, nodes, requests }: C
 
 const { broken, claiming, violating } = claims(locks, [whole], {})
 
-/** Messages are as slow as they like. */
+/** No faults, but unbounded message delay. */
 const slow = claiming({}, whole, { answersAreDue })
 
-/** Clocks run apart by a factor of two. */
+/** Clock rates differ by up to a factor of two. */
 const RATE: Clock = { rate: { min: 1, max: 2 } }
 
-/** A client crashes for good, and its keys expire. */
+/** A client crashes permanently, and its keys expire. */
 const clientStops: Circumstances = { faults: { crashStop: { total: 1, of: ["c1"] } } }
 
-/** One of the nodes crashes. It is the second one if there are several: a client asks them in their order. */
+/** One node crashes and recovers. Clients contact nodes in order, so with several nodes it is the second. */
 const nodeCrashes = (persistence: RedlockPersistence) => ({ nodes }: Constants): Circumstances => ({
   persistence,
   faults: { crashRecovery: { total: 1, of: [nodes === 1 ? "n1" : "n2"] } },
 })
 const onDisk = claiming(nodeCrashes("disk"), whole)
 
-/** A node crashes, has lost its keys, and takes no part for a lease. */
+/** A node loses its keys in a crash, and stays unavailable for one lease. */
 const delayedRestart = claiming(({ nodes }) => ({
   persistence: "delayedRestart",
   faults: { crashRecovery: { total: 1, of: names("n", nodes) } },
 }), whole)
 
 /**
- * A node is down for good. Clients give up on it in the tick in which they ask it, and have the lock, again and again.
+ * A node crashes permanently. Clients time out on it within the tick of their request, and can still acquire the lock
+ * repeatedly.
  */
 const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
   const system = redlock({
@@ -134,9 +138,9 @@ const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
 }
 
 /**
- * Clients that ask at once, and again so many ticks after they have failed; the last node is down. So each may have one
- * of the two that are left, and neither a majority. Their numbers begin anew, which nobody notices where messages keep
- * their order.
+ * Clients start concurrently, and client i retries `after[i]` ticks after a failure. The last node is down, so the
+ * other two can split the vote. Request numbers are reused to keep the state space finite, which is sound on FIFO
+ * channels.
  */
 const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): Model<any> => {
   const { definition } = redlock({
@@ -149,7 +153,7 @@ const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Const
     network: fifo({ delay: { min: 1, max: 1 } }),
     clock: {},
   })
-  /** A client that asks at the start, and again when it has failed. */
+  /** A client that requests the lock at startup, and retries after each failure. */
   const retrying = ({ inputs, start, timers, ...process }: AnyProcess, ticks: number): AnyProcess => {
     const ask = (state: any) => inputs["acquire"]!.on(state, {}, { now: 0 })
     return afterEachStep((state) =>
@@ -168,8 +172,8 @@ const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Const
 const pause: Circumstances = { faults: { pause: { total: 1, of: ["c1"] } } }
 
 /**
- * A client is paused before it holds the lock, with the answers on their way: it looks at its clock, and knows that
- * they are old.
+ * Allows pauses only before a client holds the lock, such as while responses are in flight. Its clock check then
+ * detects that they are stale.
  */
 const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> => ({
   ...row,

@@ -29,9 +29,9 @@ const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "reques
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong: the primary fails, and all find out that it has, unless something else is given. */
+/** The faults of a configuration. By default the primary crashes permanently, and failure detection is perfect. */
 interface Circumstances extends Timing {
-  /** When the primary answers: after it has copied what it did, unless given. */
+  /** When the primary responds. Default: after replication. */
   readonly answers?: ReplicatedLockAnswers
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
@@ -53,20 +53,20 @@ const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constant
 const { broken, claiming, violating } = claims(locks, [whole], {})
 
 /**
- * The primary is taken for failed by some, and goes on to serve others. Who waits for a copy that the replica no longer
- * takes may wait until it takes the primary for failed too.
+ * Some processes wrongly suspect the primary, which keeps serving the others. Once the replica rejects replication, a
+ * client may block until it suspects the primary too.
  */
 const suspected = claiming({ detector: "unreliable", faults: {} }, mutualExclusion)
 
 /**
- * The primary and the clients crash and restart. Whoever watches the primary finds that it has failed, though it is up
- * again. In the end nobody owns the lock, or waits for it.
+ * The primary and the clients crash and restart, and the primary stays suspected. In a terminal state, the lock has no
+ * owner and no client waits.
  */
 const restarting = claiming(({ clients }) => ({
   detector: { kind: "perfect", recovered: "suspected" },
   faults: { crashRecovery: { total: 2, each: 1, of: ["primary", ...names("c", clients)] } },
 }), (system, constants) => {
-  // Who has restarted is `releasing` forever.
+  // A restarted client stays in the phase `releasing`, so these two properties do not apply.
   const { clientsEnd: _, noDeadlock: __, ...claimed } = whole(system, constants)
   const nobodyWaits = system.deadlockFree(({ phase, status }) =>
     names("c", constants.clients).every((client) => status[client] !== "up" || phase[client] !== "waiting")

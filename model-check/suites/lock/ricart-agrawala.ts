@@ -25,7 +25,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What goes wrong: nothing, unless given. */
+/** The network and faults of a configuration. Fault-free by default. */
 interface Circumstances extends Timing {
   readonly network?: Network<"unordered">
   readonly faults?: Faults

@@ -32,7 +32,10 @@ const DELAY = { min: 0, max: 1 }
 /** One clock may run twice as fast as another, and timers may be late. */
 const UNEVEN: Clock = { rate: { min: 1, max: 2 }, late: 1 }
 
-/** What goes wrong, and by how much the lease is too short: nothing, unless given. */
+/**
+ * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
+ * 0).
+ */
 interface Circumstances extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
@@ -48,13 +51,13 @@ const semaphores = (constants: Constants, { clock = {}, faults = {}, missing = 0
     faults,
   })
 
-/** What must hold whatever goes wrong. */
+/** Safety properties, which hold under all tolerated faults. */
 const safety = (system: ReturnType<typeof semaphores>, { permits }: Constants) => ({
   ...permitsHeld(system, permits),
   notOvertaken: notOvertaken(system),
 })
 
-/** Where nobody recovers, who has forgotten something, nobody waits forever. */
+/** Adds deadlock freedom and the expected terminal states, for configurations without crash-recovery. */
 const whole = (system: ReturnType<typeof semaphores>, constants: Constants) => ({
   ...safety(system, constants),
   noDeadlock: noDeadlock(system),
@@ -72,7 +75,10 @@ const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWa
 
 const recovers = (process: string): Circumstances => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
 
-/** Clients ask again and again. Their numbers begin anew, which nobody notices where messages keep their order. */
+/**
+ * Clients request permits forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
+ * channels.
+ */
 const forEver = (constants: Constants): Model<any> => {
   const { definition } = semaphores(constants, {})
   const again = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))

@@ -25,7 +25,7 @@ import {
   shopOf,
 } from "./order.ts"
 
-/** What goes wrong: events are repeated and late, unless given. */
+/** The network and faults of a configuration. By default, events are duplicated and delayed. */
 interface Circumstances extends Timing, Peculiarity {
   readonly network?: Network
   readonly faults?: Faults
@@ -45,7 +45,7 @@ const ends: Claims = (system, constants) => ({
 
 const { broken, claiming, violating } = claims(shop, [safety, ends], {})
 
-/** Services crash again and again, one at a time, and always come back. */
+/** Services crash and recover without bound, one at a time. */
 const crashes: Circumstances = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
 
 /** The suite `service/choreographed-saga`. */
@@ -71,21 +71,21 @@ export const choreographedSagaSuite: Suite = suite({
     ),
     // Whenever one of two services is up, the other is down.
     violating("never-up-together", refusedSoon, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
-    // A service does not publish again what may have been lost in a crash.
+    // A service does not republish events that a crash may have lost.
     broken("sabotage-event-lost", refusedSoon, "ends", 2, "payment", { restart: (_, log) => next(log) }, {
       faults: { crashRecovery: 1 },
     }),
-    // A service does its step whenever it hears that the one before is done.
+    // A service repeats its step on every duplicate of the previous step's event.
     broken("sabotage-done-twice", accepted, "once", 3, "stock", {
       receive: { StepDone: (usual, log) => usual({ ...log, steps: {} }) },
     }),
-    // A service remembers what it has done, and not what it has undone.
+    // A service records its steps, but not its compensations.
     broken("sabotage-done-after-all", refused, "whole", 6, "stock", {
       receive: {
         StepDone: (usual, log) => log.steps["order1: take"] === "undone" ? usual({ ...log, steps: {} }) : usual(),
       },
     }),
-    // Nobody has told the payment that an item may be missing.
+    // The payment service does not subscribe to the stock service's failure event.
     broken("sabotage-nobody-listens", refusedSoon, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
   ],
   unreachable: {

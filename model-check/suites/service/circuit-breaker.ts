@@ -56,7 +56,10 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong, and whether callers call again and again. They may call as often as the constants say, unless that is given. */
+/**
+ * The network, clock and faults of a configuration. `calls` overrides the constant of that name, and `isDue` adds the
+ * fairness assumption that callers keep calling.
+ */
 interface Circumstances extends Timing {
   readonly network?: AnyNetwork
   readonly clock?: Clock
@@ -91,7 +94,10 @@ const { broken, claiming, violating } = claims(breaker, [always, closes, ends, h
 
 const base = { callers: 1, calls: 2, failures: 1, outages: 0 }
 
-/** The service crashes again and again, messages take at most 1 tick, and the breaker waits longer than an answer takes. How many calls there were before does not matter. */
+/**
+ * Unbounded calls and service crashes. Messages take at most one tick, so the timeout exceeds a round trip. The view
+ * keeps only differences between call ids.
+ */
 const forEver: Circumstances = {
   network: connections({ delay: { min: 0, max: 1 } }),
   clock: {},
@@ -182,7 +188,7 @@ export const circuitBreakerSuite: Suite = suite({
       "probe + outage + loss + crashRecovery",
     ),
     violated("sabotage-ids-reused", base, callerRestarts({ restart: (_, state) => next(state) }), "ownAnswer", 8),
-    // Nothing is wrong any more, and nobody finds out.
+    // The service is healthy, but no call arrives to close the breaker.
     violating("nobody-calls", base, "closes", 7, {}),
     violating("only-slow", base, "opensForAReason", 3, {}),
     broken("sabotage-passes-while-open", base, "refusesWhileOpen", 6, "breaker", {
@@ -203,7 +209,7 @@ export const circuitBreakerSuite: Suite = suite({
           usual({ ...state, underWay: { ...state.underWay, [caller]: { ...state.underWay[caller], counts: true } } }),
       },
     }),
-    // It rests once, and not again when the probe has failed.
+    // The cool-down does not restart after a failed probe.
     broken("sabotage-no-second-rest", base, "waits", 8, "breaker", {
       timers: {
         "call-c1": (usual, { circuit }: BreakerState) =>

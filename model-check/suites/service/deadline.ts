@@ -23,7 +23,10 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Whether time-outs need not shrink, and what is missing in what is taken off for the way. */
+/**
+ * `mayOutlive` allows timeouts that do not shrink. `missing` is the number of ticks by which the allowance for message
+ * delay is too small.
+ */
 interface Circumstances extends Timing {
   readonly mayOutlive?: boolean
   readonly missing?: number

@@ -30,27 +30,27 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** How the clocks go, and how long messages take. */
+/** The clock model and the bounds on message delay. */
 interface Time {
   readonly clock: KeyClock
   readonly delay: Ticks
 }
 
-/** What may go wrong. Clients ask as often as the constants say, unless that is given. */
+/** The faults and key settings of a configuration. `attempts` overrides the constant of that name. */
 interface Circumstances extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
   readonly attempts?: Budget
-  /** Whether each client asks for something else, with the key of the others. */
+  /** Whether clients send different requests under the same key. */
   readonly reused?: boolean
-  /** Keys are forgotten, where time passes so; and so many ticks before they may be. */
+  /** Enables key expiry with this timing. Keys expire `missing` ticks before their minimum safe lifetime. */
   readonly forgotten?: Time & { readonly missing: number }
   readonly faults?: Faults
   /** Defaults to `global`: the clients are instances of one application. */
   readonly keyScope?: KeyScope
 }
 
-/** What the clients append to the log. */
+/** The value that each client appends to the log. */
 const appends = ({ clients }: Constants, { reused = false }: Circumstances) =>
   names("c", clients).map((client) => ({ client, value: reused ? `order of ${client}` : "order" }))
 
@@ -90,7 +90,7 @@ const { broken, claiming, violating } = claims(keyed, [once, inTheEnd, own], {})
 const base = { clients: 2, attempts: 1, crashes: 0 }
 const alone = { ...base, clients: 1, attempts: 2 }
 
-/** Any message may be lost, at any time, and it does not matter how often a client has asked. */
+/** Unbounded loss and retries. The view ignores the attempt counter, which keeps the state space finite. */
 const lossy: Circumstances = {
   loss: "unbounded",
   duplication: "unbounded",
@@ -122,7 +122,7 @@ export const idempotencyKeySuite: Suite = suite({
       ),
   },
   configurations: [
-    // Each client asks once, and must be told.
+    // Each client sends one request, and both can get a result.
     holds("asked-twice", base, claiming({}, once, alarms), 23, 31, 6),
     holds(
       "crashes",
@@ -133,7 +133,7 @@ export const idempotencyKeySuite: Suite = suite({
       17,
     ),
     holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, inTheEnd), 60, 240, 9),
-    // A client makes up a key that another one has.
+    // Two clients choose the same key for different requests.
     holds(
       "key-reused",
       { ...base, attempts: 2, crashes: 1 },
@@ -190,12 +190,12 @@ export const idempotencyKeySuite: Suite = suite({
     violating("sabotage-keys-not-scoped", base, "ownResult", 5, {}),
     violating("forgotten-too-soon", alone, "once", 8, { forgotten: { ...exact, missing: 1 } }),
     violating("forgotten-too-soon-drifting", alone, "once", 10, { loss: 1, forgotten: { ...drifting, missing: 1 } }),
-    // It was down, and asks again when the key is forgotten.
+    // The client retries after a crash, when its key has already expired.
     violating("client-down-too-long", alone, "once", 9, {
       forgotten: { ...exact, missing: 0 },
       faults: { crashRecovery: { total: 1, of: ["c1"] } },
     }),
-    // The service looks only whether the key is done, and claims it when it has done the work.
+    // Check-then-act: the service checks only completed keys, and claims a key only after doing the work.
     broken("sabotage-look-then-charge", base, "once", 4, "service", {
       receive: {
         KeyedRequest: (usual, state) =>
@@ -206,7 +206,7 @@ export const idempotencyKeySuite: Suite = suite({
       },
     }),
     broken("sabotage-key-forgotten", { ...base, crashes: 1 }, "once", 5, "service", { forgets: ["done"] }),
-    // The service takes whatever comes with a key for the same request.
+    // The service treats any request with a known key as a duplicate, without comparing it.
     broken("sabotage-not-compared", base, "toldIsDone", 4, "service", {
       receive: {
         KeyedRequest: (usual, state, message) => {
@@ -215,7 +215,7 @@ export const idempotencyKeySuite: Suite = suite({
         },
       },
     }, { reused: true }),
-    // The service writes down at which requests it works, and nobody looks at that after a crash.
+    // The service persists its claims on keys, but does not resume their work after a crash.
     broken(
       "sabotage-claim-outlives-crash",
       { ...alone, crashes: 1 },

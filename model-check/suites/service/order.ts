@@ -25,19 +25,19 @@ export const orderConstants = {
 /** The type of {@link orderConstants}. */
 export type OrderConstants = ConstantsOf<typeof orderConstants>
 
-/** What is special about the services: nothing, unless given. */
+/** Variations of the services' behaviour. All are off by default. */
 export interface Peculiarity {
-  /** Nothing undoes the last step, and nothing need. */
+  /** The last step is a pivot: it has no compensation, and needs none. */
   readonly hasPivot?: boolean
   /** The compensation of the first step never succeeds. */
   readonly isStuck?: boolean
   /** There is only one item in the stock. */
   readonly hasOneItem?: boolean
-  /** The second order waits for an item until the first one has none, or has given it back. */
+  /** The second order's stock step is retried until the first order holds no item. */
   readonly isPatient?: boolean
 }
 
-/** The steps of each order, which they have in common. Each adds one to what its service keeps. */
+/** The steps of each order, shared by all orders. Each step increments its service's counter. */
 export const ordersOf = (
   { orders, refused, steps }: OrderConstants,
   { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false }: Peculiarity = {},
@@ -63,7 +63,7 @@ export const shopOf = (constants: OrderConstants, peculiarity: Peculiarity = {})
     services: Object.fromEntries(SERVICES.slice(0, constants.steps).map((name) => [name, 0])),
   })
 
-/** How an order ends if nobody gives it up: only a refusal undoes it. */
+/** The outcome of an order without a deadline: it is compensated only if a step is rejected. */
 export const outcomeOf = ({ refused }: OrderConstants) => (order: string): "done" | "undone" =>
   order === "order1" && refused > 0 ? "undone" : "done"
 
@@ -74,7 +74,7 @@ export const sagaEnded = (before: AnyState, after: AnyState): boolean => after.r
 export const hasCompensated = ({ kept }: AnyState): boolean =>
   Object.values<Journaled<unknown>>(kept).some(({ journal }) => Object.values(journal).some(({ undone }) => undone > 0))
 
-/** An order of which all is done; one whose last step is refused; and the same with two steps. */
+/** Constants for an order that completes, one whose last step is rejected, and a two-step version of the latter. */
 export const accepted = { orders: 1, steps: 3, refused: 0 } as const
 export const refused = { ...accepted, refused: 3 } as const
 export const refusedSoon = { orders: 1, steps: 2, refused: 2 } as const

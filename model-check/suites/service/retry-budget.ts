@@ -93,7 +93,7 @@ export const retryBudgetSuite: Suite = suite({
       28,
     ),
     holds("two-callers", { ...budgeted, callers: 2, services: 2, calls: 1 }, claiming({}, load, ends), 1772, 3734, 25),
-    // Time-outs of the breaker count as failures. What it refuses is not tried again.
+    // The breaker's timeouts count as failures. Calls that it rejects are not retried.
     holds("breaker", { ...budgeted, attempts: 2 }, claiming({ breaker: { failures: 1 } }, load, ends), 3371, 10999, 41),
     holds(
       "breaker-two-callers",
@@ -103,7 +103,7 @@ export const retryBudgetSuite: Suite = suite({
       158637,
       32,
     ),
-    // An answer to an earlier call comes once more.
+    // The response to an earlier call is duplicated.
     holds(
       "answers-repeated",
       { ...base, calls: 2, services: 0 },
@@ -112,7 +112,7 @@ export const retryBudgetSuite: Suite = suite({
       460,
       11,
     ),
-    // 27 calls of one.
+    // One call is amplified to 27.
     holds("three-services", { ...budgeted, reserve: 0 }, claiming({}, load, ends), 366, 459, 110),
     fuzzed(
       "all-features-5",

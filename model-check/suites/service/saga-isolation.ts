@@ -12,11 +12,11 @@ import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"
 
-/** Sagas, and what their services keep at first. */
+/** Sagas, and the initial data of their services. */
 interface Scene extends Timing {
   readonly sagas: Sagas
   readonly services: Kept
-  /** Whether the orchestrators may give up. */
+  /** Whether the orchestrators may abort at a deadline. */
   readonly deadline?: boolean
   readonly network?: Network
   readonly faults?: Faults
@@ -48,7 +48,7 @@ const take: SagaStep<number> = {
   undoes: (left) => left + 1,
 }
 
-/** Somebody has cancelled an order: the item is there again. */
+/** The first step of a cancellation: returns the item to stock. */
 const putBack: SagaStep<number> = {
   name: "putBack",
   service: "stock",
@@ -56,10 +56,10 @@ const putBack: SagaStep<number> = {
   undoes: (left) => left - 1,
 }
 
-/** But the parcel has left, and cannot be called back. */
+/** Recalling the parcel always fails, because it has already shipped. */
 const callBack: SagaStep<number> = { name: "callBack", service: "shipping", does: () => undefined }
 
-/** A card that is refused. */
+/** A charge that is always declined. */
 const charge: SagaStep<number> = { name: "charge", service: "payment", does: () => undefined }
 
 const lockedTake = semanticLock(take)
@@ -79,19 +79,19 @@ const pessimistic: Scene = {
   services: nothing,
 }
 
-/** Two orders take an item each, and the card of the first is refused. */
+/** Two orders take an item each, and the first one's card is declined. */
 const refusedOrder = (first: SagaStep, second: SagaStep, stock: Kept[string]): Scene => ({
   sagas: { order1: [first, charge], order2: [second] },
   services: { stock, payment: 0 },
 })
 
-/** What there is, and what each saga has found there that it may have to restore. */
+/** The stock, and each saga's before-image of it. */
 interface Restorable {
   readonly left: number
   readonly found: { readonly [saga: string]: number }
 }
 
-/** Its compensation writes back what it has found. */
+/** A step whose compensation writes back its before-image. */
 const restored: SagaStep<Restorable> = {
   name: "take",
   service: "stock",
@@ -107,19 +107,19 @@ const simplyTaken: SagaStep<Restorable> = {
   does: ({ found, left }) => ({ left: left - 1, found }),
 }
 
-/** Two orders read how many items there are, and write later how many are left. */
+/** Two orders read the stock in one step, and write the new count in a later one. */
 const reread = rereadValue(take)
 const readFirst = (change: SagaStep): Scene => ({
   sagas: { order1: [reread.read, change], order2: [reread.read, change] },
   services: { stock: { value: 2, read: {} } },
 })
-/** It trusts what it has read. */
+/** A step that writes from its earlier read without revalidating it. */
 const stale: typeof reread.change = {
   ...reread.change,
   does: ({ read, value }, saga) => reread.change.does({ read, value: read[saga] ?? value }, saga),
 }
 
-/** Two orders mark two things, each in another order. */
+/** Two sagas take two semantic locks in opposite orders. */
 const lockedCharge = semanticLock({ ...putBack, name: "charge", service: "payment" })
 const crossed: Scene = {
   sagas: {
@@ -156,17 +156,17 @@ export const sagaIsolationSuite: Suite = suite({
       { walks: 60, depth: 200 },
       "compensation + loss + duplication + crashRecovery",
     ),
-    // A cancelled order puts the item back, and takes it away again when somebody else has it.
+    // A cancellation returns the item, another order takes it, and the cancellation is then compensated.
     violating("dirty-read", {}, "isolated", 10, dirtyRead),
     holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends), 1403, 9311, 18),
     holds("pessimistic-view", {}, claiming(pessimistic, isolation, ends), 36, 133, 9),
-    // An order is undone, and with it that of somebody else.
+    // One order's compensation overwrites another order's update.
     violating("old-value-restored", {}, "isolated", 10, refusedOrder(restored, simplyTaken, { left: 2, found: {} })),
     holds("commutative-updates", {}, claiming(refusedOrder(take, take, 2), isolation, ends), 228, 1301, 15),
-    // Two orders write what they have computed from the same number.
+    // Lost update: two orders compute their writes from the same value.
     violating("stale-value", {}, "isolated", 10, readFirst(stale)),
     holds("reread-value", {}, claiming(readFirst(reread.change), isolation, ends), 772, 5125, 18),
-    // Each waits for what the other has marked.
+    // Each saga waits for the other's semantic lock.
     violating("deadlock", {}, "ends", 6, crossed),
     holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends), 59337, 576815, 27),
   ],

@@ -26,12 +26,12 @@ import {
 } from "./order.ts"
 import { sagaPage } from "./saga/page.ts"
 
-/** What goes wrong: messages are repeated and late, unless given. */
+/** The network and faults of a configuration. By default, messages are duplicated and delayed. */
 interface Circumstances extends Timing, Peculiarity {
   readonly network?: AnyNetwork
   readonly faults?: Faults
   readonly clock?: Clock
-  /** Whether the orchestrator may give up. */
+  /** Whether the orchestrator may abort at a deadline. */
   readonly deadline?: boolean
 }
 
@@ -64,7 +64,7 @@ const { broken, claiming, violating } = claims(shop, [safety, ends], {})
 /** Any message may be lost, at any time. */
 const lossy: Circumstances = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
 
-/** Processes crash again and again, one at a time, and always come back. */
+/** Processes crash and recover without bound, one at a time. */
 const crashes: Circumstances = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
 
 /** The suite `service/saga`. */
@@ -121,23 +121,23 @@ export const sagaSuite: Suite = suite({
       { walks: 300, depth: 150 },
       "compensation + deadline + loss + duplication + crashRecovery",
     ),
-    // Nobody can undo the first step.
+    // The compensation of the first step never succeeds.
     violating("cannot-be-undone", refusedSoon, "ends", 5, { isStuck: true }),
     // The orchestrator has its log in memory only.
     broken("sabotage-log-forgotten", accepted, "ends", 4, "order", { forgets: ["phase", "at"] }, {
       faults: { crashRecovery: 1 },
     }),
-    // The orchestrator asks for a step once, and not again.
+    // The orchestrator never retries a step.
     broken("sabotage-asks-once", accepted, "ends", 4, "order", { timers: { retry: () => ignore } }, lossy),
-    // The orchestrator takes a saga for undone when the last of its steps is.
+    // The orchestrator reports a saga as compensated after only its latest step is.
     broken("sabotage-never-undone", refused, "whole", 9, "order", {
       receive: { StepUndone: (usual, state, message) => usual({ ...state, at: 0 }, { ...message, step: "charge" }) },
     }),
-    // A service gives the money back whenever it is told to.
+    // The payment service refunds again on every duplicate compensation request.
     broken("sabotage-undone-twice", refusedSoon, "once", 7, "payment", {
       receive: { UndoStep: (usual, log) => usual({ ...log, steps: { "order1: charge": "done" } }) },
     }),
-    // The stock forgets that it has refused the second order, and the item comes back.
+    // The stock service forgets that it rejected the second order, and accepts a duplicate once the item is returned.
     broken("sabotage-refusal-forgotten", { ...refused, orders: 2 }, "whole", 16, "stock", {
       receive: {
         DoStep: (usual, log) => {
@@ -146,7 +146,7 @@ export const sagaSuite: Suite = suite({
         },
       },
     }, { hasOneItem: true }),
-    // A service remembers what it has done, and not what it was told to undo before.
+    // A service does not remember a compensation that arrived before its step.
     broken("sabotage-hanging", accepted, "whole", 5, "payment", {
       receive: { DoStep: (usual, log) => usual({ ...log, steps: {} }) },
     }, { deadline: true }),

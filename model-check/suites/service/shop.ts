@@ -51,7 +51,10 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Where any message may come again and again, customers ask until they are answered. */
+/**
+ * The retries and faults of a configuration. With `patience`, customers retry and messages are duplicated without
+ * bound.
+ */
 interface Circumstances extends Timing {
   readonly patience?: "endless"
   /** Whether the balancer recovers abandoned orders. It repeats work as a customer's retry does, so most configurations omit it. */
@@ -60,7 +63,7 @@ interface Circumstances extends Timing {
   readonly isHarsh?: boolean
 }
 
-/** A replicated store, which the specification may stand for. */
+/** The atomic specification, substituted for a replicated store that is checked to implement it. */
 const specified = standsFor(atomicService, shown(primaryBackupSuite, "stops-repeated", "linearizable", "answers"))
 
 const store = (servers: number): ReplicatedStore => (service) => {
@@ -77,7 +80,7 @@ const stockOf = ({ books }: Constants) => ({ book: books })
 const moneyOf = (constants: Constants): { readonly [card: string]: number } =>
   Object.fromEntries(ordersOf(constants).map(({ card }) => [card, constants.money]))
 
-/** It does not matter how often a customer has asked. */
+/** Resets a customer's attempt counter after each step, which keeps the state space finite. */
 const uncounted = afterEachStep((state) => next({ ...state, attempts: 1 }))
 
 const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = false }: Circumstances) => {
@@ -207,7 +210,7 @@ export const shopSuite: Suite = suite({
       holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe), 60662, 241338, 43),
       "storeFailover + crashStop",
     ),
-    // A transaction, and an item that is not there, may be called whatever they like.
+    // Transactions and unknown items may have any name, including those of `Object.prototype` members.
     holds<Constants>(
       "any-requests",
       base,
@@ -243,7 +246,7 @@ export const shopSuite: Suite = suite({
     violating("sabotage-no-recovery", abandoned, "neverBlocked", 6, {}),
     violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
     violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),
-    // Where there is money, nobody notices.
+    // One-phase commit is harmless as long as the card has funds.
     holds("one-phase-paid", { ...base, commitment: "onePhase" }, claiming({}, safe, costs), 251, 467, 28),
     violating("one-phase", { ...base, attempts: 1, money: 0, commitment: "onePhase" }, "agree", 9, {}),
     violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, patient),

@@ -23,7 +23,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** What may go wrong with messages: anything, unless it is given. */
+/** The network faults of a configuration. Loss and duplication are unbounded by default. */
 interface Circumstances extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
@@ -32,7 +32,7 @@ interface Circumstances extends Timing {
 
 const ordersOf = ({ orders }: Constants) => names("o", orders)
 
-/** The relay sends an event again and again, so a message that was sent may come at any time. */
+/** The relay retransmits indefinitely, so by default any sent message can be redelivered at any time. */
 const ordering = (constants: Constants, { clock, duplication = "unbounded", loss = "unbounded" }: Circumstances) =>
   transactionalOutbox({
     orders: ordersOf(constants),
@@ -116,7 +116,7 @@ export const transactionalOutboxSuite: Suite = suite({
     broken("sabotage-not-idempotent", base, "once", 5, "consumer", {
       receive: { KeyedRequest: (usual, state) => usual({ ...state, done: [] }) },
     }),
-    // The consumer writes the number of the event after its effect.
+    // The consumer does not persist the event's id atomically with its effect.
     broken("sabotage-mark-apart", { ...base, crashes: 1 }, "once", 6, "consumer", { forgets: ["done"] }),
   ],
   unreachable: {

@@ -6,10 +6,10 @@
 import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 import { leftAt, sagaPage, saysWhatIsDone, saysWhatIsUndone } from "../saga/page.ts"
 
-/** Whether a client is told the end of a saga in this step. */
+/** Whether a client is notified of a saga's outcome in this step. */
 const isTold = ({ after, before }: Happening): boolean => after.replies.length > before.replies.length
 
-/** What a service does when it hears of another's step. */
+/** Narrates a service's reaction to an event, and any notification of the customer. */
 const reacts = (says: (happening: Happening) => string) => (happening: Happening): string =>
   `${says(happening)}${isTold(happening) ? " The customer is notified." : ""}`
 

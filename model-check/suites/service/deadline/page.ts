@@ -9,7 +9,7 @@ const CALLER = "c1"
 
 const isWorking = (s: any, process: string): boolean => Object.keys(s.underWay[process] ?? {}).length > 0
 
-/** How much time a process has, as it believes: on its own clock, which goes as fast as the global one. */
+/** The ticks until a process's timer fires. Local clocks run at the global rate. */
 const left = (s: any, process: string): string => {
   const timer = s.timers.find((timer: any) => timer.process === process)
   return timer === undefined ? "–" : `${timer.at - s.clock}`

@@ -13,10 +13,10 @@ const ANSWERS: { readonly [tag: string]: string } = {
   KeyReused: "key reused",
 }
 
-/** How often the service has done something, for a client that asks for it. */
+/** The number of requests that the service has executed. */
 const times = (s: any): number => s.object.service.length
 
-/** What the service does with a request. */
+/** Narrates the service's key lookup for a request. */
 const saysWhatItFinds = ({ after, before, from }: Happening): string => {
   const [working, known] = [after.state.service.working, before.state.service]
   if (working.length > known.working.length) {

@@ -8,7 +8,7 @@ import { sagaPage } from "../saga/page.ts"
 
 const SERVICES = ["stock", "payment", "shipping"]
 
-/** What a service has, apart from marks and notes. */
+/** A service's count, without semantic locks and recorded reads. */
 const valueAt = (s: any, service: string): number => {
   const { value } = s.kept[service]
   return value.left ?? value.value ?? value
@@ -22,7 +22,7 @@ const DID: { readonly [service: string]: readonly [more: string, less: string] }
   shipping: ["one more parcel", "one parcel fewer"],
 }
 
-/** What a service does with a request. */
+/** Narrates how a service handles a step or compensation. */
 const does = (happening: Happening): string => {
   const { after, message, process } = happening
   const difference = changes(happening)

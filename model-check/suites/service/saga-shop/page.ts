@@ -27,7 +27,7 @@ const PHASES: { readonly [phase: string]: string } = {
 
 const phaseOf = (s: any): string => s.state.orders["saga.phase"]
 
-/** The orchestrator hears of a step, or of the order. */
+/** Narrates the orchestrator's reaction to the order's event or a step's result. */
 const goesOn = ({ after, before }: Happening): string => {
   const [was, is] = [before, after].map((s) => s.state.orders)
   if (is["saga.phase"] === was["saga.phase"] && is["saga.at"] === was["saga.at"]) {

@@ -9,7 +9,7 @@ const isOrder = (process: string): boolean => process.startsWith("order")
 
 const called = (process: string): string => isOrder(process) ? process : `The ${process} service`
 
-/** What is left at a service of all orders. */
+/** The number of steps in effect at a service, over all orders. */
 export const leftAt = (s: any, service: string): number => s.kept[service].value
 
 const PHASES: { readonly [phase: string]: string } = {
@@ -20,7 +20,7 @@ const PHASES: { readonly [phase: string]: string } = {
   undone: "compensated",
 }
 
-/** What each service does, how it undoes that, and what it says if there is nothing to undo. */
+/** Each service's phrases for its step, its compensation, and a compensation with nothing to undo. */
 const STEPS: { readonly [service: string]: readonly [does: string, undoes: string, nothing: string] } = {
   payment: ["charges the card", "refunds the payment", "There is no payment to refund."],
   stock: ["takes an item", "puts the item back", "There is no item to put back."],
@@ -29,7 +29,7 @@ const STEPS: { readonly [service: string]: readonly [does: string, undoes: strin
 
 const changes = ({ after, before, process }: Happening): boolean => leftAt(after, process) !== leftAt(before, process)
 
-/** A service is to do its step of an order. */
+/** Narrates a request to execute a step. */
 export const saysWhatIsDone = (happening: Happening): string => {
   const { after, before, message, process } = happening
   if (changes(happening)) {
@@ -39,13 +39,13 @@ export const saysWhatIsDone = (happening: Happening): string => {
   return isKnown ? `The ${process} service has already handled this step.` : `The ${process} service rejects the step.`
 }
 
-/** A service is to undo its step of an order. */
+/** Narrates a request to compensate a step. */
 export const saysWhatIsUndone = (happening: Happening): string => {
   const { process } = happening
   return changes(happening) ? `The ${process} service ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
 }
 
-/** What an orchestrator does when it is answered. */
+/** Narrates an orchestrator's reaction to a response. */
 const goesOn = ({ after, before, process }: Happening): string => {
   const [{ at: earlier }, { at, phase }] = [before.state[process], after.state[process]]
   if (after.status[process] === "down") return `${process} receives the response and crashes.`

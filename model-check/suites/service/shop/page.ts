@@ -19,7 +19,7 @@ const called = (process: string): string => {
     : `${server} of the ${store}`
 }
 
-/** What a server of a store has. */
+/** The reservations on a store server. */
 const kept = (s: any, process: string): Reservations | undefined => s.state[process].sessions?.object
 
 const leftAt = (s: any, process: string): string =>
@@ -30,13 +30,13 @@ const told = (s: any, process: string): string | undefined => {
   return answer?._tag === "Completed" ? String(answer.result) : undefined
 }
 
-/** What the stores do when they reserve something, and when they take it. */
+/** Each store's phrases for preparing and committing. */
 const RESERVES: { readonly [store: string]: readonly [reserves: string, takes: string] } = {
   inventory: ["reserves a book", "commits the sale"],
   payment: ["reserves the money", "commits the charge"],
 }
 
-/** A store is asked by a service. */
+/** Narrates how a store handles a request from an order service. */
 const asked = ({ after, before, message, process }: Happening): string => {
   const { operation } = message
   const store = called(process)
@@ -54,7 +54,7 @@ const asked = ({ after, before, message, process }: Happening): string => {
   }
 }
 
-/** A service hears from a store, or is given an order. */
+/** Narrates an order service's reaction to a new order or a store's response. */
 const goesOn = ({ after, before, process }: Happening): string => {
   const [was, is] = [before.state[process]["orders.working"], after.state[process]["orders.working"]]
   if (was === is) return `${process} has already handled this.`

@@ -7,7 +7,7 @@ import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
 
 const SERVICE = "service"
 
-/** How often the consumer has done something for an order. */
+/** The number of times that the consumer has processed an order. */
 const times = (s: any, order: string): number => s.object.consumer.filter((done: unknown) => done === order).length
 
 /** The summary and failure scenarios of the transactional outbox. */
