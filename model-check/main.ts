@@ -17,7 +17,7 @@ const packageJson = (folder: URL): string => {
 }
 
 const { engines } = JSON.parse(packageJson(new URL("./", import.meta.url))) as {
-  /** Ranges, one of which is to hold: `>=22.19.0 <23 || >=24.0.0`. */
+  /** The supported version ranges, such as `>=22.19.0 <23 || >=24.0.0`. */
   readonly engines: { readonly node: string }
 }
 const actual = process.versions.node

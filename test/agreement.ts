@@ -1,5 +1,5 @@
 /**
- * The engine, in every mode, and the naive twin say the same of a model.
+ * Differential testing: in every search mode, the engine must agree with the naive twin.
  *
  * @module
  */
@@ -12,19 +12,19 @@ import { walks } from "../model-check/engine/walk/walk.ts"
 import type { Model, ModelError } from "../src/index.ts"
 import { naivelyDecided, naivelyEnded, naiveReplay, naiveTwin, type TwinReport } from "./naive-twin.ts"
 
-/** What is chosen for the searches of one model. */
+/** The random search options for one model. */
 export interface Choices {
   readonly seed: number
   readonly maxDepth: number
   readonly maxStates: number
   readonly memory: number
   readonly slice: number
-  /** In which of the orders the search is stopped for each of its reasons. */
+  /** Rotates which search mode is paired with each kind of limit. */
   readonly order: number
   readonly walks: ReadonlyArray<ReadonlyArray<number>>
 }
 
-/** Anything that may be chosen. */
+/** An arbitrary for {@link Choices}. */
 export const choices: fc.Arbitrary<Choices> = fc.record({
   seed: fc.nat(),
   maxDepth: fc.integer({ min: 1, max: 8 }),
@@ -32,21 +32,21 @@ export const choices: fc.Arbitrary<Choices> = fc.record({
   memory: fc.oneof(fc.nat(200_000), fc.nat(2_000_000)),
   slice: fc.constantFrom(0, 60_000),
   order: fc.nat(3),
-  // Short ones too: what is remembered of a state is wrong most easily where the next walk begins in one of the same number.
+  // Include short walks: stale cached data shows most easily when the next walk starts in a state with the same number.
   walks: fc.array(
     fc.oneof(...[3, 30].map((maxLength) => fc.array(fc.nat(), { minLength: 1, maxLength, size: "max" }))),
     { minLength: 3, maxLength: 10 },
   ),
 })
 
-/** Explores in slices of so many milliseconds: where these are 0, it is interrupted before each call of a function. */
+/** Explores in time slices of `slice` milliseconds. With 0, the search yields before each call of a model function. */
 const explored = (slice: number) => (model: Model<any>, options: SearchOptions): Report => {
   const search = new ExplicitSearch(model, options)
   while (!search.run(slice));
   return search.report()
 }
 
-/** What a report says; the lengths are shortest, and so the twin's, if the search was breadth-first. */
+/** The comparable fields of a report. Depth and trace lengths match the twin's only for breadth-first search. */
 const summary = (report: Report, lengths: boolean) => ({
   verdict: report.verdict,
   distinct: report.distinct,
@@ -73,14 +73,17 @@ const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: bool
   ),
 })
 
-/** Every behaviour that is told can be followed, and shows what it is told for. */
+/** Asserts that every reported trace replays, and decides its property. */
 const replays = (model: Model<any>, results: ReadonlyArray<PropertyResult>): void => {
   for (const { name, parameters, trace } of results) {
     if (trace !== undefined) expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
   }
 }
 
-/** What is said by a search that may have been stopped is true of the whole, and `holds` is said of no part. */
+/**
+ * Asserts that a possibly partial report is sound: its verdicts match the twin's, and `holds` implies a complete
+ * search.
+ */
 const isTrueOf = (report: Report, twin: TwinReport): void => {
   const said = Object.fromEntries(report.properties.map(({ name, verdict }) => [name, { verdict }]))
   const known = Object.fromEntries(
@@ -95,13 +98,13 @@ const isTrueOf = (report: Report, twin: TwinReport): void => {
   if (report.stopped === undefined) expect(report.verdict).toBe(twin.verdict)
 }
 
-/** All ways to search. */
+/** The search modes to compare. */
 const EVERY_ORDER: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, {
   search: "dfs",
   exact: true,
 }]
 
-/** What is said of a model that is refused: the kind of the error, and the variable. */
+/** The tag and variable of the model error that `run` throws, if any. */
 const refusal = (run: () => unknown): string | undefined => {
   try {
     run()
@@ -113,10 +116,10 @@ const refusal = (run: () => unknown): string | undefined => {
 }
 
 /**
- * Expects that they do.
+ * Asserts that the engine and the twin agree on a model.
  *
- * @param most - a model of so many states or more is passed over: the twin is slow.
- * @returns the number of states, or undefined if the model was passed over; a model that both refuse has 0.
+ * @param stateLimit - models with at least this many states are skipped, since the twin is slow.
+ * @returns the number of states, 0 if both reject the model, or undefined if it was skipped.
  */
 export const agree = (model: Model<any>, choices: Choices, most: number): number | undefined => {
   const explore = explored(choices.slice)
@@ -124,7 +127,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
   const twin = naiveTwin(model, { maxStates: most, onRefused: ({ message }) => refused.add(message) })
   if (twin.distinct >= most) return undefined
   if (refused.size > 0) {
-    // Whichever is met first.
+    // The engine may encounter any of the errors first.
     for (const mode of EVERY_ORDER) {
       expect(refused).toContain(refusal(() => explore(model, { ...mode, keepGoing: true })))
     }
@@ -154,7 +157,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
   isTrueOf(explore(model, { ...within, seed, keepGoing: true, memory }), twin)
   const part = explore(model, { ...few, seed, keepGoing: true, maxStates })
   isTrueOf(part, twin)
-  // All initial states are looked at.
+  // All initial states are visited, regardless of the limit.
   expect(part.distinct).toBeGreaterThanOrEqual(Math.min(maxStates, twin.distinct))
   expect(part.distinct).toBeLessThanOrEqual(Math.max(maxStates, model.initial.length))
 
@@ -163,7 +166,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
   expect(summary(shallow, isShortest)).toEqual(twinSummary(naiveTwin(model, { maxDepth }), isShortest))
   replays(model, shallow.properties)
 
-  // Where nothing is claimed, a walk goes on to its end.
+  // Without properties, no violation ends a walk early.
   for (const walked of [model, { ...model, properties: {} }]) {
     const walk = walks(walked)
     for (const numbers of choices.walks) {
@@ -174,7 +177,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
         replays(walked, [{ ...violation, name: violation.property, verdict: "violated", trace }])
       }
       const met = naivelyDecided(walked, trace)
-      // Of the state in which something is violated no more is said.
+      // A walk need not evaluate the remaining properties in a violating state.
       expect([...met]).toEqual(expect.arrayContaining([...reached]))
       if (violation !== undefined) continue
       expect(reached).toEqual(met)

@@ -1,5 +1,5 @@
 /**
- * A page in a real browser, with somebody who types: Chromium, driven by its DevTools protocol.
+ * Drives a page in Chromium, including keyboard input, through the DevTools protocol.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { executable, FLAGS } from "./chromium.ts"
 
-/** What the browser says to a command. */
+/** The browser's response to a command. */
 interface Said {
   readonly id?: number
   readonly result?: { readonly [name: string]: any }
@@ -21,26 +21,26 @@ interface Said {
 /** A page that is open. */
 export interface Page {
   readonly open: (address: string) => Promise<void>
-  /** What an expression of the page comes to, as plain data. */
+  /** Evaluates an expression in the page, and returns its value as plain data. */
   readonly value: (expression: string) => Promise<any>
   /** Waits until an expression of the page is true. */
   readonly until: (expression: string) => Promise<void>
   /** Presses a key, by its name: `Enter`, `a`, `ArrowDown`. */
   readonly press: (key: string) => Promise<void>
   readonly resize: (width: number, height: number) => Promise<void>
-  /** Shows the page on a screen, light or dark, or as it is printed. */
+  /** Emulates a light screen, a dark screen or print media. */
   readonly showAs: (how: "light" | "dark" | "print") => Promise<void>
   /** A PNG screenshot of the whole page, or only of the viewport. */
   readonly picture: (isWhole?: boolean) => Promise<Buffer>
 }
 
-/** What there is to type that the protocol knows by a number only. */
+/** The virtual key codes of keys that the protocol does not recognise by name. */
 const CODES: { readonly [key: string]: number } = { Enter: 13, Backspace: 8, Tab: 9, Home: 36 }
 
 /**
- * Opens a browser, and closes it again when `use` is done.
+ * Runs a browser for the duration of `use`.
  *
- * @returns nothing where there is no Chromium on the PATH, and says so.
+ * @returns `undefined`, after a warning, if Chromium is not on the PATH.
  */
 export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A | undefined> => {
   if (executable === undefined) {

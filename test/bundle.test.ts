@@ -12,7 +12,7 @@ import { doors } from "./doors.ts"
 
 const root = new URL("..", import.meta.url).pathname
 
-/** Bundles a module for browsers, as its user's bundler does: a module of Node is an error. */
+/** Bundles a module for browsers, as a user's bundler would. Importing a Node module is an error. */
 const bundle = async (contents: string): Promise<string> => {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: root },
@@ -28,7 +28,7 @@ const bundle = async (contents: string): Promise<string> => {
   return outputFiles[0]?.text ?? ""
 }
 
-/** What browsers and their workers have beside the language. There is no `process` and no `require`. */
+/** The globals available in browsers and web workers, which exclude `process` and `require`. */
 const WEB = {
   AbortController,
   clearTimeout,
@@ -41,7 +41,7 @@ const WEB = {
   URL,
 }
 
-/** Where these tests run, there may be a browser. */
+/** The installed browser, if any. */
 const browser = ["chromium", "chromium-browser", "google-chrome"]
   .find((name) => spawnSync(name, ["--version"]).status === 0)
 
@@ -90,7 +90,7 @@ describe("bundled for a browser", () => {
     expect(found.map(({ length }) => length)).toEqual(wanted.map(({ configurations }) => configurations.length))
   })
 
-  // What a worker has is asked of Node above: this asks a real one, where there is a browser.
+  // The test above emulates a worker's globals in Node; this one uses a real worker.
   it.runIf(browser !== undefined)("the library checks a suite in a worker of Chromium", async () => {
     const script = await bundle(`
       import { Effect } from "effect"
@@ -103,8 +103,8 @@ describe("bundled for a browser", () => {
     expect(await inWorker(browser ?? "", script)).toBe("8 as expected")
   })
 
-  it("every door opens", async () => {
-    // A matcher of vitest runs where vitest does, and a process where it has a network and a disk.
+  it("every browser-compatible entry point loads", async () => {
+    // These entry points need Vitest, or Node's network and file system.
     const ofNode = new Set([
       "touchstone/vitest",
       "touchstone/runtime",
@@ -124,7 +124,7 @@ describe("bundled for a browser", () => {
     expect(Math.min(...names)).toBeGreaterThan(0)
   })
 
-  it("a single function brings little with it", async () => {
+  it("a single imported function tree-shakes to a small bundle", async () => {
     const script = await bundle(`export { majority } from "touchstone/consensus"`)
     expect(script.length).toBeLessThan(30_000)
   })

@@ -1,5 +1,5 @@
 /**
- * Pages in a real browser: Chromium, as Debian has it.
+ * Runs scripts in headless Chromium, as packaged by Debian.
  *
  * @module
  */
@@ -20,7 +20,7 @@ export const executable = (process.env["PATH"] ?? "").split(delimiter).map((fold
   },
 )
 
-/** It speaks to nobody. */
+/** Flags for headless operation without background network traffic. */
 export const FLAGS = [
   "--headless",
   "--disable-gpu",
@@ -29,16 +29,16 @@ export const FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
-  // It refuses to run as root with a sandbox.
+  // Chromium's sandbox does not work as root.
   ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
 ]
 
 /**
- * What a page comes to.
+ * Runs a script in a page and returns its result.
  *
  * @param script - the body of an async function in the page, which returns plain data.
  * @param libraries - scripts that are loaded before it.
- * @returns nothing where there is no Chromium on the PATH, and says so.
+ * @returns `undefined`, after a warning, if Chromium is not on the PATH.
  */
 export const inChromium = async (script: string, libraries: ReadonlyArray<string> = []): Promise<unknown> => {
   if (executable === undefined) {
@@ -56,7 +56,7 @@ ${libraries.map((path) => `<script src="file://${path}"></script>`).join("")}
   (result) => ({ result }), (error) => ({ error: String(error) })
 ).then((said) => document.querySelector("pre").textContent = encodeURIComponent(JSON.stringify(said)))</script>`,
     )
-    // Its clock runs ahead while the page has nothing to do, so this is not a time that anybody waits.
+    // The budget is virtual time, which skips ahead while the page is idle.
     const wanted = ["--virtual-time-budget=600000", "--dump-dom", `--user-data-dir=${join(folder, "profile")}`]
     const { stdout } = await promisify(execFile)(executable, [...FLAGS, ...wanted, `file://${page}`], {
       maxBuffer: 2 ** 28,

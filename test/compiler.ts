@@ -1,14 +1,14 @@
 /**
- * TypeScript 7, which readers have, asked about modules that are in no file.
+ * Type-checks in-memory modules with TypeScript 7, the version that users have.
  *
- * Most of the compiler's time goes into the sources and the declarations of packages, which are the same for all modules: whoever asks about
- * many of them at once waits hardly longer than for one.
+ * Most of the time goes into our sources and package declarations, which all modules share. A batch therefore takes
+ * hardly longer than one module.
  *
  * @module
  */
 import { API, type Diagnostic } from "@typescript/native/unstable/sync"
 
-/** Something that is wrong with a module. */
+/** A compiler diagnostic. */
 export interface Problem {
   readonly start: number
   readonly end: number
@@ -19,13 +19,13 @@ const flat = ({ messageChain = [], text }: Diagnostic): string =>
   [text, ...messageChain.flatMap((link) => flat(link).split("\n").map((line) => `  ${line}`))].join("\n")
 
 /**
- * What the compiler finds wrong with modules.
+ * Returns the diagnostics of in-memory modules.
  *
- * @param folder - where they seem to be, and so what they can import: its own files, and the packages that are installed there.
- * @param modules - their texts, by their paths in the folder. One that is a file there too is taken in its place.
- * @param compilerOptions - as a `tsconfig.json` has them.
- * @param asked - those that are compiled, if not all: the others are there to be imported.
- * @returns for each of these its problems.
+ * @param folder - their virtual location, which determines the files and packages that they can import.
+ * @param modules - their sources, by relative path. A module shadows a real file with the same path.
+ * @param compilerOptions - as in a `tsconfig.json`.
+ * @param roots - the modules to check, by default all. The others can still be imported.
+ * @returns the diagnostics of each root.
  */
 export const problemsOf = (
   folder: string,
@@ -39,7 +39,7 @@ export const problemsOf = (
   const folders = new Set(Array.from(texts.keys(), (path) => path.slice(0, path.lastIndexOf("/"))))
   const compiler = new API({
     cwd: folder,
-    // `undefined` leaves the answer to the disk.
+    // `undefined` falls back to the real file system.
     fs: {
       readFile: (path) => texts.get(path),
       fileExists: (path) => texts.has(path) || undefined,

@@ -11,7 +11,7 @@ const { options } = ts.parseJsonConfigFileContent({ ...config, files: [], includ
 const program = ts.createProgram(Array.from(doors.values(), (file) => join(root, file)), options)
 const checker = program.getTypeChecker()
 
-/** Per door, what it exports, by name. Types are among it. */
+/** The exports of each entry point by name, including types. */
 const exported: ReadonlyMap<string, ReadonlyMap<string, ts.Symbol>> = new Map(
   Array.from(doors, ([door, file]) => {
     const module = checker.getSymbolAtLocation(program.getSourceFile(join(root, file)) as ts.SourceFile)
@@ -22,8 +22,8 @@ const exported: ReadonlyMap<string, ReadonlyMap<string, ts.Symbol>> = new Map(
   }),
 )
 
-describe("the doors of the package", () => {
-  it("export no name twice: what is imported by a name is one thing, wherever it comes from", () => {
+describe("the entry points of the package", () => {
+  it("export each name only once", () => {
     const names = [...exported].flatMap(([door, symbols]) =>
       Array.from(symbols.keys(), (name) => [name, door] as const)
     )
@@ -31,7 +31,7 @@ describe("the doors of the package", () => {
     expect(several.map(([name, of]) => `${name} of ${of.map(([, door]) => door).join(" and ")}`)).toEqual([])
   })
 
-  it("export no name that every program knows as something else", () => {
+  it("export no name that shadows a common global or Effect module", () => {
     const known = ["process", "console", "Event", "Context", "Command", "Effect", "Schema", "Result", "Option", "Layer"]
     const hidden = [...exported].flatMap(([door, symbols]) =>
       known.filter((name) => symbols.has(name)).map((name) => `${name} of ${door}`)
@@ -39,9 +39,9 @@ describe("the doors of the package", () => {
     expect(hidden).toEqual([])
   })
 
-  // What must hold is shown at work by the suites.
+  // Specifications need no examples, since the suites demonstrate them.
   const shown = [...exported].filter(([door]) => !door.includes("/spec/"))
-  it.each(shown)("%s: an example stands with every function", (_, symbols) => {
+  it.each(shown)("%s: every function has an example", (_, symbols) => {
     const functions = [...symbols].filter(([, symbol]) =>
       symbol.valueDeclaration !== undefined && checker.getTypeOfSymbol(symbol).getCallSignatures().length > 0
     )
@@ -50,7 +50,7 @@ describe("the doors of the package", () => {
     expect(without.map(([name]) => name)).toEqual([])
   })
 
-  it("are those of the site", () => {
+  it("match the entry points of the API reference", () => {
     const { entryPoints } = JSON.parse(readFileSync(join(root, "typedoc.json"), "utf8")) as { entryPoints: unknown }
     expect(entryPoints).toEqual([...doors.values()])
   })
@@ -62,7 +62,7 @@ describe("the doors of the package", () => {
     expect(without.map(([name]) => name)).toEqual([])
   })
 
-  it("export these names", async () => {
+  it("export the names in the snapshot", async () => {
     const listed = Array.from(
       exported,
       ([door, symbols]) => `${door}\n${[...symbols.keys()].toSorted().map((name) => `  ${name}\n`).join("")}`,

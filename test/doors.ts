@@ -1,5 +1,5 @@
 /**
- * The doors of the package: the names by which it is imported, and the sources behind them.
+ * The entry points of the package: their import specifiers and source files.
  *
  * @module
  */
@@ -10,10 +10,10 @@ const { exports, name } = JSON.parse(readFileSync(new URL("../package.json", imp
   readonly exports: { readonly [path: string]: { readonly default: string } | string }
 }
 
-/** Per door, its source: `touchstone/commit`, `src/commit/index.ts`. */
+/** Maps each entry point to its source, such as `touchstone/commit` to `src/commit/index.ts`. */
 export const doors: ReadonlyMap<string, string> = new Map(
   Object.entries(exports).flatMap(([path, target]) =>
-    // The package.json is a file, and no door.
+    // The export of package.json is not an entry point.
     typeof target === "string"
       ? []
       : [[path.replace(".", name), target.default.replace("./dist/", "").replace(/\.js$/, ".ts")]]

@@ -8,7 +8,7 @@ import { Memory } from "../model-check/engine/memory.ts"
 import type { Model } from "../src/index.ts"
 
 /**
- * Lists all reachable states and steps at once.
+ * Lists all reachable states and steps, synchronously.
  *
  * @throws TooLarge, or a ModelError.
  */

@@ -1,13 +1,13 @@
 /**
- * Files of tests share a process, in an order that differs from run to run. So a file fails that leaves a global name behind: a `window`, for example, makes libraries
- * believe that they are in a browser. vitest loads this before each file.
+ * Fails a test file that leaks a global. Test files share a process and run in varying order, so a leaked `window`, for
+ * example, would make libraries assume a browser. Vitest loads this before each file.
  *
  * @module
  */
 import { afterAll } from "vitest"
 import { lower } from "./thresholds.ts"
 
-/** A name that begins with a sign, such as `$`, is read only by whoever has defined it. */
+/** Names that start with a symbol such as `$` are ignored, since only the code that defines them reads them. */
 const names = (): Array<string> => Object.getOwnPropertyNames(globalThis).filter((name) => /^[a-z]/i.test(name))
 
 const before = new Set(names())

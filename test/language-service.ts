@@ -1,7 +1,7 @@
 /**
- * TypeScript as an editor sees it: what the compiler says of a piece of code, what hovering shows, what is completed.
+ * Tests the editor experience of code snippets: diagnostics, hovers and completions.
  *
- * A place in the code is marked by `«` and `»`, which are taken out before the compiler sees it.
+ * `«` and `»` mark a position in a snippet, and are removed before compilation.
  *
  * @module
  */
@@ -21,13 +21,15 @@ const compilerOptions = {
 }
 const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, root)
 
-/** The pieces of code, by the paths at which they seem to be; nothing is written there. */
+/** The snippets, by virtual path. Nothing is written to disk. */
 const files = new Map<string, string>()
 
-/** Those in which something is shown or completed, by the older compiler, whose service can be asked from within a program. */
+/**
+ * The snippets used for hovers and completions. They use the older compiler, which has an in-process language service.
+ */
 const shown = new Set<string>()
 
-/** What is wrong with those that have been compiled. */
+/** The diagnostics of the snippets compiled so far. */
 const problems = new Map<string, ReadonlyArray<Problem>>()
 const problemsIn = (path: string): ReadonlyArray<Problem> => {
   if (!problems.has(path)) {
@@ -60,7 +62,7 @@ const service = ts.createLanguageService({
   getDirectories: (path) => ts.sys.getDirectories(path),
 })
 
-/** Puts a piece of code where it seems to be a module of `test`. */
+/** Registers a snippet as a virtual module in `test`. */
 const placed = (code: string): { readonly path: string; readonly text: string } => {
   const path = `${root}test/code-${files.size}.ts`
   const text = code.replaceAll(/[«»]/g, "")
@@ -69,9 +71,9 @@ const placed = (code: string): { readonly path: string; readonly text: string } 
 }
 
 /**
- * Opens a piece of code, to be told what is wrong with it. All that is opened before the first question is compiled together.
+ * Registers a snippet for diagnostics. All snippets registered before the first query are compiled in one batch.
  *
- * @returns a function that gives the code with the wrong places marked, and the messages.
+ * @returns a function that returns the code with its errors marked, and the messages.
  */
 export const open = (code: string) => {
   const { path, text } = placed(code)
@@ -87,15 +89,15 @@ export const open = (code: string) => {
   }
 }
 
-/** Opens a piece of code in an editor, which shows something at the marked place. */
+/** Opens a snippet for editor queries at the marked position. */
 export const edit = (code: string) => {
   const { path } = placed(code)
   shown.add(path)
   const place = code.indexOf("«")
   return {
-    /** What is shown when the pointer rests there. */
+    /** The hover text. */
     hover: (): string => ts.displayPartsToString(service.getQuickInfoAtPosition(path, place)?.displayParts),
-    /** What is offered there. */
+    /** The names of the completions, sorted. */
     completions: (): ReadonlyArray<string> =>
       (service.getCompletionsAtPosition(path, place, {})?.entries ?? []).map(({ name }) => name).toSorted(),
   }

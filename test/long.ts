@@ -1,5 +1,5 @@
 /**
- * `npm run test:long`, for nights and releases: every configuration of the suites, and the slow, long and package
+ * `npm run test:long`, for nightly runs and releases: every configuration of the suites, and the slow, long and package
  * tests, with a new seed and ten times the random cases. `--shard=i/n` runs one of n pieces. Other arguments go to
  * Vitest, and leave the suites out.
  *

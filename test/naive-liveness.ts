@@ -1,8 +1,9 @@
 /**
- * What must happen in the end, by definition, as the naive twin explores a model.
+ * A reference liveness checker, written from the definitions on top of the naive twin.
  *
- * A behaviour that goes on for ever comes to some states again and again. These are connected with each other, and whether it can be fair depends on
- * them alone. So where there are few states, all sets of them are tried. Beside that a single behaviour is judged, state by state.
+ * The states that an infinite behaviour visits infinitely often are strongly connected, and alone determine whether it
+ * can be fair. For a small model, this checker enumerates all such sets. It also validates single lassos, state by
+ * state.
  *
  * @module
  */
@@ -11,7 +12,7 @@ import type { Liveness } from "../src/model/liveness.ts"
 import type { Model } from "../src/model/model.ts"
 import { bindings, naiveInitial, naiveState, type NaiveStep, naiveSteps, type State, text } from "./naive-twin.ts"
 
-/** What a step keeps of what is promised: nothing if it is a fault, or changes nothing. */
+/** The fairness obligations that a step fulfils. Faults and stuttering steps fulfil none. */
 const kept = (model: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
   if (isFault || text(state) === text(before)) return []
   const { fairness } = model.actions[action] ?? {}
@@ -23,17 +24,17 @@ const kept = (model: Model<any>, before: State, { action, isFault, parameters, s
 
 const isStrong = (promise: string): boolean => promise.startsWith("strong")
 
-/** A set of states: a bit for each. */
+/** A set of states, as a bit mask. */
 type Some = number
 
 /** All states and steps of a small model. */
 interface Explored {
   readonly states: ReadonlyArray<State>
   readonly initial: Some
-  /** Those outside of the constraint, and those on which something follows that the model does not say. */
+  /** The states outside the constraint. `goesOn` adds those whose behaviour continues beyond the model. */
   readonly outside: Some
   readonly goesOn: Some
-  /** The same, and those in which only the budget of a process ends a behaviour. */
+  /** As `goesOn`, plus the states in which only a process's budget ends the behaviour. */
   readonly bounded: Some
   readonly steps: ReadonlyArray<
     { readonly from: number; readonly to: number; readonly isFault: boolean; readonly keeps: ReadonlyArray<string> }
@@ -73,7 +74,7 @@ const explore = (model: Model<any>, most: number): Explored | undefined => {
 
 const has = (some: Some, state: number): boolean => ((some >> state) & 1) === 1
 
-/** The states to which one comes from some of these, within others. */
+/** The states reachable from `from` without leaving `within`. */
 const reached = (from: Some, within: Some, steps: ReadonlyArray<{ readonly from: number; readonly to: number }>) => {
   let [some, before] = [from & within, 0]
   while (some !== before) {
@@ -83,7 +84,7 @@ const reached = (from: Some, within: Some, steps: ReadonlyArray<{ readonly from:
   return some
 }
 
-/** The sets of states to which a fair behaviour can come again and again, and to no others, where something else follows on `open` ones. */
+/** The sets that can be exactly the recurrent states of a fair behaviour. `open` states continue beyond the model. */
 const recurring = (
   { assumes }: Model<any>,
   { outside, states, steps }: Explored,
@@ -95,7 +96,7 @@ const recurring = (
   const all: Array<Some> = []
   for (let some = 1; some < 1 << states.length; some++) {
     const first = some & -some
-    // What follows beyond the model is owed too, and never happens in it.
+    // Continuing beyond the model is a fairness obligation too, which no step of the model fulfils.
     if ((some & outside) !== 0 || (some & ~open) === 0) continue
     if (reached(first, some, again) !== some || reached(first, some, back) !== some) continue
     const isFair = Array.from(promises).every((promise) => {
@@ -109,9 +110,9 @@ const recurring = (
 }
 
 /**
- * What is true of each property that says what must happen in the end.
+ * The verdict of each liveness property.
  *
- * @returns nothing where there are fewer states, or more, than are worth it.
+ * @returns `undefined` if the number of states is outside the given range.
  */
 export const naivePromises = (
   model: Model<any>,
@@ -126,7 +127,7 @@ export const naivePromises = (
     bindings(parameters, states[0] as State).map((args) => {
       const where = (is: Liveness["holds"]) => states.reduce((some, s, at) => is(s, args) ? some | (1 << at) : some, 0)
       const [done, asked] = [where(holds), where(after)]
-      // Where a behaviour can be that has not done yet what it must.
+      // The states in which the property can still be pending.
       const late = {
         eventually: reached(initial, all & ~done, steps),
         leadsTo: reached(asked, all & ~done, steps),
@@ -148,27 +149,27 @@ export const naivePromises = (
   )
 }
 
-/** A behaviour that is said to go on for ever, state by state. */
+/** A lasso to validate, state by state. */
 interface Endless {
-  /** The places of the states that come again and again. */
+  /** The indices of the states in the cycle. */
   readonly cycle: ReadonlyArray<number>
-  /** Per state, the steps that can be taken there, and what they keep. */
+  /** Per state, the enabled steps and the obligations that they fulfil. */
   readonly offers: ReadonlyArray<ReadonlyArray<NaiveStep & { readonly keeps: ReadonlyArray<string> }>>
-  /** Per state of the cycle, those that lead to the next one. */
+  /** Per state of the cycle, the steps that lead to the next state. */
   readonly taken: Endless["offers"]
 }
 
 const keeping = (promise: string) => ({ keeps }: { readonly keeps: ReadonlyArray<string> }): boolean =>
   keeps.includes(promise)
 
-/** What is promised of the steps that a behaviour could have taken, and is not kept by it. */
+/** The first fairness obligation that a lasso violates, if any. */
 const unkept = ({ cycle, offers, taken }: Endless, promises: ReadonlyArray<string>): string | undefined =>
   promises.find((promise) => {
     const enabled = cycle.filter((at) => offers[at]?.some(keeping(promise)))
     return !taken.flat().some(keeping(promise)) && enabled.length >= (isStrong(promise) ? 1 : cycle.length)
   })
 
-/** The promise that is not kept for the reason that is given, or for which none is. */
+/** The first obligation whose fairness witness is wrong or missing, if any. */
 const unexcused = (
   { cycle, offers, taken }: Endless,
   promises: ReadonlyArray<string>,
@@ -182,7 +183,7 @@ const unexcused = (
       const isSo = {
         taken: taken[step - 1 - (cycle[0] as number)]?.some(keeping(promise)) === true,
         disabled: strength === "weak" && cycle.includes(step) && !isEnabled(step),
-        // Only systems and views keep obligations in these ways.
+        // Only systems and views fulfil obligations in these ways.
         reset: false,
         renumbered: false,
         "never enabled": !cycle.some(isEnabled),
@@ -195,8 +196,8 @@ const unexcused = (
 }
 
 /**
- * What is wrong with a counterexample that goes on for ever: it is to be a behaviour of the model, to come back, to be fair, as is said of it, and to
- * break its promise. Nothing if all that is so.
+ * Validates a lasso: it must be a behaviour of the model, close its cycle, be fair for the reported reasons, and
+ * violate its property. Returns the first problem, if any.
  */
 export const naiveLasso = (
   model: Model<any>,

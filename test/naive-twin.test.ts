@@ -5,7 +5,7 @@ import { naiveTwin, Refused } from "./naive-twin.ts"
 
 const Bounded = Schema.Literals([0, 1, 2, 3])
 
-/** Counts to three; at three it may stay as it is. */
+/** Counts to three, where it may stutter. */
 const counter = variables({ n: Bounded })
 const count = counter.action((s) => s.n < 3 && { n: s.n === 0 ? 1 : s.n === 1 ? 2 : 3 })
 
@@ -67,7 +67,7 @@ describe("the naive twin", () => {
     expect(naiveTwin(model, { maxStates: 4 }).verdict).toBe("holds")
   })
 
-  it("judges steps that change something only", () => {
+  it("does not apply step properties to stuttering steps", () => {
     const report = naiveTwin(counter.model({
       name: "idle",
       initial: { n: 0 },
@@ -110,7 +110,7 @@ describe("the naive twin", () => {
     })
   })
 
-  it("keeps what an update does not name, in records and structs", () => {
+  it("preserves the fields of records and structs that an update omits", () => {
     const { action, model, reachable } = variables({
       points: record([1, 2], struct({ x: Bounded, y: Bounded })),
       all: set([1, 2]),
@@ -150,7 +150,7 @@ describe("the naive twin", () => {
     })
   })
 
-  it("takes optional keys and elements away, and keeps what is stored as it was", () => {
+  it("enumerates values with and without optional keys and elements, and keeps them distinct", () => {
     const Fact = Schema.Struct({ sure: Schema.optionalKey(Schema.Boolean) })
     const Pair = Schema.Tuple([Schema.Literals(["a", "b"]), Schema.optionalKey(Schema.Null)])
     const { action, model } = variables({ seen: set(Schema.Union([Fact, Pair])) })
@@ -163,7 +163,7 @@ describe("the naive twin", () => {
     expect(report).toMatchObject({ distinct: 2 ** 7, depth: 8 })
   })
 
-  it("looks for what has no fields to name, such as a set or a date, by its equals", () => {
+  it("matches patterns without fields, such as a set or a date, by equality", () => {
     const { action, model } = variables({ held: set(Schema.Unknown) })
     const swap = (pattern: unknown) =>
       action((s) => s.held.some(pattern as never) && { held: [new Set([1]), new Date(1)] })
@@ -172,7 +172,7 @@ describe("the naive twin", () => {
     expect([new Set([1]), new Set([2]), new Date(1), new Map(), {}].map(distinct)).toEqual([2, 1, 1, 1, 2])
   })
 
-  it("makes the updates of a sequence one after the other, and shows the action what was before", () => {
+  it("applies the updates of a sequence in order, while the action sees the previous state", () => {
     const { action, model, reachable, sequence } = variables({
       n: record(["a", "b"], Bounded),
       held: bag(["x", "y"]),
@@ -207,7 +207,7 @@ describe("the naive twin", () => {
     expect(report.properties["done"]).toEqual({ verdict: "holds", steps: 1 })
   })
 
-  it("refuses an update that loses an earlier one, and goes on without it if asked to", () => {
+  it("rejects a lost update, or reports and skips it with onRefused", () => {
     const { action, model, sequence } = variables({ n: record(["a", "b"], Bounded), held: set(["x", "y"]) })
     const taking = (act: Parameters<typeof model>[0]["actions"][string]) => {
       const refused: Array<string> = []
@@ -229,13 +229,13 @@ describe("the naive twin", () => {
     expect(() => naiveTwin(lossy)).toThrow(Refused)
   })
 
-  it("knows no end of the fractions between two bounds", () => {
+  it("does not treat a bounded range of fractions as finite", () => {
     const { action, model } = variables({ n: Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 })) })
     const halve = action((s) => s.n > 0.1 && { n: s.n / 2 })
     expect(naiveTwin(model({ name: "halves", initial: { n: 1 }, actions: { halve } })).distinct).toBe(5)
   })
 
-  it("tells strings with different lone surrogates apart", () => {
+  it("distinguishes strings with different lone surrogates", () => {
     const { action, model } = variables({ word: Schema.String })
     const say = action({ word: ["\ud800", "\udc00", "\ufffd"] }, (_, { word }) => ({ word }))
     expect(naiveTwin(model({ name: "words", initial: { word: "" }, actions: { say } })).distinct).toBe(4)

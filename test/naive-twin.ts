@@ -1,11 +1,10 @@
 /**
- * The naive twin: a reference explorer, short enough to be checked by eye.
+ * The naive twin: a reference explorer, short enough to verify by reading.
  *
- * It says what the words of the language mean: states are plain objects, visited ones are kept in a set, written out
- * as text, every action is tried with every combination of arguments, and the search goes level by level to
- * the end of the state space, past any violation. It has no cache, no reduction and no code of what it judges (it compares,
- * copies and enumerates values by itself), so whatever the engine does faster must give the same verdicts, counts and
- * shortest lengths.
+ * It defines the semantics of the language. States are plain objects, the visited set holds their canonical text, every
+ * action is tried with every combination of arguments, and a breadth-first search covers the whole state space, past
+ * any violation. It has no cache and no reduction, and shares no code with the engine, even to compare, copy or
+ * enumerate values. Every optimisation of the engine must give the same verdicts, counts and shortest trace lengths.
  *
  * @module
  */
@@ -18,7 +17,7 @@ import type { FiniteBag, Variable, Variables } from "../src/model/variable.ts"
 export type State = { readonly [variable: string]: any }
 type Arguments = { readonly [name: string]: unknown }
 
-/** What the twin finds out about a model. */
+/** The twin's results for a model. */
 export interface TwinReport {
   readonly verdict: "holds" | "violated" | "incomplete"
   readonly properties: {
@@ -40,18 +39,18 @@ export interface TwinReport {
 /** The names that lead to a variable, or to a part of one. */
 type Path = ReadonlyArray<string | number>
 
-/** An action gives a variable what does not belong to its domain, or loses what it has written there before. */
+/** A model error: a value outside its domain, a lost update, or an initial state outside the constraint. */
 export class Refused extends Error {
   constructor(reason: "ValueOutsideDomain" | "LostUpdate" | "InitialStateOutside", variable: Path) {
     super(reason === "InitialStateOutside" ? reason : `${reason}: ${variable.join(".")}`)
   }
 }
-/** The twin does not know all values of a domain. */
+/** The twin cannot enumerate a domain. */
 class Endless extends Error {}
 
 const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
 
-/** A value written out: structurally equal values, and no others, have the same text. */
+/** The canonical text of a value. Two values have the same text exactly if they are structurally equal. */
 export const text = (value: unknown): string => {
   if (typeof value === "string") return JSON.stringify(value)
   if (typeof value === "bigint") return `${value}n`
@@ -70,7 +69,7 @@ export const text = (value: unknown): string => {
   }}`
 }
 
-/** Whatever happens later to the value that was given, a state stays as it was. */
+/** Copies a value deeply, so that later mutation cannot change a state. */
 const copy = (value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value
   if (Array.isArray(value)) return Array.from(value, copy)
@@ -78,21 +77,21 @@ const copy = (value: unknown): unknown => {
   return value instanceof Date || value instanceof Set || value instanceof Map ? structuredClone(value) : value
 }
 
-/** All rows of one value from each list. */
+/** The Cartesian product of lists. */
 const rows = (lists: ReadonlyArray<ReadonlyArray<unknown>>): ReadonlyArray<ReadonlyArray<unknown>> =>
   lists.reduce<ReadonlyArray<ReadonlyArray<unknown>>>(
     (rows, list) => rows.flatMap((row) => list.map((value) => [...row, value])),
     [[]],
   )
 
-/** Stands for the value of a key or of an element that is left out. */
+/** Marks an omitted key or element. */
 const ABSENT = Symbol("absent")
 
-/** What may stand under a key, or at a position. */
+/** All combinations of values for the fields of a struct or the positions of a tuple. */
 const places = (parts: ReadonlyArray<SchemaAST.AST>): ReadonlyArray<ReadonlyArray<unknown>> =>
   rows(parts.map((part) => SchemaAST.isOptional(part) ? [ABSENT, ...candidates(part)] : candidates(part)))
 
-/** The numbers between which those of a schema lie, and whether they are integers, as far as its checks tell. */
+/** The bounds of a numeric schema, and whether it allows only integers, according to its checks. */
 const limits = (ast: SchemaAST.AST): { readonly integers: boolean; readonly least: number; readonly most: number } => {
   const checks: ReadonlyArray<any> = ast.checks ?? []
   const constraints = checks.flatMap((check) => check.checks ?? [check])
@@ -109,7 +108,7 @@ const hasNumber = (part: SchemaAST.AST): boolean =>
   part._tag === "Number" || ("types" in part && part.types.some(hasNumber)) ||
   ("parts" in part && part.parts.some(hasNumber))
 
-/** The suspended schemas that are being enumerated: one that is among them contains itself. */
+/** The suspended schemas being enumerated, to detect recursion. */
 const open = new Set<SchemaAST.AST>()
 
 const unfolded = (ast: SchemaAST.Suspend): ReadonlyArray<unknown> => {
@@ -122,7 +121,7 @@ const unfolded = (ast: SchemaAST.Suspend): ReadonlyArray<unknown> => {
   }
 }
 
-/** The instances of those classes that the twin knows. */
+/** Enumerates the instances of Option, Result and Schema classes. */
 const instances = (ast: SchemaAST.Declaration): ReadonlyArray<unknown> => {
   const [first = SchemaAST.never, second = SchemaAST.never] = ast.typeParameters
   const annotations: any = ast.annotations
@@ -140,7 +139,7 @@ const instances = (ast: SchemaAST.Declaration): ReadonlyArray<unknown> => {
   throw new Endless("the twin enumerates no other classes")
 }
 
-/** The values that a finite schema may have, and some that its checks forbid. */
+/** A superset of a finite schema's values, before its checks are applied. */
 const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
   switch (ast._tag) {
     case "Suspend":
@@ -174,7 +173,7 @@ const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
       return ast.types.flatMap(candidates)
     case "Arrays":
       if (ast.rest.length > 0) throw new Endless("the twin enumerates no arrays of any length")
-      // Once an element is left out, so are those behind it.
+      // Only a suffix of a tuple can be omitted.
       return places(ast.elements)
         .filter((row) => row.every((value, at) => value !== ABSENT || row.slice(at).every((rest) => rest === ABSENT)))
         .map((row) => row.filter((value) => value !== ABSENT))
@@ -190,7 +189,10 @@ const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
   }
 }
 
-/** Whether an element has the tag and the fields of a pattern. What has no fields to name, such as a date, must be equal. */
+/**
+ * Whether an element has the tag and fields of a pattern. A pattern without fields, such as a date, matches by
+ * equality.
+ */
 const agrees = (element: any, pattern: any): boolean =>
   typeof pattern === "object" && pattern !== null && (Array.isArray(pattern) || isPlain(pattern))
     ? Object.keys(pattern).every((field) =>
@@ -198,7 +200,7 @@ const agrees = (element: any, pattern: any): boolean =>
     )
     : text(element) === text(pattern)
 
-/** A bag, or a set: its members in the order of their texts, which makes equal ones read alike. */
+/** A bag or set, with its members in canonical order. */
 class Members implements FiniteBag<any> {
   readonly members: ReadonlyArray<unknown>
   readonly text: string
@@ -241,7 +243,7 @@ const unique = (elements: Iterable<unknown>): ReadonlyArray<unknown> => [
 
 type Domain = Exclude<Parameter, Each<any>>
 
-/** What is found out about a domain is the same in every state. */
+/** Memoises a function of a domain. */
 const once = <A>(find: (of: Domain) => A): (of: Domain) => A => {
   const found = new WeakMap<Domain, A>()
   return (of) => {
@@ -257,7 +259,7 @@ const values = once((of): ReadonlyArray<unknown> => {
   return unique(candidates(SchemaAST.toType(schema.ast)).filter(Schema.is(schema)))
 })
 
-/** Says whether a value belongs to a domain: it is one of all there are, or has what its Schema describes and no more. */
+/** The membership test of a domain: by enumeration if possible, otherwise by its Schema without excess properties. */
 const membership = once((of): (value: unknown) => boolean => {
   try {
     const members = new Set(values(of).map(text))
@@ -277,7 +279,7 @@ const admitted = (of: Domain, value: unknown, path: Path): unknown => {
 
 const kindOf = (variable: Variable): string => "kind" in variable ? String(variable.kind) : "value"
 
-/** The value of a variable that starts, or is mapped to, `initial`. */
+/** Builds a variable's value from an initial value or the result of a refinement mapping. */
 const build = (variable: any, initial: any, path: Path): unknown => {
   switch (kindOf(variable)) {
     case "record": {
@@ -307,7 +309,7 @@ const buildAll = (variables: Variables, initial: any, path: Path = []): State =>
     Object.keys(variables).map((part) => [part, build(variables[part], initial[part], [...path, part])]),
   )
 
-/** What is there of a set or a bag once some members are taken out and others put in. */
+/** Applies removals and then additions to a set or bag. */
 const exchanged = (variable: any, now: Iterable<unknown>, { add = [], remove = [] }: any, path: Path): unknown => {
   const members = [...now]
   for (const removed of remove.map((element: unknown) => text(admitted(variable.elements, element, path)))) {
@@ -318,10 +320,10 @@ const exchanged = (variable: any, now: Iterable<unknown>, { add = [], remove = [
 }
 
 /**
- * The value of a variable after an update: only what the update names changes.
+ * The value of a variable after an update. Only the parts named in the update change.
  *
- * @param now - its value, with what the updates before have written.
- * @param written - the paths, as text, of what these have written; what this one writes is added.
+ * @param now - the current value, including the step's earlier updates.
+ * @param written - the paths written so far, as text. This update's paths are added.
  */
 const change = (variable: any, now: any, update: any, path: Path, written: Set<string>): unknown => {
   const kind = kindOf(variable)
@@ -334,7 +336,7 @@ const change = (variable: any, now: any, update: any, path: Path, written: Set<s
     return { ...now, ...Object.fromEntries(parts) }
   }
   const isExchange = (update: any) => (kind === "set" || kind === "bag") && !(Symbol.iterator in update)
-  // A function is given what is there, and an exchange keeps it: nothing else does.
+  // Only a function or an add/remove delta preserves an earlier write.
   if (written.has(text(path)) && typeof update !== "function" && !isExchange(update)) {
     throw new Refused("LostUpdate", path)
   }
@@ -343,10 +345,10 @@ const change = (variable: any, now: any, update: any, path: Path, written: Set<s
   return isExchange(made) ? exchanged(variable, now, made, path) : build(variable, made, path)
 }
 
-/** Where a sequence has its updates. */
+/** The key under which a sequence stores its updates. */
 const SEQUENCE = Symbol.for("touchstone/sequence")
 
-/** The updates of a sequence, and of the sequences in it, in the order in which they are made. */
+/** Flattens nested sequences into their updates, in order. */
 const inOrder = (update: any): ReadonlyArray<object> =>
   SEQUENCE in update ? update[SEQUENCE].flatMap(inOrder) : [update]
 
@@ -392,13 +394,13 @@ const rethrow = (refused: Refused): void => {
 /** A step that can be taken, and the state to which it leads. */
 export interface NaiveStep extends TakenStep {
   readonly state: State
-  /** Whether something goes wrong in it: always in this action, or in this state. */
+  /** Whether the step is a fault, by the action's declaration or by its result in this state. */
   readonly isFault: boolean
 }
 
 const FAULT = Symbol.for("touchstone/fault")
 
-/** What may go wrong need not happen, and what changes nothing is nothing, unless a property has it otherwise. */
+/** Whether a state is terminal. Faults and stuttering steps do not count, unless the property allows them. */
 const isLast = (
   { faults, stutters }: Extract<Property, { about: "ends" }>,
   state: State,
@@ -411,7 +413,7 @@ const isLast = (
 /**
  * One step per enabled action instance, those that change nothing included.
  *
- * @param onRefused - is told of an instance that gives what it may not; it is taken for one that is not enabled.
+ * @param onRefused - receives the error of an instance with an invalid update, which then counts as disabled.
  */
 export const naiveSteps = (
   { actions, variables }: Model<any>,
@@ -443,17 +445,17 @@ const successors = (model: Model<any>, state: State, onRefused = rethrow): Reado
 export const naiveInitial = (model: Model<any>): ReadonlyArray<State> =>
   model.initial.map((state) => naiveState(model, state))
 
-/** A state as the twin has it, of one as plain data. */
+/** Converts a plain state to the twin's representation. */
 export const naiveState = ({ variables }: Model<any>, state: PlainState): State => buildAll(variables, state)
 
 /**
  * Explores all reachable states of a model, breadth-first.
  *
  * @param model - the model; it must be small.
- * @param options - `maxDepth`: states at this depth are not expanded, the initial ones being at depth 1; `maxStates`: the
- *   search ends when there are more distinct states; `onRefused`: is told of what the actions may not give, and the search
- *   goes on without that.
- * @throws Refused, unless `onRefused` is given.
+ * @param options - `maxDepth`: states at this depth are not expanded, the initial ones being at depth 1; `maxStates`:
+ * the search ends when there are more distinct states; `onRefused`: receives each model error, and the search continues
+ * without the invalid step.
+ * @throws TwinModelError, unless `onRefused` is given.
  */
 export const naiveTwin = (
   model: Model<any>,
@@ -554,7 +556,7 @@ export const naiveTwin = (
   const results = properties.map(([name, { sought }]) => {
     const steps = decided.get(name)
     if (steps === undefined) {
-      // What is not reached within a constraint may be reached beyond it.
+      // A goal that is not reached within the constraint may be reachable beyond it.
       if (cut || (sought === "example" && outside > 0)) return [name, { verdict: "incomplete" }] as const
       return [name, { verdict: sought === "example" ? "violated" : "holds" }] as const
     }
@@ -575,7 +577,7 @@ export const naiveTwin = (
   }
 }
 
-/** A state as a state of the abstract model. */
+/** Applies a refinement mapping to a state. */
 const seenAs = (
   { variables }: Model<any>,
   mapping: { readonly [variable: string]: (state: State) => unknown },
@@ -615,10 +617,10 @@ export const naiveTrace = ({ actions, initial, variables }: Model<any>, steps: R
 }
 
 /**
- * Follows a behaviour that somebody else tells, by the twin's rules.
+ * Validates a reported trace under the twin's semantics.
  *
- * @param property - what the last state, or the last step, is said to decide.
- * @returns what is wrong with it, if anything is.
+ * @param name - the property that the last state or step should decide.
+ * @returns the first problem, if any.
  */
 export const naiveReplay = (
   model: Model<any>,
@@ -673,7 +675,7 @@ export const naiveReplay = (
   }
 }
 
-/** The properties that some state, or step, of a behaviour decides: what is looked for is an example of some, and a counterexample of others. */
+/** The properties for which some state or step of a trace is a witness or a counterexample. */
 export const naivelyDecided = ({ properties, variables }: Model<any>, { steps }: Trace): ReadonlySet<string> => {
   const states = steps.map(({ state }) => buildAll(variables, state))
   return new Set(
@@ -693,7 +695,7 @@ export const naivelyDecided = ({ properties, variables }: Model<any>, { steps }:
   )
 }
 
-/** Whether a behaviour of a model goes on no further: nothing changes any more, or its last state is outside of the constraint. */
+/** Whether a trace cannot be extended: no step changes its last state, or that state is outside the constraint. */
 export const naivelyEnded = (model: Model<any>, { steps }: Trace): boolean => {
   const state = buildAll(model.variables, steps.at(-1)?.state)
   const isWithin = model.constraint === undefined || model.constraint(state)

@@ -1,5 +1,5 @@
 /**
- * Orbits by brute force: how many states a model has up to who is who, found by naming all of them in all ways.
+ * Counts a model's orbits (its states up to symmetry) by brute force, applying every permutation to every state.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { type Model, NotSymmetric } from "../src/index.ts"
 import { naiveReplay } from "./naive-twin.ts"
 import { renamedState } from "./random-symmetry.ts"
 
-/** To name all states in all ways takes long: so many must do. */
+/** The state limit, since brute force is slow. */
 const MOST = 100
 
 const permutations = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
@@ -19,7 +19,7 @@ const permutations = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray
     ? [[]]
     : names.flatMap((name) => permutations(names.filter((other) => other !== name)).map((rest) => [name, ...rest]))
 
-/** What is said of a model where nothing counts as alike; and by trying all ways to name them, how many states there are up to names, and steps out of them. */
+/** The report without symmetry reduction, and the brute-force counts of orbits and their outgoing steps. */
 const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
   const states: Array<unknown> = []
   const steps: Array<number> = []
@@ -51,7 +51,10 @@ const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
 const verdicts = ({ properties }: Report, isShortest: boolean) =>
   properties.map(({ name, trace, verdict }) => [name, verdict, isShortest && trace?.steps.length])
 
-/** Whether a model is refused; if it is not, all that is said of it must be as by brute force. Nothing of a model that is too large for that. */
+/**
+ * Whether the engine rejects a model as asymmetric. If it does not, asserts that the reduced search agrees with brute
+ * force. Returns `undefined` if the model is too large.
+ */
 export const isRefused = (
   model: Model<any>,
   processes: ReadonlyArray<string>,

@@ -1,11 +1,11 @@
 /**
- * A kind of property of one's own, in one file, made of what the package exports: something stays possible.
+ * A custom kind of property, built in one file from public exports: a goal stays reachable (AG EF in CTL).
  *
  * @module
  */
 import type { AnyState, Follower, GraphProperty } from "../src/index.ts"
 
-/** Remembers how states are reached, and goes back from those in which it is true. */
+/** Records predecessors, and searches backwards from the goal states. */
 class Possibility implements Follower {
   readonly #into: Array<Array<number>> = []
   readonly #possible = new Set<number>()
@@ -22,7 +22,7 @@ class Possibility implements Follower {
   expanded(): void {}
 
   violatedIn(): number | undefined {
-    // What is added meanwhile is looked at too.
+    // The iterator also visits states added during the loop.
     for (const state of this.#possible) {
       for (const before of this.#into[state] ?? []) this.#possible.add(before)
     }

@@ -67,7 +67,7 @@ const kinds = {
 }
 const checked = Object.keys(kinds).filter((name) => name !== "other.ts" && !name.endsWith(".json"))
 
-/** A test file for either runner. The types are there so that vitest's transform moves the lines. */
+/** A test file for either runner. It includes types so that Vitest's transform shifts the line numbers. */
 const simulated = (runner: string): string =>
   `import { test } from "${runner}"
 import assert from "node:assert"
@@ -102,7 +102,7 @@ beforeAll(async () => {
 })
 
 describe("the packed package", () => {
-  it("contains what runs, its types, its sources and what has changed, and nothing else", () => {
+  it("contains only the build, its types, the sources and the documentation", () => {
     const superfluous = files.filter((file) =>
       !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json|docs\/[\w-]+\.(md|schema\.json))$/.test(
         file,
@@ -134,7 +134,7 @@ describe("the packed package", () => {
     expect(missing).toEqual([])
   })
 
-  it("leads an editor from a declaration to its source", () => {
+  it("maps a declaration to its source for go to definition", () => {
     const pathOf = (file: string) => join(folder, "node_modules/touchstone", file)
     const declaration = pathOf("dist/src/commit/two-phase-commit.d.ts")
     const service = ts.createLanguageService({
@@ -155,7 +155,7 @@ describe("the packed package", () => {
     expect(readFileSync(found.fileName, "utf8").slice(found.pos)).toMatch(/^twoPhaseCommit = /)
   })
 
-  it("contains all that the README leads to", () => {
+  it("contains every file that the README links to", () => {
     const links = Array.from(
       readFileSync(join(root, "README.md"), "utf8").matchAll(/\]\((?!https?:)([^)#]+)/g),
       ([, link = ""]) => link,
@@ -164,20 +164,20 @@ describe("the packed package", () => {
     expect(links.filter((link) => !files.includes(link))).toEqual([])
   })
 
-  it("is built as a command that can be run", async () => {
+  it("has an executable command", async () => {
     expect(statSync(join((await pack()).checkout, "dist/model-check/main.js")).mode & 0o111).toBe(0o111)
   })
 
-  it("is what tools expect of a package", async () => {
+  it("passes publint and Are The Types Wrong", async () => {
     const packed = readFileSync(tarball)
     const { messages } = await publint({
       pack: { tarball: packed.buffer.slice(packed.byteOffset, packed.byteOffset + packed.length) },
     })
     expect(messages).toEqual([])
-    // It takes long for each door. The compiler opens all of them below.
+    // This analysis is slow per entry point. The compiler checks all of them below.
     const analysis = await checkPackage(createPackageFromTarballData(packed), { entrypoints: ["."] })
     const problems = "problems" in analysis ? analysis.problems : []
-    // It has ES modules only, which Node has required since 22.12, and no resolution without `exports`.
+    // The package has only ES modules, which Node can `require` since 22.12, and resolves only through `exports`.
     const others = problems.filter((problem) =>
       !("resolutionKind" in problem && ["node10", "node16-cjs"].includes(problem.resolutionKind))
     )
@@ -198,7 +198,7 @@ describe("the packed package", () => {
     expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
   })
 
-  it("depends on nothing that only its development needs", () => {
+  it("installs no development dependencies or optional peers", () => {
     const { dependencies, peerDependencies, peerDependenciesMeta } = JSON.parse(
       readFileSync(join(root, "package.json"), "utf8"),
     ) as { readonly [kind: string]: { readonly [name: string]: unknown } }
@@ -211,9 +211,9 @@ describe("the packed package", () => {
   })
 })
 
-// With the latest effect that it takes. The documents are played with the lowest one.
+// This uses the latest supported effect. The documentation's examples run with the oldest.
 describe("installed into an empty folder", () => {
-  it("is a library for JavaScript", async () => {
+  it("can be imported from JavaScript", async () => {
     write("consumer.js", consumer)
     expect(await execute(process.execPath, ["consumer.js"], folder)).toEqual({
       status: 0,
@@ -221,7 +221,7 @@ describe("installed into an empty folder", () => {
     })
   })
 
-  it("is a library for CommonJS", async () => {
+  it("can be required from CommonJS", async () => {
     write(
       "consumer.cjs",
       `console.log(Object.keys(require("touchstone/spec/tla").TwoPhase({ rms: 1 }).actions).length)`,
@@ -229,7 +229,7 @@ describe("installed into an empty folder", () => {
     expect(await execute(process.execPath, ["consumer.cjs"], folder)).toEqual({ status: 0, output: "7\n" })
   })
 
-  it("hides what it does not export", async () => {
+  it("rejects deep imports", async () => {
     write("deep.js", `import "touchstone/dist/model-check/engine/search.js"`)
     expect((await execute(process.execPath, ["deep.js"], folder)).output).toContain("ERR_PACKAGE_PATH_NOT_EXPORTED")
   })
@@ -237,7 +237,7 @@ describe("installed into an empty folder", () => {
   it.each([
     ["nodenext", ["--module", "nodenext"]],
     ["bundler", ["--module", "esnext", "--moduleResolution", "bundler"]],
-  ])("has types, as %s resolves them", async (_, how) => {
+  ])("has types under %s module resolution", async (_, how) => {
     const tsc = join(root, "node_modules/.bin/tsc")
     const options = [
       ...["--noEmit", "--strict", "--exactOptionalPropertyTypes", "--target", "es2024", "--skipLibCheck"],
@@ -254,7 +254,7 @@ describe("installed into an empty folder", () => {
     )
   })
 
-  it("is a command, for files of the folder", async () => {
+  it("checks a user's file from the command line", async () => {
     write("model.ts", model)
     const { output, status } = await execute("npx", ["--no-install", "touchstone", "check", "./model.ts"], folder)
     expect(output).toMatch(/^\.\/model\.ts\/counter\n {2}holds {6}low \(always\)\n {2}4 distinct states, 4 generated/)
@@ -264,9 +264,9 @@ describe("installed into an empty folder", () => {
     expect((await execute(command, ["--version"], folder)).output).toMatch(/\d+\.\d+\.\d+/)
   })
 
-  it("is a command that starts a check without what that does not use", async () => {
+  it("starts a check without loading unused modules", async () => {
     write("model.ts", model)
-    // Each thread notes what the hooks of the command are asked to load.
+    // Each thread logs the modules that pass through the command's load hook.
     write(
       "note.cjs",
       `const node = require("node:module"), { registerHooks } = node, { appendFileSync } = require("node:fs")
@@ -349,7 +349,7 @@ describe("installed into an empty folder", () => {
     }
   })
 
-  it("is a command that begins a project, which works by what it prints", async () => {
+  it("creates a project in which the printed steps work", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const begun = await execute(command, ["init", "my-protocol"], folder)
     expect(begun.output).toBe([
@@ -359,7 +359,7 @@ describe("installed into an empty folder", () => {
       "",
     ].join("\n"))
     const project = join(folder, "my-protocol")
-    // What npm would install is there already, here or for these tests.
+    // Instead of running npm install, link the packages that are already installed.
     const installed = join(folder, "node_modules")
     const modules = join(project, "node_modules")
     cpSync(join(installed, "touchstone"), join(modules, "touchstone"), { recursive: true })
@@ -367,7 +367,7 @@ describe("installed into an empty folder", () => {
       symlinkSync(join(installed, name), join(modules, name))
     }
     symlinkSync(join(root, "node_modules/vitest"), join(modules, "vitest"))
-    // The oldest compiler that must understand the types; others look at the documents.
+    // The oldest supported compiler. The documentation tests cover others.
     symlinkSync(join(await install("typescript@5.9.3"), "node_modules/typescript"), join(modules, "typescript"))
 
     const checked = await execute(command, ["check", "--typecheck", "."], project)
@@ -387,7 +387,7 @@ describe("installed into an empty folder", () => {
     })
   })
 
-  long("is a command that names the Node that it needs, on one that is older", async () => {
+  long("names the required Node version on an older one", async () => {
     const old = await installNode("20.0.0")
     const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
     expect(await execute(old, [main, "check", "./model.ts"], folder)).toEqual({
@@ -396,13 +396,13 @@ describe("installed into an empty folder", () => {
     })
   })
 
-  // In which package a file lies makes no difference, and so each other Node has its own kind of package, unless everything is tried.
+  // The package type should not matter, so other Node versions test one type each, unless TOUCHSTONE_ALL is set.
   const types = ["commonjs", "none", "module"]
   describe.each([
     { version: "22.19.0", type: "commonjs" },
     { version: "24.0.0", type: "none" },
     { version: process.versions.node, type: "module" },
-  ])("is a command that on Node $version", ({ type, version }) => {
+  ])("on Node $version, the command", ({ type, version }) => {
     let node = process.execPath
     beforeAll(async () => {
       if (version !== process.versions.node) node = await installNode(version)
@@ -425,7 +425,7 @@ describe("installed into an empty folder", () => {
     )
   })
 
-  long("is a command that on Node 26 names what is code, and no type that could be left out", async () => {
+  long("explains that Node 26 cannot strip non-erasable syntax such as enums", async () => {
     write("enum.ts", `enum Size { One = 1 }\n${model}`)
     const node = await installNode("26.15.1")
     const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
@@ -437,7 +437,7 @@ describe("installed into an empty folder", () => {
     })
   })
 
-  it("is a command that refuses by name the Schemas of another effect", async () => {
+  it("rejects a Schema from another copy of effect, naming its variable", async () => {
     const project = join(folder, "project")
     mkdirSync(join(project, "node_modules"), { recursive: true })
     symlinkSync(join(root, "node_modules/effect-other"), join(project, "node_modules/effect"))
@@ -448,7 +448,7 @@ describe("installed into an empty folder", () => {
     expect(status).toBe(2)
   })
 
-  it("is a command for files of a folder that has no packages: it lends them its own", async () => {
+  it("falls back to its own packages for a folder without node_modules", async () => {
     const elsewhere = emptyFolder()
     const command = join(folder, "node_modules/.bin/touchstone")
     for (const name of ["model.ts", "model.mts", "model.js"]) {

@@ -22,10 +22,10 @@ import { promisify } from "node:util"
 const root = new URL("..", import.meta.url).pathname
 const run = promisify(execFile)
 
-/** What a clean clone does not have. */
+/** The folders that are not copied, since they are not sources. */
 const MADE = new Set(["node_modules", "dist", ".git", "site", "generated"])
 
-/** An empty folder of its own. */
+/** Creates an empty temporary folder. */
 export const emptyFolder = (): string => mkdtempSync(join(tmpdir(), "touchstone-"))
 
 /** A package that was packed. */
@@ -81,7 +81,7 @@ export const install = async (tarball: string, ...besides: ReadonlyArray<string>
   return folder
 }
 
-/** Another Node, from the npm package of its binary, which is kept. Returns the path of that. */
+/** Installs and caches another Node version from its npm binary package, and returns the executable's path. */
 export const installNode = async (version: string): Promise<string> => {
   const name = `node-${process.platform}-${process.arch}`
   const folder = join(root, "node_modules/.cache/touchstone", `${name}-${version}`)

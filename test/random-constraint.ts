@@ -1,11 +1,11 @@
 /**
- * Random constraints: a model, of whose states some are outside.
+ * Random constraints, which exclude some states of a model.
  *
  * @module
  */
 import { type Model, variant } from "../src/index.ts"
 
-/** Whatever a view or a plain state shows, written out; a set or a bag without its order. */
+/** The canonical text of a view or plain value, ignoring the order of sets and bags. */
 const written = (value: unknown): string => {
   if (typeof value !== "object" || value === null) return `${typeof value} ${String(value)}`
   if (Array.isArray(value)) return `[${value.map(written).join()}]`
@@ -19,7 +19,7 @@ const hash = (text: string): number => {
   return sum
 }
 
-/** A model that goes on only where one of its variables, chosen by a number, has one of about three in four values. */
+/** Adds a constraint that accepts about three quarters of the values of the variable selected by `choice`. */
 export const constrained = (model: Model<any>, choice: number): Model<any> => {
   const names = Object.keys(model.variables)
   const name = names[choice % names.length] as string

@@ -1,6 +1,7 @@
 /**
- * Random models whose functions read a whole grid with numeric keys, so that their trees are abandoned and they are shown
- * copies. They have actions that make equal steps, a step property, and a refinement whose paths read nearly everything.
+ * Random models whose functions read a whole grid with numeric keys, so that their trees are abandoned and they receive
+ * copies of the state. They have actions that make equal steps, a step property, and a refinement whose paths read
+ * nearly everything.
  *
  * @module
  */

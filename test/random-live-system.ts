@@ -118,7 +118,7 @@ const environment = fc.record({
 /** Everything that a system assumes about the world in which its processes run. */
 export type Environment = typeof environment extends fc.Arbitrary<infer A> ? A : never
 
-/** Drops what cannot be combined. */
+/** Drops incompatible combinations of options. */
 const feasible = (given: Environment): Environment => {
   const duplication = given.order === "connections" ? 0 : given.duplication
   const isEndless = duplication === "unbounded"
@@ -146,7 +146,7 @@ export type LiveSystem = typeof liveSystem extends fc.Arbitrary<infer A> ? A : n
 
 const defers = ({ p, q }: LiveSystem): boolean => [p, q].some(({ A, B }) => [...A, ...B].includes("defer"))
 
-/** The environments that promise a little less than that of a system, by what was weakened. */
+/** The environments with slightly weaker guarantees than a system's own, each labelled with the weakened assumption. */
 export const weakenings = (described: LiveSystem): ReadonlyArray<readonly [string, Environment]> => {
   const given = described.environment
   const { assumes, clock, detector, order } = given
@@ -154,7 +154,7 @@ export const weakenings = (described: LiveSystem): ReadonlyArray<readonly [strin
     given[fault] === "unbounded" ? [] : [[fault, { [fault]: "unbounded" }] as const]
   const timing = (name: string, change: Partial<Environment["clock"]>) =>
     [name, { clock: { ...clock, ...change } }] as const
-  // A deferred message blocks its channel, and a fail-stop detector. Neither promise is then stronger for liveness.
+  // A deferred message blocks its channel, and a fail-stop detector. Neither guarantee is then stronger for liveness.
   const blocks = defers(described)
   const weakerDetectors = detector === undefined || (detector === "failStop" && blocks)
     ? []
@@ -255,7 +255,7 @@ const reaching = (goal: Phase): Model<any> => {
 /**
  * One property of every kind.
  *
- * @param prefix - what precedes the names of the processes, where the system is a subsystem.
+ * @param prefix - the prefix of process names, if the system is a subsystem.
  */
 export const propertiesOf = ({ goal, of }: LiveSystem, system: System<any>, prefix = "") => {
   const phaseOf = (s: any): Phase => s.state[prefix + of].phase

@@ -28,11 +28,11 @@ import { isSequence } from "../src/model/sequence.ts"
 import { FAULT } from "../src/model/update.ts"
 import { inOrder, isExchange, order } from "./random-order.ts"
 
-/** A bag has at most so many copies of an element: more than its field has room for at first. */
+/** The maximum number of copies in a bag. It exceeds the initial width of a count field. */
 const COPIES = 4
-/** The numbers that every value of a random model is made of. */
+/** The number of distinct integers from which values are built. */
 const SIZE = 3
-/** Numbers, for records of these have views of their own; the models of rich values have names. */
+/** Numeric keys, since such records have a specialised view. The rich-value models use string keys. */
 const KEYS = [1, 2] as const
 const Elements = Schema.Union([
   Schema.TaggedStruct("A", { n: Schema.Int }),
@@ -51,7 +51,7 @@ const domains = {
   inbox: record(KEYS, set(Elements)),
   /** Interned values with structure. */
   queue: Schema.Array(Schema.Int),
-  /** Lists that are split: of known items, and of those that appear. */
+  /** Lists that are split into slots, with enumerated and with interned items. */
   line: list([0, 1, 2], 4),
   lines: record(KEYS, list(Elements, 2)),
 }
@@ -63,7 +63,7 @@ const element = fc.oneof(
   fc.record({ _tag: fc.constant("B" as const), n: fc.nat(SIZE - 1), key: fc.constantFrom(...KEYS) }),
 )
 
-/** Something that is true of some states. */
+/** A random state predicate. */
 export const condition = fc.oneof(
   fc.record({ kind: fc.constantFrom("x" as const, "y" as const), n: fc.nat(SIZE - 1) }),
   fc.record({ kind: fc.constant("on" as const), key: fc.constantFrom(...KEYS), on: fc.boolean() }),
@@ -140,7 +140,7 @@ export const holds = (s: RandomState, c: Condition): boolean => {
   }
 }
 
-/** What is put in and taken out is often the same. */
+/** Biased towards one element, so that additions and removals often coincide. */
 const moved = fc.oneof({ arbitrary: fc.constant({ _tag: "A" as const, n: 1 }), weight: 1 }, {
   arbitrary: element,
   weight: 2,
@@ -159,7 +159,7 @@ const toNumbers = fc.oneof(
 )
 const toSent = fc.oneof(
   fc.record({ kind: fc.constantFrom("add" as const, "remove" as const), element: moved }),
-  // What is written depends on what is there: it may be something that was never written before.
+  // These elements depend on the state, so the search may discover new ones.
   { arbitrary: fc.record({ kind: fc.constantFrom("addX" as const, "addX" as const, "addY" as const) }), weight: 3 },
   fc.record({ kind: fc.constant("replace" as const), elements: fc.array(element, { maxLength: 2 }) }),
   fc.record({
@@ -207,21 +207,23 @@ const toOnePart: ReadonlyArray<fc.Arbitrary<Effect>> = [
   toLine,
   toLines,
 ]
-/** What is written may be a function of what is there. */
+/** A list of effects, each written as a value or as an updater function. */
 const changes = (effect: fc.Arbitrary<Effect>, minLength: number) =>
   fc.array(fc.record({ effect, isFunction: fc.boolean() }), { minLength, maxLength: 3 })
 
 interface Change {
   readonly effect: Effect
   readonly isFunction: boolean
-  /** A plain value must not be written to what may be written already. */
+  /** Avoids lost updates: never writes a plain value where an earlier update may have written. */
   readonly isCareful: boolean
 }
 
 const next = (n: number): 0 | 1 | 2 => ((n + 1) % SIZE) as 0 | 1 | 2
 
 const update = (s: RandomState, { effect, isCareful, isFunction }: Change) => {
-  /** What is made of a part of the state: of what it was before the step, or of what the updates before have written. */
+  /**
+   * An update: either a value computed from the state before the step, or a function that also sees earlier updates.
+   */
   const of = <A, B>(before: A, make: (now: A) => B) => {
     if (isFunction) return make
     const made = make(before)
@@ -270,7 +272,7 @@ const update = (s: RandomState, { effect, isCareful, isFunction }: Change) => {
       return { queue: of(s.queue, (queue) => queue.length < 3 ? append(effect.n)(queue) : queue) }
     case "tail":
       return { queue: of(s.queue, tail) }
-    // However many of these are in one step, there is room for all of them.
+    // The list has room even if every update of a step appends.
     case "enqueue":
       return s.line.length === 0 ? { line: append(next(effect.n)) } : {}
     case "enqueueTwo":
@@ -332,10 +334,10 @@ const rule = fc.record({
     "inbox" as const,
   ),
   guard: fc.array(condition, { maxLength: 2 }),
-  /** This and that, or one part of the state again and again. */
+  /** Either arbitrary effects, or several on the same part of the state. */
   changes: fc.oneof(changes(effect, 1), fc.oneof(...toOnePart.map((part) => changes(part, 2)))),
   order,
-  /** Whether something goes wrong in its steps: in none, in all, or in some states. */
+  /** Whether its steps are faults: never, always, or under a condition. */
   fault: fc.oneof(
     { weight: 3, arbitrary: fc.constant(undefined) },
     fc.constantFrom("alone" as const, "in a step" as const),
@@ -371,17 +373,17 @@ export const modelDescription = fc.record({
   mayEnd: condition,
   abstractSteps: fc.array(fc.tuple(fc.nat(SIZE - 1), fc.nat(SIZE - 1)), { maxLength: 7 }),
   abstractInitial: fc.array(fc.nat(SIZE - 1), { minLength: 1, maxLength: 3 }),
-  /** Any of these enables the action of the journal that may do anything; so do none at all. */
+  /** The journal's `doAnything` is enabled if any of these holds, or if the list is empty. */
   anything: fc.array(abstractCondition, { maxLength: 2 }),
   keeps: abstractCondition,
-  /** How the model is seen as a journal. */
+  /** The refinement mapping to the journal. */
   journal: fc.record({
     level: fc.constantFrom("x" as const, "y" as const, "either" as const, "queue" as const),
     notes: fc.constantFrom("all" as const, "matching" as const, "sent" as const, "values" as const),
     flag: condition,
   }),
 })
-/** A random model of which no update is lost, so that none is refused. */
+/** A random model without lost updates, which is therefore never rejected. */
 export const soundDescription = modelDescription.map((description) => ({ ...description, mayLose: false }))
 export type ModelDescription = typeof modelDescription extends fc.Arbitrary<infer A> ? A : never
 
@@ -421,7 +423,9 @@ const abstractlyHolds = (s: JournalState, c: AbstractCondition): boolean => {
   }
 }
 
-/** An abstract model whose values and elements are discovered on the way, and that most models refine for a while. */
+/**
+ * An abstract model whose values and elements are discovered during the search. Most models refine it for a few steps.
+ */
 const journal = ({ anything, initial, journal, keeps }: ModelDescription) => {
   const { action, each, model, sequence } = variables(journalDomains)
   const flags = [false, true]
@@ -455,7 +459,7 @@ const journal = ({ anything, initial, journal, keeps }: ModelDescription) => {
   })
 }
 
-/** The model that a description describes. */
+/** Builds the model of a description. */
 export const randomModel = (description: ModelDescription): Model<Domains> => {
   const { action, always, deadlockFree, each, model, reachable, refines, step } = variables(domains)
   const run = (
@@ -472,7 +476,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
     if (typeof with_ === "string") updates.push({ z: { [with_]: { on: written(true) } } })
     else if (with_ === true) updates.push({ y: written(next(s.y)) })
     else if (typeof with_ === "object") updates.push({ x: written(next((with_ as Element).n)) })
-    // What becomes of the bag depends on how many copies there are.
+    // The result depends on the number of copies in the bag.
     if (over === "taken") updates.push({ flying: written({ remove: [with_ as Element] }) })
     const updated = inOrder(order, updates)
     const goesWrong = typeof fault === "object" && holds(s, fault) && !isSequence(updated)
@@ -568,7 +572,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
       moves: step((before, after) =>
         before.x !== after.x || before.z[1].on !== after.z[1].on || description.moves.some((c) => holds(before, c))
       ),
-      // What is read after the step may be read of many fields at once.
+      // This may read many fields of the successor together.
       lined: step((before, after) => before.line.length <= after.line.length || holds(after, description.stays)),
       queues: step((before, after) => before.queue.length <= after.queue.length || before.y <= after.y),
       stays: step(

@@ -1,17 +1,17 @@
 /**
- * In which order a random action makes its updates.
+ * The ways in which a random action combines its updates.
  *
  * @module
  */
 import * as fc from "fast-check"
 import { variables } from "../src/index.ts"
 
-/** All at once, of two for one variable the latter; or in a sequence, or in sequences that stand in each other. */
+/** Merged into one object (the last write wins), or as a flat, left-nested or right-nested sequence. */
 export const order = fc.constantFrom("together", "flat", "left", "right")
 
 const { sequence } = variables({})
 
-/** One update, or sequence, of all of them. */
+/** Combines updates into one update or sequence. */
 export const inOrder = (
   order: "together" | "flat" | "left" | "right",
   updates: ReadonlyArray<object>,
@@ -28,6 +28,6 @@ export const inOrder = (
   }
 }
 
-/** Whether an update of a set or a bag keeps what is there, and so loses nothing. */
+/** Whether an update of a set or bag is an add/remove delta, which preserves earlier writes. */
 export const isExchange = (update: unknown): boolean =>
   typeof update === "object" && update !== null && !(Symbol.iterator in update)

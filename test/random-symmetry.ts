@@ -1,5 +1,5 @@
 /**
- * Random models that treat some processes alike, and some values; and such that nearly do: somewhere in them one name is special.
+ * Random models that are symmetric in their processes and values, and nearly symmetric ones that single out one name.
  *
  * @module
  */
@@ -9,7 +9,10 @@ import { bag, list, type Model, names, record, set, symmetric, variables } from 
 
 const VALUES = ["v1", "v2"] as const
 
-/** Whom a condition, or an effect, is about: an argument, or somebody whom the state names. What is special is no such thing. */
+/**
+ * Selectors for the process in a condition or effect: an argument, or a name in the state. The `special` ones break
+ * symmetry.
+ */
 const fair = ["p", "q", "holder", "head"] as const
 const special = ["first", "last", "least", "shown"] as const
 type Who = (typeof fair)[number] | (typeof special)[number]
@@ -84,12 +87,12 @@ export const symmetricDescription = fc.record({
   claims: fc.tuple(condition, condition, condition, condition),
   starts: fc.constantFrom("alike", "alike", "each"),
 })
-/** The same, where something is special: somebody in a rule or a claim, an initial state, or what a parameter ranges over. */
+/** A random model with one asymmetry: in a rule, a property, an initial state, or a parameter's domain. */
 export const nearlySymmetricDescription = fc.record({
   description: symmetricDescription,
   where: fc.constantFrom("guard", "guard", "guard", "effect", "effect", "claim", "start", "parameter"),
   condition,
-  /** Whether it is a rule without arguments: nobody else shows then who is special. */
+  /** Whether the rule has no arguments, so that no other instance can reveal the asymmetry. */
   isAlone: fc.boolean(),
   who: fc.constantFrom(...special),
   at: fc.nat(),
@@ -100,7 +103,7 @@ export const nearlySymmetricDescription = fc.record({
   const of = <A extends { readonly who: Who }>(one: A): A => ({ ...one, who })
   const over = (usual: string) => isAlone ? "nothing" : usual
   switch (where) {
-    // It is asked behind another question, or there would be no need to look further.
+    // Placed after the other guards, so that the symmetry check must look beyond the first read.
     case "guard":
       return {
         ...description,
@@ -150,7 +153,7 @@ export const overMembersDescription = fc.record({
   ],
 }))
 
-/** A random model, as plain data, whatever is special in it. */
+/** A random model as plain data, symmetric or not. */
 export interface Description {
   readonly processes: number
   readonly starts: string
@@ -166,7 +169,7 @@ export interface Description {
 export const processesOf = ({ processes }: Pick<Description, "processes">): ReadonlyArray<string> =>
   names("p", processes)
 
-/** A state once names are given out anew. It knows the variables, and nothing of how the engine does this. */
+/** Applies a permutation of names to a state, independently of the engine's implementation. */
 export const renamedState = (s: any, rename: (name: string) => string): unknown => {
   const entries = (of: object, value: (value: any) => unknown) =>
     Object.entries(of).map(([name, part]) => `${rename(name)}: ${value(part)}`).toSorted()
@@ -178,7 +181,7 @@ export const renamedState = (s: any, rename: (name: string) => string): unknown 
     holder: rename(s.holder),
     seen: text(s.seen.map(rename)),
     mail: text(s.mail.map(message)),
-    // This one stands for a set, and that one does not.
+    // `waiting` represents a set, while `queue` is ordered.
     waiting: s.waiting.map(rename).toSorted(),
     queue: s.queue.map(rename),
     line: s.line.map(rename),
@@ -186,7 +189,7 @@ export const renamedState = (s: any, rename: (name: string) => string): unknown 
   }
 }
 
-/** The model that a description describes. */
+/** Builds the model of a description. */
 export const symmetricModel = (description: Description): Model<any> => {
   const P = symmetric(processesOf(description) as ReadonlyArray<string>)
   const V = symmetric(VALUES)
@@ -199,13 +202,13 @@ export const symmetricModel = (description: Description): Model<any> => {
     mail: bag(messages),
     waiting: Schema.Array(Schema.String),
     queue: list(P, 2),
-    /** The same, as one value. */
+    /** A queue stored as a single value. */
     line: Schema.Array(Schema.String),
-    /** Who has said what of whom: one value that is about many. */
+    /** A note per pair of processes: a single value that contains many names. */
     notes: Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.String)),
   }) as any
   const named = (s: any, { p, q }: any, who: Who): string | undefined => {
-    // No more is read than is asked for.
+    // Read only the variable that the selector needs.
     switch (who) {
       case "p":
         return p
@@ -367,7 +370,7 @@ export const symmetricModel = (description: Description): Model<any> => {
     properties: {
       never: language.always({ p: P, q: P }, (s: any, args: any) => s.phase[args.p] < 2 || !isTrue(s, args, never)),
       often: language.reachable({ p: P, v: V }, (s: any, args: any) => s.phase[args.p] > 0 && isTrue(s, args, often)),
-      // What is sought may be about anybody.
+      // A reachability goal may name a specific process.
       last: language.reachable((s: any) => s.phase[P.at(-1) as string] > 0 && isTrue(s, { p: P[0] }, often)),
       begins: language.reachable((s: any) => s.holder === P.at(-1)),
       moves: language.step(

@@ -37,9 +37,9 @@ import { type Context } from "../src/system/process.ts"
 
 const NAMES = ["p", "q", "r"] as const
 type Name = (typeof NAMES)[number]
-/** The numbers that are kept, lost and sent. */
+/** The number of distinct integers in durable state, volatile state and messages. */
 const SIZE = 2
-/** One is named after a process, so a detector may have a say in it. */
+/** `q` is named after a process, so a failure detector may govern it. */
 const TIMERS = ["t", "q"] as const
 const GHOSTS = ["seen", "felt"] as const
 
@@ -57,7 +57,7 @@ const fuel = { fuel: Schema.Int }
 const kept = { kept: Schema.Literals([0, 1]) }
 const lost = { lost: Schema.Int }
 const member = machine({ durable: { ...fuel, ...kept }, volatile: lost, ...common })
-/** Machines of the same state that force less than all that they keep. */
+/** Variants of the machine in which one field is unforced. */
 const lazy = {
   kept: machine({ durable: fuel, unforced: kept, volatile: lost, ...common }) as unknown as typeof member,
   lost: machine({ durable: { ...fuel, ...kept }, unforced: lost, ...common }) as unknown as typeof member,
@@ -74,7 +74,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ _tag: fc.constant("Got" as const), n: number, by: fc.constantFrom("a" as const, "b" as const) }),
 )
 const command = fc.oneof(
-  // To a process by its place, or back to whom a message came from.
+  // Sends to a process by index, or back to the sender.
   {
     weight: 3,
     arbitrary: fc.record({
@@ -92,7 +92,7 @@ const command = fc.oneof(
       value: fc.oneof(number, fc.constant("done" as const)),
     }),
   },
-  // Tells whether a timer is due, and otherwise the time, where there is any.
+  // Replies that a timer is due, or else with the time if the clock is readable.
   fc.record({ kind: fc.constant("now" as const) }),
 )
 const commands = fc.oneof(
@@ -100,7 +100,7 @@ const commands = fc.oneof(
   fc.array(command, { minLength: 2, maxLength: 3 }),
 )
 
-/** What a process does when what it keeps and what it may lose are two of these numbers. */
+/** The reaction of a process for one combination of `kept` and `lost`. */
 const reaction = fc.oneof(
   fc.record({ kind: fc.constantFrom("ignore" as const, "defer" as const, "stay" as const) }),
   { weight: 4, arbitrary: fc.record({ kind: fc.constant("next" as const), kept: bit, lost: number, commands }) },
@@ -113,11 +113,11 @@ const behaviour = fc.record({
   onTimer: fc.record({ t: table, q: table }),
   onInput: fc.record({ go: table, put: tables }),
   onClosed: fc.option(table, { nil: undefined }),
-  /** Without it, what it does at the start. */
+  /** If absent, a restart runs the start handler. */
   onRestart: fc.option(table, { nil: undefined, freq: 2 }),
   fuel: fc.oneof({ weight: 7, arbitrary: fc.nat(1) }, fc.constant(2)),
   observesLost: fc.boolean(),
-  /** What it writes without forcing. */
+  /** The unforced field, if any. */
   unforced: fc.constantFrom(undefined, undefined, "kept" as const, "lost" as const),
 })
 type Behaviour = typeof behaviour extends fc.Arbitrary<infer A> ? A : never
@@ -152,7 +152,7 @@ const faulty = fc.oneof(
 
 const tag = fc.constantFrom("Sent" as const, "Delivered" as const, "Chosen" as const, "Replied" as const)
 
-/** What may go wrong is anything. */
+/** A system with any combination of faults. */
 const anything = fc.record({
   behaviours: fc.oneof(
     fc.tuple(behaviour),
@@ -185,7 +185,7 @@ const anything = fc.record({
     }),
     { freq: 1 },
   ),
-  /** What it suspects wrongly matters only where it is eventually perfect. */
+  /** `wrongSuspicions` matters only for an eventually perfect detector. */
   detector: fc.option(
     fc.record({
       kind: fc.constantFrom(
@@ -199,7 +199,7 @@ const anything = fc.record({
     }),
     { freq: 2 },
   ),
-  /** Which observations are invocations, and which answers; some may be both. */
+  /** The observations recorded as invocations and as responses; some may be both. */
   recorded: fc.option(
     fc.record({
       asks: fc.uniqueArray(tag, { minLength: 1, maxLength: 3 }),
@@ -209,7 +209,7 @@ const anything = fc.record({
       freq: 2,
     },
   ),
-  /** Whom the specification remembers something of, and how many things it tells apart. */
+  /** For each ghost variable: the processes that have it, and its number of values. */
   ghosts: fc.dictionary(
     fc.constantFrom(...GHOSTS),
     fc.record({
@@ -222,7 +222,9 @@ const anything = fc.record({
 })
 export type SystemDescription = typeof anything extends fc.Arbitrary<infer A> ? A : never
 
-/** Where little goes wrong there are few states, and room for writes, crashes and writes that are forced later. */
+/**
+ * A single crash-recovery fault keeps the state space small enough to cover unforced writes, crashes and later forcing.
+ */
 const crashes = fc.tuple(anything, fc.constantFrom("kept" as const, "lost" as const)).map((
   [description, unforced],
 ): SystemDescription => ({
@@ -240,7 +242,7 @@ const crashes = fc.tuple(anything, fc.constantFrom("kept" as const, "lost" as co
   clock: null,
 }))
 
-/** Where any message may arrive again and again, it matters which of them has yet to arrive. */
+/** Unbounded duplication, under which it matters which messages still await their first delivery. */
 const repeats = anything.map((description): SystemDescription => ({
   ...description,
   behaviours: description.behaviours.slice(0, 2),
@@ -273,7 +275,10 @@ const numberIn = (seen: Observation): unknown => {
   }
 }
 
-/** What has a number writes a register or is what was read there; what has none reads it or says that it was written. */
+/**
+ * Records a register history. An observation with a number is a write or a read's result; one without is a read or a
+ * write's acknowledgement.
+ */
 const recordingOf = ({ answers, asks }: NonNullable<SystemDescription["recorded"]>): Recording => ({
   invocation: (seen) => {
     if (!asks.includes(seen._tag)) return undefined
@@ -289,7 +294,10 @@ const recordingOf = ({ answers, asks }: NonNullable<SystemDescription["recorded"
 
 const EVENTS = ["Message", "Timer", "Input", "Closed", "Restart"] as const
 
-/** What depends on all that a ghost sees: what it was, the state before, the event, the state after and the commands. */
+/**
+ * Ghost variables that depend on all their inputs: their previous value, the event, the commands, and the states before
+ * and after.
+ */
 const ghostsOf = (description: SystemDescription): Ghosts<State> =>
   Object.fromEntries(
     Object.entries(description.ghosts).flatMap(([name, { modulus, of }]) => {
@@ -311,7 +319,7 @@ const ghostsOf = (description: SystemDescription): Ghosts<State> =>
 /** The names of the processes of a description. */
 export const namesOf = ({ behaviours }: SystemDescription): ReadonlyArray<Name> => NAMES.slice(0, behaviours.length)
 
-/** A clock with no more than it may have. */
+/** Builds a clock, dropping incompatible options. */
 const ticking = ({ horizon, jumps, late, rate, skew }: NonNullable<SystemDescription["clock"]>): Clock => ({
   late,
   ...(horizon === undefined ? { rate } : {
@@ -346,7 +354,10 @@ const commanding = (description: SystemDescription) => {
     })
 }
 
-/** How a process begins. What it does then depends on what it finds: on what a crash has left, too. */
+/**
+ * The initial state and start handler of a process. The handler depends on the state, including any that survived a
+ * crash.
+ */
 const beginningOf = (description: SystemDescription, { fuel, starts }: Behaviour) => ({
   initial: { fuel, kept: 0, lost: 0 } as State,
   start: ({ fuel, kept, lost }: State) =>
@@ -356,7 +367,7 @@ const beginningOf = (description: SystemDescription, { fuel, starts }: Behaviour
     ),
 })
 
-/** How those processes of a description begin that do so again after a crash, by name. */
+/** The start handlers of the processes that rerun them after a crash, by name. */
 export const beginningAgain = (description: SystemDescription) =>
   Object.fromEntries(
     description.behaviours.flatMap((behaviour, index) =>
@@ -364,7 +375,7 @@ export const beginningAgain = (description: SystemDescription) =>
     ),
   )
 
-/** What the checker says of a model: its size, and each verdict with the length of its trace. */
+/** Checks a model, and returns its counts and each verdict with the length of its trace. */
 export const checked = (model: Model<any>, maxStates?: number) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...(maxStates !== undefined && { maxStates }) })
   while (!search.run(60_000));
@@ -375,7 +386,7 @@ export const checked = (model: Model<any>, maxStates?: number) => {
   return { depth, distinct, generated, stuttering, properties: Object.fromEntries(results) }
 }
 
-/** The system that a description describes. */
+/** Builds the system of a description. */
 export const systemOf = (description: SystemDescription) => {
   const { behaviours, clock, faults, network, recorded } = description
   const names = namesOf(description)
@@ -390,7 +401,7 @@ export const systemOf = (description: SystemDescription) => {
     switch (row?.kind) {
       case "next": {
         const { commands, kept, lost } = row
-        // What only moves between two states needs no fuel.
+        // A step without commands needs no fuel.
         if (commands.length === 0) return next({ ...state, kept, lost })
         return state.fuel === 0
           ? ignore
@@ -470,7 +481,7 @@ export const systemOf = (description: SystemDescription) => {
   const detecting = (): Detector | undefined => {
     if (description.detector === null || clock !== null || !names.includes("q")) return undefined
     const { kind, recovered, wrongSuspicions } = description.detector
-    // It knows who has recovered by what is left for each.
+    // The detector infers recoveries from the remaining per-process budgets.
     const isReturning = ([fault]: readonly [string, unknown]) => ["crashRecovery", "replacement"].includes(fault)
     const returning = concerned.filter(isReturning).flatMap(([, given]) => given === 0 ? [] : [given]).map((given) =>
       typeof given === "object" ? given : { total: given, each: "unbounded" as const }
@@ -498,7 +509,7 @@ export const systemOf = (description: SystemDescription) => {
  * The model of the system that a description describes.
  *
  * @param system - the system, if it is part of another one.
- * @param inWhole - what a process, or a ghost, is called there.
+ * @param inWhole - maps the name of a process or ghost to its name in the enclosing system.
  */
 export const randomSystem = (
   description: SystemDescription,

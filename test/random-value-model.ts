@@ -1,11 +1,12 @@
 /**
- * Random models of rich values: descriptions as plain data, and the models they describe.
+ * Random models of rich values: descriptions as plain data, and the models built from them.
  *
- * What differs from one to the next is the state itself: some have only sets or only bags (full at first, and emptied), records
- * of sets, lists that grow at their end and shrink from their head, values with optional keys and elements, domains above three values, numbers without bounds, strings that are not
- * well formed, dates, maps and `null`; values are made of others, so that some appear that nobody listed; parts of the state are
- * stored as values; what an action writes is written at once, or in a sequence; actions range over two sets at a time, with
- * hundreds of instances; and now and then something outside its domain is given to a variable, or an update is lost.
+ * These models vary in the shape of the state:
+ * - variables: only sets or only bags (initially full, then emptied), records of sets, and queues;
+ * - values: optional keys and elements, domains of more than three values, unbounded numbers, ill-formed strings,
+ *   dates, maps, `null`, derived values that no list contains, and snapshots of parts of the state;
+ * - actions: merged or sequenced updates, and parameters over two sets, with hundreds of instances;
+ * - occasional errors: a value outside its domain, or a lost update.
  *
  * @module
  */
@@ -34,17 +35,17 @@ interface Domain {
   readonly values: ReadonlyArray<unknown>
   /** Values that do not belong to it. */
   readonly others: ReadonlyArray<unknown>
-  /** Whether the engine, and the twin, can list its values. */
+  /** Set if neither the engine nor the twin can enumerate its values. */
   readonly endless?: true
-  /** A value that is made of another one. */
+  /** Derives a value from another one. */
   readonly next?: (value: any) => unknown
 }
 
-/** A bag has at most so many copies of an element. */
+/** The maximum number of copies of an element in a bag. */
 const COPIES = 5
-/** A list is at most so long. However many updates there are in one step, they append no more to an empty one. */
+/** The capacity of a list. The updates of one step cannot append more than this to an empty list. */
 const LONGEST = 6
-/** A list that has so many items grows no more. */
+/** A list stops growing at this length. */
 const LONG = 3
 const KEYS = ["k1", "k2", "\ud800"] as const
 const Optional = Schema.Struct({ a: Schema.optionalKey(Schema.Boolean) })
@@ -195,7 +196,7 @@ const index = fc.nat(99)
 const variable = fc.record({
   kind: fc.constantFrom("value", "list", "record", "struct"),
   of: domainName,
-  /** Full at first. */
+  /** Whether it is initially full. */
   full: fc.boolean(),
 })
 const collection = fc.record({
@@ -211,7 +212,7 @@ const line = fc.record({
 const shelf = fc.oneof(
   { arbitrary: fc.array(fc.oneof(variable, collection, line), { minLength: 1, maxLength: 4 }), weight: 3 },
   { arbitrary: fc.array(collection, { minLength: 1, maxLength: 2 }), weight: 1 },
-  // What is stored is a part of the state that changes.
+  // The second variable stores snapshots of the first, which changes.
   {
     arbitrary: fc.tuple(
       fc.record({ kind: fc.constantFrom("record", "struct", "line"), of: domainName, full: fc.boolean() }),
@@ -239,7 +240,7 @@ const effect = fc.record({
   ...where,
   value: index,
   as: fc.nat(3),
-  /** Whether what is written is a function of what is there. */
+  /** Whether the update is a function of the current value. */
   isFunction: fc.boolean(),
 })
 type Effect = typeof effect extends fc.Arbitrary<infer A> ? A : never
@@ -271,7 +272,7 @@ export const valueModelDescription = fc.record({
   moves: fc.array(fc.tuple(fc.nat(5), fc.nat(5)), { maxLength: 12 }),
   /** Whether a plain value may be written to what an earlier update of the same step has written. */
   mayLose: fc.boolean(),
-  /** Which of the rules, if any, gives what is outside a domain. */
+  /** The rule, if any, that assigns a value outside its domain. */
   outside: fc.oneof(
     { arbitrary: fc.constant(null), weight: 5 },
     { arbitrary: fc.record({ rule: index, on: index, value: index }), weight: 1 },
@@ -338,7 +339,7 @@ const begun = ({ full, kind, of }: Kept, start: number): unknown => {
   }
 }
 
-/** Of what a variable holds: a value or a collection, and how an update of it is written. */
+/** Selects a value or collection within a variable, with a function that builds an update of it. */
 const place = (s: any, { kept }: ValueModelDescription, { key, on }: { readonly key: number; readonly on: number }) => {
   const name = `v${on % kept.length}`
   const { kind, of } = at(kept, on)
@@ -423,7 +424,7 @@ const holds = (s: any, description: ValueModelDescription, condition: Condition)
   }
 }
 
-/** A part of the state that is no collection, as it is stored: alone, or in something else. */
+/** A view of a record, struct or list to store as a value, either directly or nested. */
 const view = (s: any, { kept }: ValueModelDescription, on: number, as: number): unknown => {
   const parts = kept.flatMap(({ kind, of }, index) =>
     (kind === "record" || kind === "struct" || kind === "line") && of !== "any" ? [s[`v${index}`]] : []
@@ -433,7 +434,7 @@ const view = (s: any, { kept }: ValueModelDescription, on: number, as: number): 
   return [part, { _tag: "Snapshot", saved: part }, [[part], 1], "second" in part ? part.second : { ...part }][as]
 }
 
-/** An argument of an action: of which domain, and the variable that it fits. */
+/** An argument of an action, with its domain and the variable that accepts it. */
 interface Argument {
   readonly of: DomainName
   readonly on: number
@@ -455,7 +456,9 @@ const changed = (
     : effect.kind === "view" && of === "any"
     ? view(s, description, effect.value, effect.as)
     : at(values, effect.value)
-  /** What is made of a part of the state: of what it was before the step, or of what the updates before have written. */
+  /**
+   * An update: either a value computed from the state before the step, or a function that also sees earlier updates.
+   */
   const write = (make: (now: any) => unknown) => {
     if (effect.isFunction) return written(make)
     const made = make(found)
@@ -504,7 +507,7 @@ const changed = (
         return write(() => value)
     }
   }
-  /** In an order that does not depend on who gives them. */
+  /** Sorted, so that the engine and the twin see the same order. */
   const members = (now: Iterable<unknown>) => [...now].toSorted((one, other) => (text(one) < text(other) ? -1 : 1))
   const fewer = (now: any, elements: ReadonlyArray<unknown>) =>
     elements.filter((element) => now.count(element) < COPIES - 1)
@@ -531,7 +534,7 @@ const changed = (
   }
 }
 
-/** The model that a description describes. */
+/** Builds the model of a description. */
 export const randomValueModel = (description: ValueModelDescription): Model<any> => {
   const { kept, mayLose, moves, outside } = description
   const domains: { readonly [name: string]: Variable } = Object.fromEntries(
@@ -540,7 +543,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
   const { action, always, deadlockFree, each, model, reachable, refines, step } = variables(domains) as any
   const collections = kept.flatMap(({ kind, of }, index) => isTop(kind) ? [{ index, name: `v${index}`, of }] : [])
 
-  /** What a parameter ranges over, and of which domain its values are. */
+  /** The range of a parameter, and the domain of its values. */
   const parameter = ({ kind, on }: ValueModelDescription["rules"][number]["over"][number]) => {
     if ((kind === "each" || kind === "matching") && collections.length > 0) {
       const { index, name, of } = at(collections, on)
@@ -550,18 +553,18 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
         range: each(name, kind === "matching" && of === "message" ? { _tag: "Ask" } : {}),
       }
     }
-    // The domain of some variable, so that the value may go there.
+    // Use a variable's domain, so that the argument can be assigned to it.
     const ours = at(kept, on).of
     const { endless, of: schema, values } = domainOf(ours)
     return { of: ours, on, range: kind === "domain" && endless === undefined ? schema : values }
   }
 
-  /** An update that gives a variable what does not belong there. */
+  /** An update that assigns a value outside its domain. */
   const strange = (s: any): object => {
     if (outside === null) return {}
     const { kind, of, written } = place(s, description, { on: outside.on, key: outside.value })
     const { others } = domainOf(of)
-    // A record or a struct is no value of which a function could be made.
+    // An updater function is invalid for a whole record or struct.
     if (["record", "struct", "record of sets", "record of lines"].includes(kind) && outside.value % 4 === 0) {
       return { [`v${outside.on % kept.length}`]: () => ({}) }
     }
@@ -633,7 +636,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
     actions,
     properties: {
       never: always(always_(description.never)),
-      // One of the domain's values after the other, absent keys among them.
+      // Ranges over the values of the domain, including those with absent keys.
       among: always({ value: endless || asked.kind === "set of" ? values : schema }, (s: any, { value }: any) => {
         const { found, kind } = place(s, description, { on: description.about, key: 0 })
         return isCollection(kind)
@@ -662,7 +665,7 @@ export const largeModelDescription = fc.record({
   of: fc.constantFrom("set", "bag"),
   full: fc.boolean(),
   members: fc.integer({ min: 4, max: 11 }),
-  /** Where pairs of elements are moved, there are hundreds of instances behind gates. */
+  /** Whether actions move pairs of elements, which gives hundreds of gated instances. */
   pairs: fc.boolean(),
   counter: fc.nat(2),
   order,
@@ -671,7 +674,7 @@ export const largeModelDescription = fc.record({
 })
 export type LargeModelDescription = typeof largeModelDescription extends fc.Arbitrary<infer A> ? A : never
 
-/** The large model that a description describes. */
+/** Builds the large model of a description. */
 export const largeModel = (
   { both, counter, full, members, never, of, order, pairs }: LargeModelDescription,
 ): Model<any> => {

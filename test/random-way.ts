@@ -1,5 +1,5 @@
 /**
- * A random way through the states of a model, as vectors: for tests of what looks states up.
+ * A random walk over a model's packed state vectors, for tests of the look-up tables.
  *
  * @module
  */
@@ -8,7 +8,10 @@ import type { Written } from "../model-check/engine/step/outcomes.ts"
 import type { Transitions } from "../model-check/engine/step/transitions.ts"
 import type { Model } from "../src/index.ts"
 
-/** Makes room for the copies that an outcome adds to what a state has, once the layout settles. Who lists steps does so. */
+/**
+ * Reserves room for the bag copies that an outcome adds, as successor generation does. It takes effect when the layout
+ * settles.
+ */
 export const makeRoom = ({ layout, outcomes }: Transitions, outcome: number, words: Int32Array): void =>
   (outcomes[outcome] as Written).forEach((number, at, writes) => {
     const field = writes[at - 1] as number
@@ -16,7 +19,7 @@ export const makeRoom = ({ layout, outcomes }: Transitions, outcome: number, wor
   })
 
 /**
- * Goes one step for each number.
+ * Takes one step per choice.
  *
  * @param visit - called with each state, when the layout has settled.
  */

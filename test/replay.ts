@@ -7,7 +7,10 @@
  */
 import * as fc from "fast-check"
 
-/** Set by `vitest.config.ts` for `npm test`, which tries a twentieth of the random cases, and others than the slow tests do. */
+/**
+ * Set by `vitest.config.ts` for `npm test`, which tries a twentieth of the random cases, with a different seed from the
+ * slow tests.
+ */
 export const isSlice = process.env["TOUCHSTONE_SLICE"] === "true"
 
 const path = process.env["TOUCHSTONE_PATH"]
@@ -18,7 +21,7 @@ const chosen = {
 
 fc.configureGlobal(chosen)
 
-/** What fast-check is given by a test that can be replayed. */
+/** The fast-check parameters of a replayable test. */
 export const replay: { readonly seed: number; readonly path?: string; readonly endOnFailure: boolean } = {
   ...chosen,
   ...(path !== undefined && { path }),

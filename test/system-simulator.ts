@@ -31,21 +31,21 @@ import {
 type By<A> = { readonly [name: string]: A }
 type Local = By<unknown>
 
-/** The end of a connection that is `from`'s own. */
+/** `from`'s end of a connection. */
 interface End {
   readonly _tag: "Channel"
   readonly from: string
   readonly to: string
 }
 
-/** A message on its way, and when it was sent: on the global clock, where its delay is bounded, and otherwise at no time. */
+/** A message in flight. `sentAt` is the global time of sending if delays are bounded, and otherwise 0. */
 interface Flying extends Envelope {
   readonly sentAt: number
 }
 
 /**
- * The state of a system, without what follows from it. Clocks show a time here also where nobody can read them; what the variables
- * are then follows from it.
+ * The state of a system, from which its variables are derived. Clocks have a value here even if no process can read
+ * them.
  */
 export interface Core {
   readonly state: By<Local>
@@ -56,25 +56,27 @@ export interface Core {
   readonly cutLinks: ReadonlyArray<string>
   readonly left: By<Budget>
   readonly leftOf: By<By<Budget>>
-  /** On every network alike: all messages on their way, in the order in which they were sent. */
+  /** All messages in flight in sending order, for every kind of network. */
   readonly flying: ReadonlyArray<Flying>
-  /** Where messages stay on their way, and it matters how it ends: those that have yet to arrive. */
+  /**
+   * The messages that must still be delivered. Tracked only for liveness on a network that retains delivered messages.
+   */
   readonly due: ReadonlyArray<Flying>
-  /** Until a step is over: who has reacted in it, and what was sent. */
+  /** Only during a step: the process that reacted, and the messages that it sent. */
   readonly acting: string | undefined
   readonly posted: ReadonlyArray<Flying>
-  /** On `connections`: the ends that have yet to notice that their connection is no more. */
+  /** On `connections`: the ends that have not yet noticed that their connection is closed. */
   readonly broken: ReadonlyArray<End>
-  /** What the unforced fields of each process were before each of the writes that a crash may lose, in their order. */
+  /** Per process: its unforced fields before each write that a crash may lose, in order. */
   readonly unforced: By<ReadonlyArray<Local>>
   readonly clock: number
   readonly offset: By<number>
   readonly history: History
-  /** Per ghost, what it is for each process that has it. */
+  /** The value of each ghost variable, per process. */
   readonly ghosts: By<By<unknown>>
 }
 
-/** A step: the event, its arguments, whether it may happen and need not, and the state afterwards. */
+/** A step: the event, its arguments, whether it is a fault, and the next state. */
 export interface SystemStep {
   readonly event: string
   readonly args: By<unknown>
@@ -82,7 +84,7 @@ export interface SystemStep {
   readonly to: Core
 }
 
-/** The initial state of a system, all steps from any state, and what its variables are there: the guide's table. */
+/** A system's initial state, its successor function, and its variables as listed in the guide's table. */
 export interface Simulator {
   readonly initial: Core
   readonly steps: (state: Core) => ReadonlyArray<SystemStep>
@@ -104,7 +106,7 @@ const isEqual = (one: unknown, other: unknown): boolean => text(one) === text(ot
 const has = (elements: ReadonlyArray<unknown>, element: unknown): boolean =>
   elements.some((other) => isEqual(other, element))
 
-/** A bag or a set, in one order. */
+/** Sorts a bag or set into canonical order. */
 export const inOrder = <A>(elements: ReadonlyArray<A>): ReadonlyArray<A> =>
   elements.map((element) => [text(element), element] as const)
     .toSorted(([one], [other]) => (one < other ? -1 : one > other ? 1 : 0))
@@ -126,10 +128,10 @@ const combinations = (parameters: By<unknown>): ReadonlyArray<By<unknown>> =>
 
 const channelOf = ({ from, to }: { readonly from: string; readonly to: string }): string => `${from} → ${to}`
 
-/** What may befall a process. */
+/** The faults that affect a process. */
 const PROCESS_FAULTS = ["crashStop", "crashRecovery", "replacement", "pause"] as const
 
-/** What may happen, and need not: besides these, what crashes somebody in the middle of a step. */
+/** The fault events, apart from crashes in the middle of a step. */
 const FAULTS: ReadonlySet<string> = new Set([
   "redeliver",
   "lose",
@@ -146,10 +148,10 @@ const FAULTS: ReadonlySet<string> = new Set([
   "jump",
 ])
 
-/** What the guide calls a process while a fault counts it. */
+/** The status of a process while each fault affects it. */
 const BEFALLEN: By<Status> = { crashStop: "stopped", crashRecovery: "down", replacement: "wiped", pause: "paused" }
 
-/** What a process does with an event that does not wait. */
+/** The reaction to an event that is not deferred. */
 type Reaction = Next<Local> | Ignored
 
 /** An event that a process may react to. */
@@ -158,25 +160,25 @@ interface Occurrence {
   readonly args: By<unknown>
   readonly process: string
   readonly reaction: Reaction
-  /** What the process reacts to. */
+  /** The event as the process sees it. */
   readonly on: Event
-  /** What a history sees of it, if it is a step. */
+  /** The observation for the history, recorded only if the reaction is a step. */
   readonly observation?: Observation
   /** The state in which the message is off the network, or the timer no longer set. */
   readonly before: Core
 }
 
-/** The state in which a process begins, and what it does then. */
+/** The initial state and start handler of a process. */
 interface Beginning {
   readonly initial: Local
   readonly start: (state: any) => Next<any>
 }
 
 /**
- * The simulator of the system that a definition describes.
+ * Builds the simulator of a system.
  *
- * @param beginningAgain - how those processes begin that say nothing of a restart, by name.
- * @param howItEnds - whether a property is about what happens in the end.
+ * @param restartDefaults - the start handlers of processes without a restart handler, by name.
+ * @param hasLiveness - whether a liveness property is checked.
  */
 export const simulator = (
   definition: SystemDefinition<Processes>,
@@ -198,12 +200,12 @@ export const simulator = (
     ? detector
     : { kind: detector, recovered: undefined }
 
-  // What a state says.
+  // State queries.
 
   const isUp = (s: Core, name: string) => s.status[name] === "up"
   const now = (s: Core, name: string) => s.clock + (s.offset[name] as number)
   const isDue = (s: Core, { at, process }: Timer, since = 0) => at === null || now(s, process) >= at + since
-  /** What a process sees on its clock: the time, and which of its timers are due. */
+  /** A process's view of its clock: the time, and which of its timers are due. */
   const clockOf = (s: Core, name: string) => ({
     now: now(s, name),
     isDue: (timer: string) =>
@@ -211,7 +213,7 @@ export const simulator = (
   })
   const ageOf = (s: Core, { sentAt }: Flying) => Math.min(s.clock - sentAt, delay?.max ?? 0)
   const isReadable = clock?.horizon !== undefined
-  /** What the variables say of a message, and of a timer: how old it is, and when it is due. */
+  /** Messages and timers as the variables represent them, with their age or deadline. */
   const shownMessage = (s: Core, { sentAt, ...envelope }: Flying): Envelope =>
     delay === undefined ? envelope : { ...envelope, ...{ age: ageOf(s, { ...envelope, sentAt }) } }
   const shownTimer = (s: Core, timer: Timer): Timer =>
@@ -220,13 +222,13 @@ export const simulator = (
       : { ...timer, at: Math.max(timer.at as number - now(s, timer.process), 0 - late) }
   const isApart = ({ cut, cutLinks }: Core, link: { readonly from: string; readonly to: string }) =>
     (cut !== null && cut.includes(link.from) !== cut.includes(link.to)) || has(cutLinks, channelOf(link))
-  /** For each fault, how many of whom it may have befallen at once. */
+  /** For each fault: the groups of processes, and how many of each may be affected simultaneously. */
   const bounds = Object.entries(faults).flatMap(([fault, given]) => {
     if (typeof given !== "object") return []
     const { atOnce = names.length, groups = [], of = names } = given
     return [{ of, atOnce, total: undefined }, ...groups].map((group) => ({ total: undefined, ...group, fault }))
   })
-  /** What counts how often a fault may befall a group, in `left`. */
+  /** The key in `left` of a group's fault budget. */
   const counterOf = ({ fault, of }: (typeof bounds)[number]) => `${fault} of ${of.join(", ")}`
   const hasRoom = (s: Core, fault: string, name: string) =>
     bounds.every((bound) => {
@@ -240,7 +242,7 @@ export const simulator = (
   const isGone = (s: Core, name: string) => s.status[name] !== "up" && s.status[name] !== "paused"
   const end = (from: string, to: string): End => ({ _tag: "Channel", from, to })
 
-  // What changes in a state.
+  // State updates.
 
   const less = (budget: Budget | undefined): Budget =>
     budget === "unbounded" || budget === undefined ? "unbounded" : budget - 1
@@ -308,7 +310,7 @@ export const simulator = (
       }
     }
   }
-  /** Whether a command leaves behind what no later crash takes away: a reply, or what the history has noted. */
+  /** Whether a command has an effect that no later crash can undo: a reply, or an entry in the history. */
   const isRemembered = (from: string, command: Command): boolean => {
     if (command._tag === "SendReply") return true
     if (command._tag !== "Send") return false
@@ -318,7 +320,7 @@ export const simulator = (
   }
   const only = (fields: By<unknown>, local: Local | undefined): Local =>
     Object.fromEntries(Object.keys(fields).map((field) => [field, local?.[field]]))
-  /** Whom a crash may lose writes of: those that write without forcing, and may come back after it. */
+  /** The processes that can lose writes in a crash: they have unforced fields, and may recover. */
   const forgetful = new Set(names.filter((name) => {
     const given = faults.crashRecovery ?? 0
     const { each, of = names, total } = typeof given === "object" ? given : { total: given }
@@ -334,7 +336,7 @@ export const simulator = (
     if (!forgetful.has(name) || isEqual(was, only(unforced, local))) return after
     return { ...after, unforced: { ...s.unforced, [name]: [...unforcedBy(s, name), was] } }
   }
-  /** The writes that a crash may lose so that anybody can tell: each leads back to something else than there is now. */
+  /** The writes whose loss is observable, because the earlier value differs from the current one. */
   const losable = (s: Core): ReadonlyArray<{ readonly process: string; readonly before: Local }> =>
     names.flatMap((process) => {
       const now = only(processOf(process).unforced, s.state[process])
@@ -344,7 +346,7 @@ export const simulator = (
         before,
       }))
     })
-  /** The ghosts of a process see its step: the state before, what it reacts to, and how. */
+  /** Updates a process's ghost variables from its previous state, the event and its reaction. */
   const remembered = (s: Core, process: string, event: Event, reaction: Next<Local>): Core => ({
     ...s,
     ghosts: Object.fromEntries(
@@ -362,8 +364,8 @@ export const simulator = (
     ),
   })
   /**
-   * A step of a process: its ghosts see it, its state is written, the history notes the event, and the commands are carried out
-   * in their order. What it does at the start is no step.
+   * Applies a step of a process: updates its ghosts, writes its state, records the event in the history, and executes
+   * the commands in order. The start handler is not a step.
    */
   const reacted = (s: Core, name: string, reaction: Reaction, on?: Event, observation?: Observation): Core => {
     if (reaction._tag === "Ignored") return s
@@ -373,7 +375,7 @@ export const simulator = (
       { ...(observation === undefined ? after : noted(after, observation)), acting: name },
     )
   }
-  /** A process is no longer there, and neither are its timers and its connections. */
+  /** Takes a process down, removing its timers and connections. */
   const left = (s: Core, name: string, status: Status): Core => {
     const isDueStill = ({ from, to }: Flying) => from !== name && (to !== name || status !== "stopped")
     const quiet = { ...s, acting: undefined, posted: [], due: s.due.filter(isDueStill) }
@@ -403,7 +405,10 @@ export const simulator = (
 
   // The events, in the order of the guide.
 
-  /** Where in the network there are messages that events concern: of equal ones the first; in `fifo` the ends of the channels. */
+  /**
+   * The indices of the messages that an event can affect: one of each group of equal messages, or in `fifo` one end of
+   * each channel.
+   */
   const indices = (s: Core, end: "first" | "last"): ReadonlyArray<number> => {
     const { flying } = s
     const isBefore = (one: Flying, other: Flying) =>
@@ -461,19 +466,21 @@ export const simulator = (
       const before = { ...s, broken: s.broken.filter((other) => other !== broken) }
       return { event: "closed", args: { end: broken }, process, reaction, on: { _tag: "Closed", from: to }, before }
     })
-  /** Whether a timer suspects nobody wrongly when it fires. */
+  /** Whether a timer can fire without a false suspicion. */
   const isRight = (s: Core, { process, timer }: Timer): boolean => {
     if (kind === undefined || !watched.includes(timer)) return true
     const isFlushed = kind !== "failStop" || !s.flying.some(({ from, to }) => from === timer && to === process)
     const silent = isApart(s, { from: timer, to: process })
-    // Something has befallen it from which it came back, for less is left of that than there was.
+    // The process has failed and recovered if its budget has decreased.
     const wasGone = budgets.some(({ each, fault }) =>
       ["crashRecovery", "replacement"].includes(fault) && s.leftOf[fault]?.[timer] !== each[timer]
     )
     const isBack = recovered === "suspected" && !isGone(s, timer) && wasGone
     return silent || isBack || (isGone(s, timer) && isFlushed)
   }
-  /** What it takes for a timer to fire: the state in which that is paid for, if it may fire. */
+  /**
+   * The state after charging a timeout to the budget of false suspicions, if needed; empty if the timer cannot fire.
+   */
   const suspected = (s: Core, timer: Timer): ReadonlyArray<Core> => {
     if (kind === "unreliable" || isRight(s, timer)) return [s]
     return kind === "eventuallyPerfect" && isLeft(s, "wrongSuspicions") ? [spent(s, "wrongSuspicions")] : []
@@ -524,7 +531,7 @@ export const simulator = (
   const rows = (s: Core): ReadonlyArray<Row> => {
     const occurrences = [...deliveries(s), ...closings(s), ...timeouts(s), ...choices(s)]
     const of = (status: Status) => names.filter((name) => s.status[name] === status)
-    /** Whom a fault may befall. */
+    /** The processes that a fault can affect. */
     const prey = (fault: string) => of("up").filter((name) => isLeft(s, fault, name))
     const isWaitedFor = (timer: Timer) => isUp(s, timer.process) && isDue(s, timer, late)
     const mayPass = !s.timers.some(isWaitedFor) &&
@@ -558,7 +565,7 @@ export const simulator = (
         if (reaction._tag === "Ignored" || reaction.commands.length === 0) return []
         const { before, event, on, process } = occurrence
         const [, args, to] = taken({ ...occurrence, reaction: { ...reaction, commands: [] } })
-        // The ghosts see the commands all the same.
+        // The ghosts still see the commands.
         const after = { ...to, ghosts: remembered(before, process, on, reaction).ghosts }
         const isMissed = reaction.commands.some((command) => isRemembered(process, command))
         return [
@@ -652,7 +659,7 @@ export const simulator = (
     ]
   }
 
-  // The state in which a system starts: each process, in order, does what it does at the start.
+  // The initial state: the processes run their start handlers in order.
 
   const budgets = PROCESS_FAULTS.map((fault) => {
     const given = faults[fault] ?? 0
@@ -682,7 +689,7 @@ export const simulator = (
       ...Object.fromEntries(budgets.map(({ fault, total }) => [fault, total])),
       jumps: clock?.jumps?.total ?? 0,
       wrongSuspicions,
-      // Of two numbers for the same processes the smaller one counts.
+      // The smaller of two budgets for the same group applies.
       ...Object.fromEntries(
         bounds.flatMap((bound) =>
           typeof bound.total === "number" && budgets.some(({ fault, total }) => fault === bound.fault && total !== 0)
@@ -762,14 +769,14 @@ export const simulator = (
       }),
     }
   }
-  /** All that can be seen but what has yet to arrive. */
+  /** The observable state, without the pending deliveries. */
   const seen = (s: Core): string => text(variables({ ...s, due: [] }))
   const isIgnored = (s: Core, envelope: Flying, local: unknown): boolean => {
     const { from, message, to } = envelope
     if (!isUp(s, to) || isApart(s, envelope) || network.ignored === "kept") return false
     return (processOf(to).receive[message._tag] as any)(local, message, { from, ...clockOf(s, to) })._tag === "Ignored"
   }
-  /** Whether a message that is said again leads to anything new. */
+  /** Whether a retransmitted message would change the state, directly or through its responses. */
   const matters = (s: Core, envelope: Flying, before: ReadonlyArray<Flying>): boolean => {
     if (has(before, envelope)) return false
     const args = argsOf(s, envelope)
@@ -778,7 +785,7 @@ export const simulator = (
     const [, , to] = taken(arrival)
     return seen(to) !== seen(s) || to.posted.some((answer) => matters(s, answer, [...before, envelope]))
   }
-  /** The state after a step from another one, in which it is known what has yet to arrive. */
+  /** Completes a step by updating the pending deliveries. */
   const over = (s: Core, { acting, posted, ...to }: Core): Core => {
     const after = { ...to, acting: undefined, posted: [] }
     if (!remembers || acting === undefined) return after
@@ -790,7 +797,7 @@ export const simulator = (
     )
     return { ...after, due: [...due, ...sent.filter((envelope, index) => !has(sent.slice(0, index), envelope))] }
   }
-  /** What depends on the state: whether a message arrives once more, and whether a timer suspects somebody wrongly. */
+  /** Whether a step is a fault. For repeated deliveries and false suspicions, this depends on the state. */
   const isFault = (s: Core, [event, args]: Row): boolean =>
     FAULTS.has(event) || event.endsWith("AndCrash") || event.endsWith("AndStop") ||
     (event === "timeout" && !isRight(s, args["timer"] as Timer)) ||
@@ -808,7 +815,7 @@ export const simulator = (
   }
 }
 
-/** The states that a system reaches, and its steps, by number: in the order of a search level by level. */
+/** The state graph of a system, with states numbered in breadth-first order. */
 export interface SystemGraph {
   readonly states: ReadonlyArray<Core>
   readonly texts: ReadonlyArray<string>
@@ -819,7 +826,7 @@ export interface SystemGraph {
   >
 }
 
-/** All that a system reaches, unless it has more states than the limit. */
+/** The state graph of a system, or `undefined` if it has more states than the limit. */
 export const reach = ({ initial, steps, variables }: Simulator, limit: number): SystemGraph | undefined => {
   const states: Array<Core> = []
   const texts: Array<string> = []

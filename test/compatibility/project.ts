@@ -34,7 +34,7 @@ export const releasedProject = (version = "0.3.0"): string => {
   return project
 }
 
-/** What 0.3.0 reports for the models of `models.mjs` without a checkpoint. */
+/** The results of 0.3.0 for the models of `models.mjs`, without a checkpoint. */
 export const RELEASED = {
   lossy: { verdict: "holds", distinct: 174, generated: 379, depth: 13 },
   timed: { verdict: "holds", distinct: 32, generated: 58, depth: 9 },

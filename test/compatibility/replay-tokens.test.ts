@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { type Scenario, simulate } from "../../model-check/testing/simulation/index.ts"
 
-/** A violation that 0.4.0 found, and what its scenario noted on the way. */
+/** A violation that 0.4.0 found, with the notes that its scenario logged. */
 interface Stored {
   readonly scenario: string
   readonly replay: string

@@ -71,7 +71,8 @@ const large: ReadonlyArray<readonly [suite: string, configuration: string, const
 const raft = { terms: [5, 5, 5, 5, 5], clients: 2, requests: 3 }
 
 /**
- * The same without a refinement: that of Paxos takes seconds a step with so many quorums, ballots and values, and that of Raft is not about five servers.
+ * Configurations fuzzed without their refinement. For Paxos it takes seconds per step at this size, and Raft's does not
+ * cover five servers.
  */
 const larger: ReadonlyArray<typeof large[number]> = [
   ["consensus/single-decree-paxos", "majority", { acceptors: 7, proposers: 3, retries: 3, crashes: 6, losses: 6 }, 300],
@@ -125,7 +126,7 @@ describe("no walk violates a property", () => {
     fuzz(model, models(10), most)
   })
 
-  it.each(larger.filter(isRun))("of %s/%s with %j, refinement apart", (suite, configuration, constants, most) => {
+  it.each(larger.filter(isRun))("of %s/%s with %j, excluding refinement", (suite, configuration, constants, most) => {
     const model = modelOf(suite, configuration, constants)
     const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")
     expect(properties.length).toBeGreaterThan(1)

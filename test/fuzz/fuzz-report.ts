@@ -8,7 +8,7 @@
 import { writeMeasured } from "../mutation/measured.ts"
 import { find, type Sabotage, sabotages } from "./runs-to-find.ts"
 
-/** The seeds are 1 to this. */
+/** The number of seeds, counted from 1. */
 const SEEDS = 20
 /** The maximum number of walks per seed. */
 const BOUND = 50_000

@@ -17,7 +17,7 @@ export interface Failing {
   readonly walks: number
 }
 
-/** Searches for a violation in at most `most` walks of at most `steps` steps, with slow steps or in `bursts`. */
+/** Searches for a violation in at most `maxWalks` walks of at most `steps` steps, with slow steps or in `bursts`. */
 export const searchGuided = (
   model: Model<any>,
   most: number,
@@ -27,7 +27,7 @@ export const searchGuided = (
 ): Failing | undefined => {
   const walk = guidedWalks(model, bursts ? { bursts } : { slows: true })
   let failing: Segments = []
-  // Small numbers mean nothing in particular, and short walks find less.
+  // No bias: small numbers are not special here, and short walks find fewer bugs.
   const numbers = fc.noBias(fc.array(fc.nat(), { minLength: steps + 1, maxLength: steps + 1, size: "max" }))
   const { failed, numRuns } = fc.check(
     fc.property(numbers, (choices) => {

@@ -18,7 +18,7 @@ describe("the fuzzer finds the seeded bug", () => {
 })
 
 describe("with five replicas, guidedWalks finds", () => {
-  /** These take whole rounds of messages, while others wait. */
+  /** These bugs need whole rounds of messages to be delivered while other messages are delayed. */
   const takesBursts = ({ name }: Sabotage): boolean =>
     name.startsWith("replication/viewstamped-replication/") || [
       "replication/primary-backup/sabotage-not-fenced",

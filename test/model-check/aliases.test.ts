@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
 import { suiteNamed } from "../../model-check/cli/load/suite-names.ts"
 
-/** The names that the public specifications had before they stood in `tla/`, and the counts that TLC reports for them. */
+/** The names of the public specifications before they moved to `tla/`, and the counts that TLC reports for them. */
 const known: ReadonlyArray<readonly [name: string, distinct: number, generated: number, depth: number]> = [
   ["transaction-commit/3-rms", 34, 94, 7],
   ["two-phase/5-rms", 8_832, 58_146, 17],
@@ -15,9 +15,9 @@ const known: ReadonlyArray<readonly [name: string, distinct: number, generated: 
   ["peterson/2-processes", 42, 77, 11],
 ]
 
-// That a configuration has the counts that it expects is seen where all of them are checked.
+// This compares only the expected counts; the suite tests check them against a search.
 it.each(known)(
-  "%s is found by the name that it had, with its known counts",
+  "%s resolves by its former name, and expects the published counts",
   async (name, distinct, generated, depth) => {
     const [suite, asked = ""] = suiteNamed(await Effect.runPromise(suitesFor([name])), name) ?? []
     expect(suite?.name).toBe(`tla/${asked}`)

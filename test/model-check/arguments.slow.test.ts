@@ -12,11 +12,14 @@ import { run as runInProcess } from "./cli/in-process.ts"
 import { type Run, touchstone as runProcess } from "./touchstone.ts"
 
 afterEach(() => {
-  // The command line sets it, and it is that of the tests' own process.
+  // The command sets the exit code of the test process itself.
   process.exitCode = undefined
 })
 
-/** Runs the command line in this process; says what it printed, and how it ended. What a check finds its supervisor would print. */
+/**
+ * Runs the command in this process, and returns its output and status. Check results are missing, since the supervisor
+ * prints them.
+ */
 const run = async (args: ReadonlyArray<string>) => {
   const printed: Array<string> = []
   const print = (...values: ReadonlyArray<unknown>) => {
@@ -103,15 +106,15 @@ const words = fc.tuple(
   fc.array(flag, { maxLength: 3 }),
 ).map(([command, targets, flags]) => [command, ...targets, ...flags.flat()])
 
-describe("whatever the arguments are", () => {
-  it("they are carried out or refused, and never a stack is printed", async () => {
+describe("arbitrary command-line arguments", () => {
+  it("are executed or rejected, without a stack trace", async () => {
     await fc.assert(
       fc.asyncProperty(words, async (args) => {
-        // Of the whole standard suite, or of constants that are set, only the beginning: this is about the arguments.
+        // Limit the search, since only argument handling is under test.
         const { exit, status, text } = await run([...args, "--max-states", "200"].filter((word) => word !== "--"))
         expect(text).not.toMatch(stack)
         if (Exit.isSuccess(exit)) return [undefined, 0, 1, 2].includes(status)
-        // A failure has a message of its own; anything else would be a mistake of ours.
+        // A failure must be a typed error with a message; a defect would be our bug.
         const error = Cause.squash(exit.cause) as Error
         expect(exit.cause.reasons.map(({ _tag }) => _tag)).toEqual(["Fail"])
         expect(CliError.isCliError(error) || error.message.length > 0).toBe(true)
@@ -131,20 +134,20 @@ describe("whatever the arguments are", () => {
     [["check", "consensus", "--set", "__proto__=1"], /unknown constant __proto__; expected one of: values/],
     [["check", "consensus", "--set", "values=1", "--set", "values=x"], /values=x: an integer from 1 is expected/],
     [["check", ".\\models\\two.ts"], /\.\\models\\two\.ts: no such file/],
-  ])("%j is refused", async (args, message) => {
+  ])("%j is rejected", async (args, message) => {
     const { status, stderr } = await runInProcess(...args)
     expect(stderr).toMatch(message)
     expect(status).toBe(2)
   })
 })
 
-it("what is found out only while it is checked is told by whoever supervises that", async () => {
+it("the supervisor reports errors that appear only during the check", async () => {
   const { status, stderr } = await runProcess("check", "two-phase/3-rms", "--set", "rms=2000")
   expect(stderr).toMatch(/the domain of property consistent cannot be enumerated/)
   expect(status).toBe(2)
 })
 
-describe("a file of models may", () => {
+describe("a model file may", () => {
   const model = (folder: string, name: string, text: string) => {
     const path = join(folder, name)
     writeFileSync(path, text)

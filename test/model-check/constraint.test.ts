@@ -7,7 +7,7 @@ import { fifo, machine, type Model, named, type Properties, system, variables } 
 
 const { action, always, deadlockFree, model, reachable, refines, step } = variables({ n: Schema.Int })
 
-/** A counter without end; from 5 on it is outside. */
+/** An unbounded counter, which is outside the default constraint from 5 on. */
 const counter = (properties: Properties = {}, constraint: (s: { readonly n: number }) => boolean = (s) => s.n < 5) =>
   model({
     name: "counter",
@@ -48,16 +48,16 @@ describe.each([{}, { exact: true }, { search: "dfs" }, { search: "dfs", maxDepth
       expect(verdictOf({ small: refines(abstract, { n: (s) => s.n }) }, how)).toEqual(["violated", ["violated", 5]])
     })
 
-    it("a state outside is not stuck", () => {
+    it("a state outside is not a deadlock", () => {
       expect(verdictOf({ goesOn: deadlockFree() }, how)).toEqual(["holds", ["holds", -1]])
     })
 
-    it("what was not reached may be reached beyond", () => {
+    it("an unreached goal is incomplete, since it may lie beyond", () => {
       expect(verdictOf({ five: reachable((s) => s.n === 5) }, how)).toEqual(["holds", ["holds", 5]])
       expect(verdictOf({ six: reachable((s) => s.n === 6) }, how)).toEqual(["incomplete", ["incomplete", -1]])
     })
 
-    it("an initial state outside is refused", () => {
+    it("an initial state outside is rejected", () => {
       const outside = refusal(counter({}, (s) => s.n > 0))
       expect(outside._tag).toBe("InitialStateOutside")
       expect(outside.message).toContain("the constraint of the model counter is false in initial state 1")
@@ -77,7 +77,7 @@ describe("a constraint", () => {
     expect(report(small)).toMatchObject({ verdict: "violated", outside: 0 })
   })
 
-  it("must answer true or false, and read what is declared", () => {
+  it("must return a boolean, and read only declared variables", () => {
     expect(refusal(counter({}, (s) => (s.n < 5 ? undefined : false) as unknown as boolean)).message).toBe(
       "the constraint of counter returns undefined; it must return true or false, synchronously",
     )
@@ -87,7 +87,7 @@ describe("a constraint", () => {
     expect(() => counter({}, 5 as unknown as () => boolean)).toThrow("the constraint of the model counter is 5")
   })
 
-  it("is kept by walks and by graphs", () => {
+  it("bounds random walks and state graphs", () => {
     const walk = walks(counter({ small: always((s) => s.n < 6) }))([0, ...Array.from({ length: 20 }, () => 1)])
     expect(walk).toMatchObject({ length: 5, violation: undefined })
     const { edges, states } = Effect.runSync(graph(counter(), 100))
@@ -101,7 +101,7 @@ describe("a constraint", () => {
     expect(report(model({}, (s) => s.state.p.n < 3))).toMatchObject({ verdict: "holds", distinct: 4, outside: 1 })
   })
 
-  it("is told of in words and in JSON", () => {
+  it("is reported in text and in JSON", () => {
     const about = { suite: "mine", configuration: "small", constants: {}, expected: { verdict: "holds" as const } }
     const outcomeOf = (model: Model<any>) => ({ ...about, model, report: report(model) })
     const within = outcomeOf(counter())

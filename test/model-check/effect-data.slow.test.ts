@@ -1,6 +1,4 @@
-/**
- * The data types of Effect, and the classes that a Schema knows, as values of variables: one row each.
- */
+/** Effect's data types, and classes described by a Schema, as values of variables. Each has one row. */
 import {
   BigDecimal,
   ByteSize,
@@ -36,7 +34,7 @@ class Refused extends Schema.TaggedError<Refused>()("Refused", { by: Schema.Stri
 class Failed extends Schema.Error<Failed>("Failed")({ code: Schema.Int }) {}
 class Vote extends Schema.Opaque<Vote>()(Schema.Struct({ by: Schema.String })) {}
 
-/** A class that only its own Schema knows. */
+/** A class that can be encoded only through its own Schema. */
 class Money {
   readonly #cents: number
   constructor(cents: number) {
@@ -72,7 +70,7 @@ const Tree: Schema.Schema<Tree> = Schema.Option(
   ]),
 ) as never
 
-/** A `Chunk` of two halves; a `HashMap` that was changed in place; and other ways of coming by the same. */
+/** Alternative constructions of equal values, such as a concatenated `Chunk` or a `HashMap` mutated in place. */
 const chunk = (first: number, second: number) => Chunk.appendAll(Chunk.make(first), Chunk.make(second))
 const mutated = (...entries: ReadonlyArray<readonly [string, number]>) =>
   HashMap.mutate(HashMap.make(["z", 0]), (map) => {
@@ -87,7 +85,7 @@ const graph = (weight: number) =>
 
 interface Row {
   readonly schema: Schema.Top
-  /** Equal values, come by in different ways, and then one that differs. */
+  /** Equal values, constructed in different ways. `other` differs from them. */
   readonly equal: ReadonlyArray<() => unknown>
   readonly other: () => unknown
   readonly text: string
@@ -420,18 +418,18 @@ const ROWS: { readonly [name: string]: Row } = {
   },
 }
 
-/** Whether an instance of a class is frozen anywhere. */
+/** Whether a value is a frozen class instance. */
 const isFrozen = (value: unknown): boolean =>
   typeof value === "object" && value !== null &&
   ![Object.prototype, Array.prototype].includes(Object.getPrototypeOf(value))
   && Object.isFrozen(value)
 
-/** A model that goes from a value to an equal one, come by in another way, and to another; and keeps a set of these. */
+/** A model that assigns each equal value and the different one, and collects the equal ones in a set. */
 const modelOf = ({ equal, other, schema }: Row, given: Array<unknown>): Model<any> => {
   const { action, model } = variables({ value: schema, seen: set(schema) })
   const make = (from: () => unknown) => {
     const value = from()
-    // Some are frozen by those who make them.
+    // Some constructors freeze their instances.
     if (!isFrozen(value)) given.push(value)
     return value
   }
@@ -442,7 +440,7 @@ const modelOf = ({ equal, other, schema }: Row, given: Array<unknown>): Model<an
     actions: {
       change: action({ at: [...equal.keys()] }, (s, { at }) => {
         const value = make(equal[at] as () => unknown)
-        // What an instance caches makes no difference.
+        // Filling an instance's internal caches must not change the state.
         showValue(s.value)
         return { value, seen: add(value) } as never
       }),
@@ -457,7 +455,7 @@ it.each(Object.entries(ROWS))("%s", (_, row) => {
     const given: Array<unknown> = []
     const model = modelOf(row, given)
     const report = Effect.runSync(check(model, { ...mode, keepGoing: true }))
-    // Equal values are one; the other value is another; and each with a set that has or has not the first.
+    // Two distinct values, each with an empty or a one-element set.
     expect(report).toMatchObject({ verdict: "holds", distinct: 4 })
     expect(given.filter(isFrozen)).toEqual([])
   }
@@ -482,7 +480,7 @@ it.each(Object.entries(ROWS))("%s", (_, row) => {
   expect(json.properties[0].trace.steps[0].state.value).toEqual(row.json)
 })
 
-/** Values that are refused, each with the class and the reason that the error names. */
+/** Invalid values, each with a pattern for the class and the reason in its error. */
 const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: () => unknown, message: RegExp] } = {
   "a label that the Schema does not know": [
     Schema.Redacted(Schema.String),
@@ -567,7 +565,7 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
   ],
 }
 
-describe("is refused by name", () => {
+describe("an invalid value is rejected with its reason", () => {
   it.each(Object.entries(REFUSED))("%s", (_, [schema, make, message]) => {
     const { action, model } = variables({ value: Schema.NullOr(schema), seen: set(schema) })
     for (const change of [(): unknown => ({ value: make() }), () => ({ seen: add(make()) })]) {

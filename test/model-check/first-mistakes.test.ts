@@ -19,7 +19,7 @@ describe("an async function", () => {
   // Vitest fails the run if the rejected promise is left unhandled.
   const bodies = [["returns", async () => ({ on: true })], ["throws", () => Promise.reject(new Error("no"))]] as const
 
-  it.each(bodies)("is named as an action that %s", (_, body) => {
+  it.each(bodies)("is diagnosed when used as an action that %s", (_, body) => {
     const lamp = model({ name: "lamp", initial: { on: false }, actions: { go: action(body as never) } })
     expect(failure(lamp)).toMatchObject({
       _tag: "ValueOutsideDomain",
@@ -27,12 +27,12 @@ describe("an async function", () => {
     })
   })
 
-  it.each(bodies)("is named as a property that %s", (_, body) => {
+  it.each(bodies)("is diagnosed when used as a property that %s", (_, body) => {
     const lamp = model({ name: "lamp", initial: { on: false }, actions: {}, properties: { p: always(body as never) } })
     expect(failure(lamp).message).toBe("property p is async; it must return true or false, synchronously")
   })
 
-  it.each(bodies)("is named as a handler that %s", (_, body) => {
+  it.each(bodies)("is diagnosed when used as a handler that %s", (_, body) => {
     const receiver = processOf({ initial: {}, receive: { Ping: body as never } })
     const sender = processOf({ initial: {}, start: (state) => next(state, send("b", Ping.make({}))) })
     const define = () =>

@@ -33,7 +33,7 @@ const failures = (model: Model<any>) =>
     return { tag: error._tag, message: error.message }
   })
 
-/** A class whose instances can be changed. */
+/** A mutable class. */
 class Account {
   cents: number
   constructor(cents: number) {
@@ -53,7 +53,7 @@ const AccountSchema = Schema.instanceOf(Account, {
     ),
 })
 
-describe("a view of the state within an instance", () => {
+describe("a state view stored in an instance", () => {
   const votes = record(["a", "b"], Schema.Boolean)
   const Votes = Schema.Struct({ a: Schema.Boolean, b: Schema.Boolean })
 
@@ -69,7 +69,7 @@ describe("a view of the state within an instance", () => {
       (it) => HashMap.make(["v", it]),
       (it) => HashMap.getUnsafe(it, "v"),
     ],
-  ])("%s is what it was then", (_, of, keep, kept) => {
+  ])("is snapshotted inside %s", (_, of, keep, kept) => {
     const { action, always, model } = variables({ votes, saved: Schema.NullOr(of), sent: set(of) })
     const saves = model({
       name: "saved",
@@ -88,7 +88,7 @@ describe("a view of the state within an instance", () => {
     expect(properties.map(({ trace }) => trace?.steps.length)).toEqual([3, 3])
   })
 
-  it("is refused where it is a set, which must be spread", () => {
+  it("is rejected if it is a set that was not spread", () => {
     const { action, model } = variables({ votes: set(Schema.Int), saved: Schema.Option(Schema.Unknown) })
     const saves = model({
       name: "saved",
@@ -102,7 +102,7 @@ describe("a view of the state within an instance", () => {
 })
 
 describe("a view of the state", () => {
-  it("is compared by Equal as what it is now, whatever it was compared with before", () => {
+  it("is compared by Equal using its current value, not a cached result", () => {
     const { action, always, model, step } = variables({ at: struct({ votes: record(["a", "b"], Schema.Boolean) }) })
     const all = { a: true, b: true }
     const compares = model({
@@ -126,7 +126,7 @@ describe("a view of the state", () => {
   })
 })
 
-describe("an instance that a function changes", () => {
+describe("mutating an instance", () => {
   const { action, always, each, model } = variables({
     account: AccountSchema,
     all: set(AccountSchema),
@@ -163,7 +163,7 @@ describe("an instance that a function changes", () => {
       ],
       ["a value, by a property", {}, { p: always((s) => s.account.deposit(1).cents > 0) }, "in account was modified"],
     ] as const,
-  )("%s, is noticed", (_, actions, properties, message) => {
+  )("is detected for %s", (_, actions, properties, message) => {
     const changing = model({
       name: "changing",
       initial: initial(),
@@ -177,7 +177,7 @@ describe("an instance that a function changes", () => {
     }
   })
 
-  it("is the caller's own where the caller gave it", () => {
+  it("is allowed for the caller's own instance between checks", () => {
     const mine = new Account(0)
     const keeps = model({
       name: "kept",
@@ -186,19 +186,19 @@ describe("an instance that a function changes", () => {
     })
     expect(verdicts(keeps)).toEqual(everywhere("holds", 3))
     expect(mine.deposit(5).cents).toBe(5)
-    // Also in the next check, for which it is another value.
+    // The next check sees the new value.
     expect(verdicts(keeps)).toEqual(everywhere("holds", 1))
   })
 })
 
-describe("instances in searches of a set", () => {
+describe("instances in set patterns", () => {
   class Vote extends Schema.TaggedClass<Vote>()("Vote", { by: Schema.String, for: Schema.Option(Schema.Int) }) {}
   const { action, always, each, model } = variables({
     sent: set(Schema.Union([Vote, Schema.TaggedStruct("Offer", { of: Schema.Option(Schema.Int), at: AccountSchema })])),
     seen: set(Schema.Option(Schema.Int)),
   })
 
-  it("match equal ones", () => {
+  it("match by equality", () => {
     const searches = model({
       name: "searched",
       initial: { sent: [new Vote({ by: "a", for: Option.some(1) })], seen: [Option.none()] },
@@ -227,7 +227,7 @@ describe("instances in searches of a set", () => {
     expect(coverage.filter(({ enabled }) => enabled > 0).map(({ name }) => name)).toEqual(["offer", "take"])
   })
 
-  it("a date, a set or a map must be equal too", () => {
+  it("match dates by value", () => {
     const { action, model } = variables({ at: set(Schema.Date), n: Schema.Literals([0, 1]) })
     const dates = (when: Date) =>
       model({
@@ -240,7 +240,7 @@ describe("instances in searches of a set", () => {
   })
 })
 
-it("instances that only their variable's Schema knows are shown in what changes", () => {
+it("trace diffs show instances through their variable's Schema", () => {
   const { action, always, model } = variables({
     account: Schema.Struct({ of: AccountSchema }),
     all: set(AccountSchema),
@@ -266,8 +266,8 @@ it("instances that only their variable's Schema knows are shown in what changes"
   expect(changes(deposits, trace!.steps[1]!.state, trace!.steps[1]!.state)).toEqual([])
 })
 
-describe("an instance of a class that only its own Schema knows", () => {
-  it("is kept in the state of a process, observed, sent and answered", () => {
+describe("an instance of a class with a custom Schema", () => {
+  it("works as process state, observed field, message and reply", () => {
     const { input, next, process, reply, send } = machine({
       durable: { account: AccountSchema },
       volatile: { last: Schema.NullOr(AccountSchema) },

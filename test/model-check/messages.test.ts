@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
 import { machine, type Model, named, set, struct, system, unordered, variables } from "../../src/index.ts"
 
-/** As JavaScript, without a compiler, would let it pass. */
+/** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
 
-/** What is said of a model that is at fault, be it when it is made or when it is explored. */
+/** The error of a faulty model, whether it occurs during construction or exploration. */
 const said = async (make: () => Model<any>): Promise<{ readonly _tag: string; readonly message: string }> =>
   Effect.runPromise(
     Effect.suspend(() => check(make())).pipe(
@@ -26,7 +26,7 @@ const giving = (value: unknown) => () =>
   any.model({ name: "m", initial: { x: 1 }, actions: { go: any.action(() => ({ x: value })) } })
 const setting = (update: unknown) => () =>
   sets.model({ name: "m", initial: { s: [] }, actions: { go: sets.action(() => ({ s: untyped(update) })) } })
-/** A model with a property that looks for this in a set. */
+/** A model with a property that searches a set for this element. */
 const looking = (element: unknown) => () =>
   sets.model({
     name: "m",
@@ -41,7 +41,7 @@ const cyclicMap = new Map<string, unknown>()
 cyclicMap.set("self", cyclicMap)
 const deep = Array.from({ length: 100_000 }).reduce<unknown>((inner) => [inner], 1)
 
-describe("a message says what is wrong, and where", () => {
+describe("an error message names the problem and its location", () => {
   it.for<readonly [name: string, make: () => Model<any>, tag: string, message: string]>([
     [
       "a part of a value is missing",
@@ -199,7 +199,7 @@ describe("a message says what is wrong, and where", () => {
     expect(reason.message.length).toBeLessThan(3_000)
   })
 
-  it("for a property that looks for what cannot be there, where it does", async () => {
+  it("a property that searches for a value outside the domain", async () => {
     expect(await said(looking("z"))).toMatchObject({
       isSought: true,
       at: expect.stringMatching(/messages\.test\.ts:\d+/),
@@ -213,7 +213,7 @@ const { input, next, process, reply, send, setTimer } = machine({
   timers: ["retry"],
 })
 
-/** A system whose process "a" reacts so, in its second step. */
+/** A system whose processes return this reaction in their second step. */
 const reacting = (reaction: unknown) => () =>
   system({
     name: "m",
@@ -231,7 +231,7 @@ const reacting = (reaction: unknown) => () =>
     ),
   }).model()
 
-describe("a message about a process says that the process is at fault", () => {
+describe("an invalid reaction is attributed to its process", () => {
   const ping = { _tag: "Ping", n: 1 } as const
   it.for<readonly [name: string, reaction: unknown, message: string]>([
     [
@@ -270,7 +270,7 @@ describe("a message about a process says that the process is at fault", () => {
   })
 })
 
-describe("a function that is not pure ends the search, and the telling of its trace", () => {
+describe("an impure function ends the search and trace reconstruction", () => {
   const counting = (react: (calls: number) => number) => () => {
     let calls = 0
     const { action, model } = variables({ n: Schema.Int })
@@ -287,11 +287,11 @@ describe("a function that is not pure ends the search, and the telling of its tr
     })
   }
 
-  it("which answers otherwise", async () => {
+  it("if its result changes", async () => {
     expect(await said(counting((calls) => calls % 7 === 6 ? 2 : 1))).toMatchObject({ _tag: "ImpureFunction" })
   })
 
-  it("which throws from some time on", async () => {
+  it("if it starts to throw", async () => {
     const tired = counting((calls) => {
       if (calls > 20) throw new Error("tired")
       return 1

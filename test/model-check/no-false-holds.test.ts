@@ -15,13 +15,13 @@ import {
   variables,
 } from "../../src/index.ts"
 
-/** All ways to search. */
+/** The search modes to test. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
 const reports = (model: Model<any>, options: CheckOptions = {}) =>
   MODES.map((mode) => Effect.runSync(check(model, { ...mode, ...options })))
 
-/** What a model is refused with, whatever the mode: the message. */
+/** The error message of a model in each search mode and in a random walk. */
 const refusals = (model: Model<any>): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
@@ -34,11 +34,11 @@ const refusals = (model: Model<any>): ReadonlyArray<string> => [
   })(),
 ]
 
-/** As JavaScript, without a compiler, would let it pass. */
+/** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
 
 describe("the state in which all sets and bags are empty", () => {
-  it.each([["set", set], ["bag", bag]] as const)("is seen, where there is nothing but a %s", (_, of) => {
+  it.each([["set", set], ["bag", bag]] as const)("is visited when the only variable is a %s", (_, of) => {
     const { action, always, each, model } = variables({ sent: (of as typeof set)(range(1, 8)) })
     const emptied = model({
       name: "emptied",
@@ -52,7 +52,7 @@ describe("the state in which all sets and bags are empty", () => {
   })
 })
 
-describe("a search for what no element can be", () => {
+describe("a set pattern", () => {
   const Vote = Schema.TaggedStruct("Vote", { by: Schema.Literals(["a", "b"]), ballot: Schema.Int })
   const Note = Schema.TaggedStruct("Note", { text: Schema.String, to: Schema.NullOr(Schema.Literal("a")) })
   const { action, always, each, model } = variables({
@@ -91,7 +91,7 @@ describe("a search for what no element can be", () => {
       [{ x: 1 }, "names", "no element has a field x"],
       ["c", "names", `one of "a", "b"`],
     ] as const,
-  )("is refused: %j in %s", (sought, of, reason) => {
+  )("is rejected if it can never match: %j in %s", (sought, of, reason) => {
     for (const message of refusals(asked(sought, of))) {
       expect(message).toMatch(/^property none searches \w+ for .*, which is outside its domain: /)
       expect(message.endsWith(reason)).toBe(true)
@@ -109,11 +109,11 @@ describe("a search for what no element can be", () => {
       [{ x: "off", y: 1 }, "any", "holds"],
       ["anything", "any", "holds"],
     ] as const,
-  )("is no error where there could be one: %j in %s", (sought, of, verdict) => {
+  )("is accepted if it could match: %j in %s", (sought, of, verdict) => {
     expect(reports(asked(sought, of)).map((report) => report.verdict)).toEqual(MODES.map(() => verdict))
   })
 
-  it("is refused as a parameter", () => {
+  it("is rejected in a parameter if it can never match", () => {
     const never = model({
       name: "never",
       initial,
@@ -138,7 +138,7 @@ describe("a limit", () => {
     properties: { small: always((s) => s.n < 9) },
   })
 
-  it("of memory that leaves no room for the first table is never taken for the end of the state space", async () => {
+  it("on memory that is too small for the first table gives an incomplete verdict", async () => {
     const { ExplicitSearch } = await import("../../model-check/engine/explore/explicit-search.ts")
     for (const exact of [true, false]) {
       const search = new ExplicitSearch(counter, { memory: 1, exact })
@@ -148,7 +148,7 @@ describe("a limit", () => {
   })
 
   it.each([{ maxStates: Number.NaN }, { maxDepth: Number.NaN }, { maxDepth: -1 }, { search: untyped("xyz") }])(
-    "that is none is refused: %o",
+    "is rejected if it is invalid: %o",
     (options) => {
       expect(Effect.runSync(Effect.flip(check(counter, options))).message).toMatch(
         /must be a non-negative number|search must be/,
@@ -157,7 +157,7 @@ describe("a limit", () => {
   )
 })
 
-describe("a function that does not answer as it should is refused by name", () => {
+describe("a function with an invalid result is rejected by name", () => {
   const { action, always, model, reachable, step } = variables({ n: Schema.Literals([0, 1, 2]) })
   const with_ = (properties: object, run: unknown = (s: { n: number }) => s.n < 2 && { n: s.n + 1 }) =>
     model({
@@ -196,12 +196,12 @@ describe("a function that does not answer as it should is refused by name", () =
     },
   )
 
-  it("a property of a kind that there is not", () => {
+  it("a property of an unknown kind", () => {
     expect(() => with_({ p: { ...always(() => true), about: "sttaes" as "states" } })).toThrow("p is not a property")
   })
 })
 
-describe("what was never declared cannot be read", () => {
+describe("reading an undeclared name is an error", () => {
   const { action, always, model, step } = variables({
     x: record(names("n", 2), Schema.Literals([0, 1, 2])),
     local: struct({ on: Schema.Boolean, seen: set([1, 2]) }),
@@ -242,7 +242,7 @@ describe("what was never declared cannot be read", () => {
     for (const refusal of refusals(reading({ p }))) expect(refusal).toContain(message)
   })
 
-  it("by an action neither", () => {
+  it("in an action too", () => {
     const lost = model({
       name: "lost",
       initial: { x: () => 0, local: { on: false, seen: [] } },
@@ -251,7 +251,7 @@ describe("what was never declared cannot be read", () => {
     for (const refusal of refusals(lost)) expect(refusal).toContain("action go reads x.n7, which is not declared")
   })
 
-  it("while spreading, listing and printing a part of the state go on as ever", () => {
+  it("but spreading, enumerating and serialising a record still work", () => {
     const p = always((s) =>
       Object.keys({ ...s.x }).length === 2 && `${JSON.stringify(s.x)}`.includes("n1") && "n1" in s.x && !("n3" in s.x)
     )
@@ -259,7 +259,7 @@ describe("what was never declared cannot be read", () => {
   })
 })
 
-describe("a state in which nothing can change any more", () => {
+describe("a state with only stuttering steps", () => {
   const { action, deadlockFree, model } = variables({ n: Schema.Literals([0, 1]) })
   const idling = (p: object) =>
     model({
@@ -269,7 +269,7 @@ describe("a state in which nothing can change any more", () => {
       properties: untyped({ p }),
     })
 
-  it("is stuck, though an action is enabled there", () => {
+  it("is a deadlock, although an action is enabled", () => {
     for (const { properties, stuttering } of reports(idling(deadlockFree()), { keepGoing: true })) {
       expect(properties[0]).toMatchObject({ verdict: "violated" })
       expect(properties[0]?.trace?.steps).toHaveLength(2)
@@ -283,7 +283,7 @@ describe("a state in which nothing can change any more", () => {
     for (const { verdict } of reports(idling(deadlockFree((s) => s.n === 0)))) expect(verdict).toBe("violated")
   })
 
-  it("is none where stutters are allowed", () => {
+  it("is not a deadlock if stutters are allowed", () => {
     const lenient = idling(deadlockFree(() => false, { stutters: "allowed" }))
     for (const { verdict } of reports(lenient)) expect(verdict).toBe("holds")
     expect(walks(lenient)([0, 1, 2, 3]).violation).toBeUndefined()

@@ -44,7 +44,7 @@ const counts = (model: Model<any>) => {
   return { depth, distinct, generated, verdict }
 }
 
-/** As JavaScript, without a compiler, would let it pass. */
+/** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
 
 describe("an odd model is checked", () => {
@@ -94,7 +94,7 @@ describe("an odd model is checked", () => {
     expect(text).toContain("warning: never enabled: never, nobody, noMember")
   })
 
-  it("with keys that are numbers, negative or broken ones too", async () => {
+  it("with numeric keys, including negative and fractional ones", async () => {
     const keys = [2, 1, -1, 0.5] as const
     const { action, always, model } = variables({ by: record(keys, Schema.Boolean) })
     const text = await run(model({
@@ -107,7 +107,7 @@ describe("an odd model is checked", () => {
     expect(text).toContain("by.2 = true")
   })
 
-  it("with names that JavaScript's objects have already", async () => {
+  it("with names from Object.prototype", async () => {
     const odd = ["__proto__", "constructor", "toString", "hasOwnProperty"] as const
     const { action, always, model } = variables({
       ["__proto__"]: Schema.Literals([0, 1]),
@@ -198,7 +198,7 @@ describe("an odd model is checked", () => {
       properties: { instance: always((s) => !(s.value instanceof Point)) },
     }))
     expect(text).toContain("value: 0 → Point{x: 1}")
-    // 0 and -0 are one, and the initial state is one more.
+    // 0 and -0 are the same value, and the initial state adds one.
     expect(text).toContain("12 distinct states")
   })
 
@@ -230,7 +230,7 @@ describe("an odd model is checked", () => {
   })
 })
 
-describe("an odd definition is refused", () => {
+describe("an invalid definition is rejected", () => {
   const { action, always, model, refines } = variables({ n: Schema.Boolean })
   const initial = { n: false }
   it.each<readonly [what: string, define: () => unknown, message: RegExp]>([
@@ -293,7 +293,7 @@ describe("an odd definition is refused", () => {
     expect(define).toThrow(message)
   })
 
-  it("a parameter over what is no set, and a variable without a domain, when they are checked", async () => {
+  it("at check time for a parameter over a non-set, or a variable without a valid domain", async () => {
     const over = model({
       name: "m",
       initial,

@@ -33,7 +33,7 @@ const forward = action(
 )
 
 describe("a parameter that depends on others", () => {
-  it("knows their types, and has the type of what it gives", () => {
+  it("infers their types, and takes its own type from the returned domain", () => {
     action(
       {
         p: Processes,
@@ -53,15 +53,15 @@ describe("a parameter that depends on others", () => {
     )
     // @ts-expect-error there is no r
     action({ p: Processes, q: ({ r }) => [r] }, () => false)
-    // @ts-expect-error nothing depends on what depends on others itself
+    // @ts-expect-error a parameter cannot depend on a dependent parameter
     always({ p: Processes, q: ({ p }) => [p], r: ({ q }) => [q] }, () => true)
-    // @ts-expect-error a number is no domain
+    // @ts-expect-error a number is not a domain
     action({ p: Processes, q: () => 3 }, () => false)
     // @ts-expect-error neither is a string
     always({ q: "p1" }, () => true)
   })
 
-  it("is bound to what the others allow", () => {
+  it("ranges over the domain computed from the others", () => {
     const seen = new Set<string>()
     const pair = action({ q: ({ p }) => Processes.filter((name) => name !== p), p: Processes }, (_, { p, q }) => {
       seen.add(p + q)
@@ -98,7 +98,7 @@ describe("a parameter that depends on others", () => {
     ])
   })
 
-  /** What the compiler would refuse. */
+  /** Builds an action from parameters that the compiler would reject. */
   const untyped = (parameters: { readonly [name: string]: any }) =>
     action(parameters as { readonly p: Parameter }, () => ({}))
   let calls = 0
@@ -138,11 +138,11 @@ describe("a parameter that depends on others", () => {
       { q: () => ({ ...each(["disk", "log"]), keys: ["lgo"] }) },
       "ranges over disk.lgo, which is neither",
     ],
-  ])("is refused if it %s", (_, parameters, message) => {
+  ])("is rejected if it %s", (_, parameters, message) => {
     expect(() => Effect.runSync(check(of({ a: untyped(parameters) })))).toThrow(message)
   })
 
-  it("is refused by its own name when a set grows", () => {
+  it("is named in the error if its domain throws for a newly discovered element", () => {
     const q = ({ m }: { readonly m: { readonly n: number } }) => {
       if (m.n === 0) throw new TypeError("no zero")
       return [m.n]
@@ -158,7 +158,7 @@ describe("a parameter that depends on others", () => {
 })
 
 describe("each over a set in a record or a struct", () => {
-  it("knows the paths that lead to sets, and the elements", () => {
+  it("type-checks the path and infers the element type", () => {
     action(
       { m: each(["inbox", "p1"]), entry: each(["disk", "log"]), b: each(["inbox", "p2"], { n: 0 }) },
       (_, { b, entry, m }) => {
@@ -170,21 +170,21 @@ describe("each over a set in a record or a struct", () => {
     )
     // @ts-expect-error there is no p9
     each(["inbox", "p9"])
-    // @ts-expect-error this is no set
+    // @ts-expect-error this is not a set
     each(["chosen", "p1"])
-    // @ts-expect-error an inbox is a set, all of them are none
+    // @ts-expect-error each inbox is a set, but the record of inboxes is not
     each(["inbox"])
     // @ts-expect-error no message has an m
     each(["inbox", "p1"], { m: 0 })
   })
 
-  it("is for members only", () => {
+  it("ranges over current members only", () => {
     const take = action({ entry: each(["disk", "log"]) }, (_, { entry }) => ({ disk: { log: { remove: [entry] } } }))
     const made = of({ take }, { kept: always((s) => s.disk.log.size > 0) })
     expect(Effect.runSync(check(made))).toMatchObject({ distinct: 2, generated: 2, verdict: "violated" })
   })
 
-  it("is refused where there is no set", () => {
+  it("is rejected if the path does not lead to a set", () => {
     const wrong = action({ m: { ...each(["inbox", "p1"]), keys: ["p9"] } }, () => false)
     expect(() => Effect.runSync(check(of({ wrong })))).toThrow(
       "m of action wrong ranges over inbox.p9, which is neither a set nor a bag",

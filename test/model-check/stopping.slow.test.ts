@@ -21,8 +21,8 @@ const results = (stdout: string): ReadonlyArray<CheckResult> =>
 type Signal = "SIGINT" | "SIGTERM"
 
 /**
- * Runs the command, sends it a signal so long after it has begun to check, unless its time is limited to that, and says how
- * long it took to answer.
+ * Runs the command, stops it by a signal or a time limit `after` milliseconds into the check, and measures how long it
+ * then takes to exit.
  */
 const interrupted = async (
   by: Signal | "limit",
@@ -41,11 +41,11 @@ const interrupted = async (
   return { ...ended, took: performance.now() - stopped }
 }
 
-/** Milliseconds: a second would do on a machine that does nothing else. */
+/** The time allowed for stopping, in milliseconds. One second would suffice on an idle machine. */
 const SOON = 10_000
 
-describe.concurrent("a check that is stopped", () => {
-  it.each(["SIGINT", "SIGTERM"] as const)("in functions that take their time: %s", async (signal) => {
+describe.concurrent("stopping a check", () => {
+  it.each(["SIGINT", "SIGTERM"] as const)("works promptly during slow functions: %s", async (signal) => {
     const { status, stderr, stdout, took } = await interrupted(signal, [`${file}/slow`, "--json"])
     expect(status).toBe(2)
     expect(took).toBeLessThan(SOON)
@@ -58,7 +58,7 @@ describe.concurrent("a check that is stopped", () => {
   })
 
   it.each(["SIGINT", "SIGTERM"] as const)(
-    "in a function that never returns, with what was found: %s",
+    "keeps partial results if a function hangs: %s",
     async (signal) => {
       const { status, stderr, stdout, took } = await interrupted(signal, [`${file}/stuck`, `${file}/fast`])
       expect(status).toBe(2)
@@ -66,7 +66,7 @@ describe.concurrent("a check that is stopped", () => {
       expect(stdout).toMatch(
         /violated +low \(always, 1 step\)\n {4}0 initial state\n {8}n = 0\n {4}1 increment\(by: 1\)\n/,
       )
-      // The state that it is asked about may be counted already.
+      // The state being evaluated may already be counted.
       expect(stdout).toMatch(/\n {2}incomplete natural \(always\)\n {2}[23] distinct states, 3 generated, depth 2/)
       expect(stdout).toContain("stopped: the check was interrupted")
       expect(stderr).toContain("\n  last function called: property natural\n")
@@ -74,7 +74,7 @@ describe.concurrent("a check that is stopped", () => {
     },
   )
 
-  it("in a function that never returns, by a time limit, and the others are checked", async () => {
+  it("at a time limit continues with the other configurations if a function hangs", async () => {
     const { status, stderr, stdout } = await touchstone(
       ...["check", `${file}/stuck`, "consensus", "--json", "--max-seconds", "5"],
     )
@@ -87,7 +87,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(consensus).toMatchObject({ suite: "tla/consensus", verdict: "holds", asExpected: true })
   })
 
-  it("by a time limit", async () => {
+  it("at a time limit reports partial results for each configuration", async () => {
     const { status, stderr, stdout } = await touchstone("check", `${file}/fast`, `${file}/slow`, "--max-seconds", "0.7")
     expect(status).toBe(2)
     expect(stdout.match(/stopped: the time limit was reached/g)).toHaveLength(2)
@@ -95,7 +95,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(stderr).toContain(`${file}/slow: incomplete: the time limit was reached; the results are partial`)
   })
 
-  it.each(["SIGINT", "limit"] as const)("while its state graph is drawn: %s", async (by) => {
+  it.each(["SIGINT", "limit"] as const)("works while the state graph is drawn: %s", async (by) => {
     const { status, stdout, took } = await interrupted(by, [`${file}/slow`, "--dot", "never-written.dot"])
     expect(status).toBe(2)
     expect(by === "limit" ? 0 : took).toBeLessThan(SOON)
@@ -103,7 +103,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(existsSync(join(root, "never-written.dot"))).toBe(false)
   })
 
-  it("while a file is loaded that never comes to its end", async () => {
+  it("works while a file hangs during loading", async () => {
     const spins = "test/model-check/fixtures/broken/spins.ts"
     const [byHand, byTime] = await Promise.all([
       interrupted("SIGINT", [spins]),
@@ -115,7 +115,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(byTime.stderr).toContain("touchstone: the time limit was reached before the check started\n")
   })
 
-  it("in a large model, long before it would end", async () => {
+  it("works promptly in a large model", async () => {
     const { status, stdout, took } = await interrupted(
       "SIGTERM",
       ["test/model-check/fixtures/large.ts", "--json"],
@@ -126,14 +126,14 @@ describe.concurrent("a check that is stopped", () => {
     expect(results(stdout)).toMatchObject([{ verdict: "incomplete", stopped: "interrupted" }])
   })
 
-  it("because the model ends the process", async () => {
+  it("by process.exit in the model is reported as an error", async () => {
     const { status, stderr, stdout } = await touchstone("check", "test/model-check/fixtures/rogue.ts/exits")
     expect(status).toBe(2)
     expect(stderr).toContain("touchstone: the process exited before the check finished\n")
     expect(stdout).toMatch(/stopped: an error occurred/)
   })
 
-  it("not by what is thrown outside of it, which is told", async () => {
+  it("does not happen on an uncaught error outside it, which is reported", async () => {
     const { status, stderr, stdout } = await touchstone("check", "test/model-check/fixtures/rogue.ts/throws")
     expect(status).toBe(2)
     expect(stderr).toMatch(
@@ -142,7 +142,7 @@ describe.concurrent("a check that is stopped", () => {
     expect(stdout).toMatch(/6 distinct states/)
   })
 
-  it("because JavaScript's own heap is full, with what was found", async () => {
+  it("on heap exhaustion keeps partial results", async () => {
     const { status, stderr, stdout } = await touchstoneWith(
       { NODE_OPTIONS: "--max-old-space-size=64" },
       ...["check", "test/model-check/fixtures/rogue.ts/hoards", "--json"],
@@ -153,8 +153,8 @@ describe.concurrent("a check that is stopped", () => {
   })
 })
 
-it("a limit on memory that nobody gave is said to be a guess, with how to set it", async () => {
-  // A machine that has little left.
+it("suggests --memory when the default memory limit is reached", async () => {
+  // Simulate a machine with little free memory.
   const little = "process.constrainedMemory=()=>0;process.getBuiltinModule('node:os').freemem=()=>20*2**20"
   const { status, stderr, stdout } = await touchstoneWith(
     { NODE_OPTIONS: `--import=data:text/javascript,${little}` },
@@ -165,15 +165,15 @@ it("a limit on memory that nobody gave is said to be a guess, with how to set it
   expect(stderr).toContain("the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G")
 })
 
-/** Twenty moments of ten seconds take some minutes: TOUCHSTONE_MOMENTS=20. */
+/** The number of random stopping times. TOUCHSTONE_MOMENTS=20 uses up to ten seconds each, and takes minutes. */
 const moments = Number(process.env["TOUCHSTONE_MOMENTS"] ?? 1)
 const longest = moments < 20 ? 1_000 : 10_000
 
-it(`answers at ${moments} random moments`, async () => {
+it(`stops promptly at ${moments} random moments`, async () => {
   const chosen = fc.record({
     model: fc.constantFrom("fast", "slow", "stuck"),
     by: fc.constantFrom("SIGINT" as const, "SIGTERM" as const, "limit" as const),
-    // A time limit that is over before the check gets to calls of functions leaves nothing to be seen.
+    // A shorter limit could expire before the first call of a model function.
     after: fc.integer({ min: 500, max: longest }),
   })
   for (const { after, by, model } of fc.sample(chosen, { numRuns: moments, ...replay })) {

@@ -1,5 +1,5 @@
 /**
- * What the tests of the suites share: the division into tiers, and a comparison that is independent of the command's.
+ * Support for the suite tests: the division into tiers, and a comparison that is independent of the command's.
  *
  * @module
  */

@@ -23,16 +23,16 @@ describe.each(suites)("the suite $name", (suite) => {
     if (Math.max(report.distinct, report.generated) > MOST_QUICK && configuration.long !== true) {
       large.push(`${suite.name}/${configuration.name}\n`)
     }
-    // What is not given is not compared.
+    // Fields that the expectation omits are not compared.
     expect(outcome(report, expected)).toMatchObject(expected)
   })
 
-  it("puts to the test, in some configuration that holds, all that its models can do", async () => {
+  it("has no coverage gaps across the configurations that hold", async () => {
     const hold = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
     const holding = hold.filter(({ long = false }) => all || !long)
     const found: Array<Report> = []
     for (const configuration of holding) found.push(await reportOf(configuration))
-    // Some reasons are for configurations that take long.
+    // Some `unreachable` entries refer to long-running configurations that were skipped.
     const isNamedElsewhere = (said: string): boolean => holding.length < hold.length && said.endsWith("does not exist")
     expect(untested(suite, found).filter((said) => !isNamedElsewhere(said))).toEqual([])
   })

@@ -11,7 +11,7 @@ import { env, start, touchstone } from "./touchstone.ts"
 const folder = mkdtempSync(join(tmpdir(), "touchstone-survival-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-/** Searches in a process of its own, which is killed after so many milliseconds; says what that has found, unless it was. */
+/** Searches in a child process, which is killed after `milliseconds`. Returns its result if it finished first. */
 const searched = async (kept: string, threads: number, milliseconds = 2 ** 30) => {
   const script = new URL("fixtures/kept-search.ts", import.meta.url).pathname
   const child = spawn(process.execPath, [script, kept, String(threads)], { env, stdio: ["ignore", "pipe", "inherit"] })
@@ -31,7 +31,7 @@ const searched = async (kept: string, threads: number, milliseconds = 2 ** 30) =
 
 const kills = models(2)
 
-it(`says the same after it was killed ${kills} times at any moment`, async () => {
+it(`gives the same result after ${kills} kills at arbitrary moments`, async () => {
   const whole = await searched(join(folder, "whole"), 1)
   const found: Array<unknown> = []
   for (let killed = 0, search = 0; killed < kills;) {
@@ -45,13 +45,13 @@ it(`says the same after it was killed ${kills} times at any moment`, async () =>
   expect(found).toEqual(found.map(() => whole.found))
 }, 7_200_000)
 
-/** Is over when a search has written its first checkpoint. */
+/** Resolves once a search has written its first checkpoint. */
 const isKept = (kept: string) =>
   expect.poll(() => existsSync(join(kept, "run-1/0.1")), { timeout: 300_000, interval: 10 }).toBe(true)
 
 const SEVEN = { verdict: "holds", distinct: 296_448, generated: 2_744_706, depth: 23 }
 
-it("goes on with a command that was killed, and not with one that is only stopped", async () => {
+it("resumes after SIGKILL, but not while the owner is only suspended", async () => {
   const kept = join(folder, "command")
   const { child, run } = start("check", "two-phase/3-rms", "--set", "rms=7", "--checkpoint", kept)
   await isKept(kept)
@@ -69,7 +69,7 @@ it("goes on with a command that was killed, and not with one that is only stoppe
   })
 })
 
-it("stores all that a command has found when it is interrupted", async () => {
+it("checkpoints all discovered states on an interrupt", async () => {
   const kept = join(folder, "interrupted")
   const { child, run } = start(
     "check",
@@ -92,7 +92,7 @@ it("stores all that a command has found when it is interrupted", async () => {
   expect(further.distinct).toBeGreaterThan(distinct)
 })
 
-it("goes on in a cluster of three when a runner is killed and started again", async () => {
+it("completes in a cluster of three after a runner is killed and restarted", async () => {
   const runners = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const keptBy = (runner: number) => join(folder, `runner-${runner}`)
   const started = (runner: number) =>

@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest"
 import { onTerminal, PROGRESS, start } from "./touchstone.ts"
 
 const ESC = "\u001b"
-/** What erases the line of progress. */
+/** The escape sequence that erases the progress line. */
 const ERASED = `${ESC}[1G${ESC}[2K`
-/** What a terminal shows in the end: escape sequences, and the lines that they have taken back, are gone. */
+/** Strips escape sequences and carriage returns. */
 const visible = (sent: string): string =>
   // oxlint-disable-next-line no-control-regex -- escape sequences are what is taken out
   sent.replaceAll(/\u001b\[[\d?;]*[A-Za-z]/g, "").replaceAll("\r", "")
 
-it.concurrent("says every ten seconds where it stands, where there is no terminal", async () => {
+it.concurrent("prints progress every ten seconds without a terminal", async () => {
   const { child, run } = start("check", "test/model-check/fixtures/slow.ts/slow", "--max-seconds", "12")
   let said = ""
   child.stderr?.on("data", (text) => said += String(text))
@@ -20,7 +20,7 @@ it.concurrent("says every ten seconds where it stands, where there is no termina
 }, 120_000)
 
 describe.concurrent("on a terminal", () => {
-  it("shows live progress on standard error, and takes it back", async () => {
+  it("shows live progress on standard error, and erases it afterwards", async () => {
     const sent = await onTerminal(["check", "two-phase/7-rms"], ">/dev/null")
     const lines = sent.split(ERASED).map(visible).filter((line) => line !== "")
     expect(lines.length).toBeGreaterThan(1)
@@ -33,7 +33,7 @@ describe.concurrent("on a terminal", () => {
     expect(sent.trimEnd().endsWith(ERASED)).toBe(true)
   })
 
-  it("shows it on a terminal that does not know its size, too", async () => {
+  it("shows progress even if the terminal's size is unknown", async () => {
     expect(visible(await onTerminal(["check", "two-phase/7-rms"], ">/dev/null", { size: "cols 0 rows 0" }))).toContain(
       " distinct · ",
     )
@@ -47,7 +47,7 @@ describe.concurrent("on a terminal", () => {
     )
   })
 
-  it("shows it with colours, which change nothing but the colours", async () => {
+  it("prints the same text with and without colours", async () => {
     const args = ["check", "two-phase/sabotage-one-missing-2-rms"]
     const [coloured, plain] = [
       await onTerminal(args, "2>/dev/null", { colour: true }),
@@ -58,7 +58,7 @@ describe.concurrent("on a terminal", () => {
     expect(untimed(coloured)).toBe(untimed(plain))
   })
 
-  it("folds what is too long for it, and cuts what is much too long", async () => {
+  it("wraps long lines, and truncates very long ones unless --full is set", async () => {
     const args = ["check", "test/model-check/fixtures/long-lines.ts"]
     const size = { size: "cols 60 rows 30" }
     const linesWith = async (...flags: ReadonlyArray<string>) =>

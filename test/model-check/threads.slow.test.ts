@@ -7,7 +7,10 @@ import { long } from "../slow.ts"
 
 const module = new URL("fixtures/announced-model.ts", import.meta.url)
 
-/** Checks TwoPhase with 8 resource managers, and lets nobody be too late, however busy the machine is. */
+/**
+ * Checks TwoPhase with 8 resource managers, waiting for the second thread to load so that it joins even on a busy
+ * machine.
+ */
 const helped = (rms: number | undefined) => {
   const loaded = new Int32Array(new SharedArrayBuffer(4))
   return Effect.runPromise(check(TwoPhase({ rms: 8 }), {
@@ -19,17 +22,17 @@ const helped = (rms: number | undefined) => {
   }))
 }
 
-it("searches with several threads what has many states", async () => {
+it("searches a large state space with several threads", async () => {
   const report = await helped(8)
   expect(report).toMatchObject({ verdict: "holds", distinct: 1_745_408, generated: 18_507_778, depth: 26, queue: 0 })
   expect(report.remarks).toBeUndefined()
   expect(report.peakMemoryBytes).toBeGreaterThanOrEqual(report.memoryBytes)
-  // Each thread learns the model by itself.
+  // Each thread fills its own cache of model calls.
   const alone = await Effect.runPromise(check(TwoPhase({ rms: 8 })))
   expect(report.userCalls).toBeGreaterThan(alone.userCalls)
 })
 
-long("says why nobody helps", async () => {
+long("explains why the search ran on a single thread", async () => {
   const { remarks, verdict } = await helped(undefined)
   expect(verdict).toBe("holds")
   expect(remarks).toEqual([
@@ -49,7 +52,7 @@ it.each([
     reason:
       `threads.module must be the URL of a module that exports the model, such as new URL("./model.ts", import.meta.url)`,
   },
-])("refuses $threads", async ({ reason, threads }) => {
+])("rejects $threads", async ({ reason, threads }) => {
   const { reason: said } = await Effect.runPromise(Effect.flip(check(TwoPhase({ rms: 1 }), { threads })))
   expect(said).toEqual(new InvalidDefinition({ reason }))
 })

@@ -1,5 +1,5 @@
 /**
- * The command line as a process.
+ * Runs the command as a child process.
  *
  * @module
  */
@@ -13,20 +13,20 @@ const command = [process.execPath, join(root, "model-check/main.ts")] as const
 /** The environment of the command. */
 export const env: NodeJS.ProcessEnv = { ...process.env, NO_COLOR: "1" }
 
-/** What is said every ten seconds: on a slow machine that may be anywhere. */
+/** Matches the periodic progress line, which on a slow machine may appear in any run. */
 export const PROGRESS = /^(\d+ of \d+(, \d+ ✗)? · )?\d+:\d\d · [\d.KMB]+ (distinct|walks) · .*\n/gm
 
-/** What came of a process. */
+/** The exit status and output of a process. */
 export interface Run {
   readonly status: number
   readonly stdout: string
   readonly stderr: string
 }
 
-/** A process that runs, and its result. */
+/** Starts the command, and returns the child process and a promise of its result. */
 export const start = (...args: ReadonlyArray<string>) => startWith({}, args)
 
-/** The same, with other variables of the environment. */
+/** As {@link start}, with additional environment variables. */
 export const startWith = (
   settings: { readonly [variable: string]: string },
   args: ReadonlyArray<string>,
@@ -49,21 +49,21 @@ export const startWith = (
   return { child, run }
 }
 
-/** Runs `touchstone` to its end. */
+/** Runs `touchstone` to completion. */
 export const touchstone = (...args: ReadonlyArray<string>): Promise<Run> => start(...args).run
 
-/** Runs it with other variables of the environment. */
+/** Runs `touchstone` to completion with additional environment variables. */
 export const touchstoneWith = (
   settings: { readonly [variable: string]: string },
   ...args: ReadonlyArray<string>
 ): Promise<Run> => startWith(settings, args).run
 
 /**
- * Runs `touchstone` on a pseudo-terminal of 100 columns, by `script`, which every Linux has.
+ * Runs `touchstone` on a pseudo-terminal, by default of 100 columns, using the standard Linux `script` command.
  *
- * @param redirection - where standard output or standard error go instead: `>file`, `2>file`.
- * @param settings - variables of the environment, and the size of the terminal.
- * @returns all that the terminal was sent.
+ * @param redirection - a shell redirection, such as `>file` or `2>file`.
+ * @param settings - whether to enable colours, and the size of the terminal.
+ * @returns everything written to the terminal.
  */
 export const onTerminal = (
   args: ReadonlyArray<string>,

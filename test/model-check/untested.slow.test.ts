@@ -1,4 +1,4 @@
-/** What the configurations of a suite leave out, all of them together. */
+/** Coverage gaps across the configurations of a suite. */
 import { describe, expect, it } from "vitest"
 import { type Tested, unreachableText, untested } from "../../model-check/report/untested.ts"
 import { suite } from "../../model-check/suite-definition/suite.ts"
@@ -16,7 +16,7 @@ describe("a suite", () => {
     ["a property", never("property", "p"), { ...nothing, properties: [{ name: "p" }] }],
     ["an action", never("action", "p"), { ...nothing, coverage: [{ name: "p", enabled: 1, fresh: 0 }] }],
     ["a milestone", never("milestone", "p"), { ...nothing, reached: ["p"] }],
-  ])("puts to the test %s if one configuration does", (_, without, within) => {
+  ])("covers %s if any configuration exercises it", (_, without, within) => {
     const said = ["p is not exercised by any configuration that holds: it never was"]
     expect(untested(none, [without])).toEqual(said)
     expect(untested(none, [without, without])).toEqual(said)
@@ -24,17 +24,17 @@ describe("a suite", () => {
     expect(untested(none, [within, without])).toEqual([])
   })
 
-  it("tells a milestone from an action of the same name", () => {
+  it("distinguishes a milestone from an action of the same name", () => {
     expect(untested(none, [never("action", "p"), { ...nothing, reached: ["p"] }])).toHaveLength(1)
   })
 
-  it("does not put to the test an action that is there and never enabled, nor a property that says nothing", () => {
+  it("does not cover an action that is never enabled, or a vacuous property", () => {
     const idle = { ...never("action", "p"), coverage: [{ name: "p", enabled: 0, fresh: 0 }] }
     const empty = { ...never("property", "q"), properties: [{ name: "q" }] }
     expect(untested(none, [idle, empty])).toHaveLength(2)
   })
 
-  it("may say that something is unreachable, as long as it is", () => {
+  it("may declare a name unreachable only if it exists and is never reached", () => {
     const excused = { unreachable: { p: "by design" } }
     expect(untested(excused, [never("milestone", "p")])).toEqual([])
     expect(untested(excused, [never("milestone", "p"), { ...nothing, reached: ["p"] }])).toEqual([
@@ -43,7 +43,7 @@ describe("a suite", () => {
     expect(untested(excused, [nothing])).toEqual(["p is declared unreachable, but does not exist"])
   })
 
-  it("need not explain what follows from something else that never happens", () => {
+  it("need not explain a gap caused by another gap", () => {
     const needing = (needs: string): Tested => ({
       ...nothing,
       vacuous: [{ kind: "milestone", name: "a: timer nap", reason: "it never was", needs }],
@@ -56,13 +56,13 @@ describe("a suite", () => {
     expect(untested(none, [needing("timeout")])).toHaveLength(1)
   })
 
-  it("leaves open what may be reached where it takes long", () => {
+  it("reports no gaps if long-running configurations were skipped", () => {
     expect(untested(none, [never("action", "p")], true)).toEqual([])
     expect(untested({ unreachable: { p: "by design" } }, [nothing], true)).toEqual([])
     expect(untested({ unreachable: { p: "by design" } }, [{ ...nothing, reached: ["p"] }], true)).toHaveLength(1)
   })
 
-  it("is told what to explain, with what it explains already, ready to be pasted", () => {
+  it("gets a pasteable unreachable block with existing reasons and new gaps", () => {
     expect(
       unreachableText({ unreachable: { "a \"b\"": "by design" } }, [never("action", "p"), never("action", "a \"b\"")]),
     ).toBe(
@@ -71,7 +71,7 @@ describe("a suite", () => {
     expect(unreachableText(none, [nothing])).toBeUndefined()
   })
 
-  it("must say why", () => {
+  it("must give a reason for each unreachable entry", () => {
     const about = { name: "mine", description: "", source: "", constants: {}, configurations: [] }
     expect(() => suite({ ...about, unreachable: { "a: timer nap": " " } })).toThrow(
       "the suite mine lists a: timer nap as unreachable without a reason",
@@ -83,7 +83,7 @@ describe.concurrent("touchstone check", () => {
   const file = "test/model-check/fixtures/idle.ts"
   const asked = (...args: ReadonlyArray<string>) => touchstone("check", ...args)
 
-  it("says what a whole suite never puts to the test", async () => {
+  it("reports the coverage gaps of a whole suite", async () => {
     const { status, stderr, stdout } = await asked(`${file}/idle`)
     expect(stdout).toContain("2 configurations: 2 as expected, 0 not")
     expect(stderr).toBe(
@@ -99,7 +99,7 @@ describe.concurrent("touchstone check", () => {
     expect(status).toBe(1)
   })
 
-  it("says nothing where that is excused, and nothing of a part of a suite", async () => {
+  it("reports no gaps that are declared unreachable, or for a partly checked suite", async () => {
     const excused = asked(`${file}/excused`)
     for (const run of [excused, asked(`${file}/idle/ringing`), asked(`${file}/idle`, "--max-states", "1")]) {
       expect((await run).stderr).not.toContain("is not exercised")
@@ -107,7 +107,7 @@ describe.concurrent("touchstone check", () => {
     expect((await excused).status).toBe(0)
   })
 
-  it("says which excuses are not needed, and goes by what is checked", async () => {
+  it("reports stale unreachable entries, based on the configurations checked", async () => {
     const { status, stderr } = await asked(`${file}/excuses`, "--json")
     expect(stderr).toBe(
       "skipped long-running configurations (--all includes them): excuses/ringing\n" +

@@ -5,13 +5,13 @@ import { walks } from "../../model-check/engine/walk/walk.ts"
 import { add, append, bag, type Model, range, record, remove, set, struct, tail, variables } from "../../src/index.ts"
 import { explore } from "../explore.ts"
 
-/** All ways to search. */
+/** The search modes to test. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
 const verdicts = (model: Model<any>) => MODES.map((mode) => Effect.runSync(check(model, mode)).verdict)
 const everywhere = (verdict: string) => MODES.map(() => verdict)
 
-/** What a model is refused with, whatever the mode: the message. */
+/** The error message of a model in each search mode and in a random walk. */
 const refusals = (model: Model<any>): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
@@ -27,10 +27,10 @@ const refusals = (model: Model<any>): ReadonlyArray<string> => [
 /** All reachable states, each as JSON, sorted. */
 const states = (model: Model<any>) => explore(model, 1_000).states.map((state) => JSON.stringify(state)).toSorted()
 
-/** As JavaScript, without a compiler, would let it pass. */
+/** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
 
-describe("updates in a sequence do not lose each other", () => {
+describe("a sequence applies all its updates", () => {
   const names = ["alice", "bob"] as const
   const { action, always, model, refines, sequence } = variables({ balance: record(names, Schema.Int) })
   const bank = (transfer: Parameters<typeof model>[0]["actions"][string]) =>
@@ -44,7 +44,7 @@ describe("updates in a sequence do not lose each other", () => {
     s.balance[from] > 0 &&
     sequence({ balance: { [from]: (n) => n - 1 } }, { balance: { [to]: (n) => n + 1 } })))
 
-  it("where two keys are one", () => {
+  it("when two keys coincide", () => {
     const careless = bank(
       action(
         { from: names, to: names },
@@ -60,7 +60,7 @@ describe("updates in a sequence do not lose each other", () => {
     expect(walks(safe)([0, ...range(1, 50)]).violation).toBeUndefined()
   })
 
-  it("in an abstract model either, and in the one that refines it", () => {
+  it("in both the abstract and the concrete model of a refinement", () => {
     const refined = model({
       name: "refined",
       initial: { balance: (name) => name === "alice" ? 1 : 2 },
@@ -81,7 +81,7 @@ describe("updates in a sequence do not lose each other", () => {
     expect(verdicts(doubled)).toEqual(everywhere("violated"))
   })
 
-  it("while what `s` shows stays as it was before the step", () => {
+  it("while `s` still shows the state before the step", () => {
     const swapped = model({
       name: "swapped",
       initial: { balance: (name) => name === "alice" ? 1 : 2 },
@@ -108,19 +108,19 @@ describe("updates in a sequence do not lose each other", () => {
   })
 })
 
-describe("a function of what is there", () => {
+describe("an updater function", () => {
   const { action, model, sequence } = variables({ log: Schema.Array(Schema.Int), n: Schema.Int })
   const from = (log: ReadonlyArray<number>, act: Parameters<typeof model>[0]["actions"][string]) =>
     states(model({ name: "log", initial: { log, n: 0 }, actions: { act } }))
 
-  it("is called in an update that stands alone", () => {
+  it("works outside a sequence", () => {
     expect(from([1], action((s) => s.n === 0 && { log: append(2, 3), n: (n) => n + 1 }))).toEqual([
       "{\"log\":[1,2,3],\"n\":1}",
       "{\"log\":[1],\"n\":0}",
     ])
   })
 
-  it("sees what the updates before have written", () => {
+  it("sees the writes of earlier updates", () => {
     expect(from([1, 2], action((s) => s.n === 0 && sequence({ log: tail }, { log: append(3) }, { n: 1 })))).toEqual([
       "{\"log\":[1,2],\"n\":0}",
       "{\"log\":[2,3],\"n\":1}",
@@ -131,7 +131,7 @@ describe("a function of what is there", () => {
       .toEqual(["{\"log\":[8],\"n\":1}", "{\"log\":[],\"n\":0}"])
   })
 
-  it("reads what it is given, so the same action does otherwise elsewhere", () => {
+  it("counts as a read of the current value", () => {
     expect(from([], action((s) => s.n < 3 && { n: (n) => n + 1 }))).toHaveLength(4)
     const blind = variables({ n: Schema.Literals([0, 1, 2]) })
     const turned = blind.model({
@@ -142,7 +142,7 @@ describe("a function of what is there", () => {
     expect(states(turned)).toEqual(["{\"n\":0}", "{\"n\":1}", "{\"n\":2}"])
   })
 
-  it("is refused by name where it throws or gives what is no value", () => {
+  it("is rejected with the action's name if it throws or returns an invalid value", () => {
     const failing = (n: unknown) =>
       model({ name: "failing", initial: { log: [], n: 0 }, actions: { act: action(() => ({ n: untyped(n) })) } })
     for (const refusal of refusals(failing(() => "one"))) {
@@ -159,13 +159,13 @@ describe("a function of what is there", () => {
   })
 })
 
-describe("what is added and removed in a sequence is added and removed in this order", () => {
+describe("a sequence applies additions and removals in order", () => {
   it.each(
     [
       ["set", set, [[], ["x"], ["x"], ["x", "y"]]],
       ["bag", bag, [[], ["x"], ["x"], ["x", "x", "y"]]],
     ] as const,
-  )("of a %s", (_, of, [none, one, again, more]) => {
+  )("to a %s", (_, of, [none, one, again, more]) => {
     const { action, model, sequence } = variables({ of: (of as typeof set)(["x", "y"]), done: Schema.Boolean })
     const after = (initial: ReadonlyArray<"x" | "y">, ...updates: ReadonlyArray<object>) => {
       const act = action((s) => !s.done && sequence({ done: true }, ...(updates as ReadonlyArray<{}>)))
@@ -188,7 +188,7 @@ describe("what is added and removed in a sequence is added and removed in this o
   })
 })
 
-describe("what a sequence would lose is an error that names it", () => {
+describe("an invalid sequence is rejected with its reason", () => {
   const { action, model, sequence } = variables({
     x: record(["a", "b"], Schema.Int),
     local: struct({ sent: set([1, 2]) }),
@@ -236,12 +236,12 @@ describe("what a sequence would lose is an error that names it", () => {
     ["a key", [{}, { x: { c: () => 1 } }], "action write returns x.c, which the model does not declare"],
     ["what is no update", [false], "action write returns false where"],
     ["a function for a record", [{ x: () => ({}) }], "action write sets x to"],
-  ])("as is %s that was never declared", (_, updates, message) => {
+  ])("undeclared or malformed: %s", (_, updates, message) => {
     for (const refusal of refusals(having(...updates))) expect(refusal).toContain(message)
   })
 })
 
-describe("what an update says of something that there is not is refused by name", () => {
+describe("an update with an undeclared name or an invalid value is rejected", () => {
   const { action, model } = variables({
     x: record(["a", "b"], Schema.Literals([0, 1])),
     one: Schema.Literals([0, 1]),

@@ -34,19 +34,19 @@ describe("vacuity", () => {
     }
   })
 
-  it("names a reachable that never had arguments, violated as it is", () => {
+  it("names a reachable property that never had arguments, although it is violated", () => {
     const { vacuous } = run(counter({ heard: reachable({ message: each("sent") }, () => true) }))
     expect(vacuous).toEqual([{ kind: "property", name: "heard", reason: "its parameters never had a value" }])
   })
 
-  it("names a property of steps where there are none", () => {
+  it("names a step property if the model has no steps", () => {
     const still = { ...counter({ up: step((before, after) => after.n > before.n) }), actions: {} }
     expect(run(still).vacuous).toEqual([
       { kind: "property", name: "up", reason: "no step changes the state" },
     ])
   })
 
-  it("names an implication whose left side was never true, for any arguments", () => {
+  it("names an implication whose premise was never true for any arguments", () => {
     const properties = {
       never: always(implies((s) => s.n === 4, (s) => s.n === 0)),
       once: always(implies((s) => s.n === 3, (s) => s.n > 0)),
@@ -69,7 +69,7 @@ describe("vacuity", () => {
     }
   })
 
-  it("refuses sides of an implication that are no booleans", () => {
+  it("rejects an implication with a non-boolean premise or conclusion", () => {
     const promise: any = () => Promise.resolve(true)
     for (const property of [always(implies(promise, () => true)), always(implies(() => true, promise))]) {
       const { reason: error } = Effect.runSync(Effect.flip(check(counter({ property }))))
@@ -82,7 +82,7 @@ describe("vacuity", () => {
     expect(vacuous).toEqual([{ kind: "action", name: "never", reason: "it was never enabled" }])
   })
 
-  it("names milestones that no step reached, and tells steps with equal writes apart without making them two outcomes", () => {
+  it("names unreached milestones, and records those of steps with equal writes without adding states", () => {
     const marked = (n: 0 | 1, milestone: string): any => ({ n, [MILESTONES]: [milestone] })
     const actions: Actions<any> = {
       one: action((s) => s.n === 0 && marked(1, "one")),
@@ -99,7 +99,7 @@ describe("vacuity", () => {
     ])
   })
 
-  it("is not claimed of what was not explored to its end", () => {
+  it("is not reported for an incomplete search", () => {
     const properties = { none: always({ who: [] }, () => false), low: always((s) => s.n < 2) }
     expect(run(counter(properties)).vacuous).toBeUndefined()
     expect(run(counter({ none: properties.none }), { maxDepth: 2 }).vacuous).toBeUndefined()
@@ -107,7 +107,7 @@ describe("vacuity", () => {
     expect(run(counter(properties), { keepGoing: true }).vacuous).toHaveLength(1)
   })
 
-  it("has arguments once an element turns up", () => {
+  it("is not reported once the parameter's set gains an element", () => {
     const send = action((s) => s.n === 2 && { sent: add({ to: 1 }) })
     expect(run(counter({ each: always({ message: each("sent") }, () => true) }, { send })).vacuous).toEqual([])
   })

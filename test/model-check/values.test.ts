@@ -6,7 +6,7 @@ import { add, bag, type Model, range, record, set, struct, variables } from "../
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }]
 
-/** What every mode says of a model: its verdict, the number of its states, and the length of a shortest counterexample. */
+/** The result of a model in each mode: verdict, number of states, and length of a shortest counterexample. */
 const everywhere = async (model: Model<any>, keepGoing = true): Promise<ReadonlyArray<unknown>> =>
   Promise.all(MODES.map(async (mode) => {
     const { distinct, properties, verdict }: Report = await Effect.runPromise(check(model, { ...mode, keepGoing }))
@@ -14,7 +14,9 @@ const everywhere = async (model: Model<any>, keepGoing = true): Promise<Readonly
     return { verdict, distinct, ...(trace !== undefined && { steps: trace.steps.length - 1 }) }
   }))
 
-/** The same in every mode; where the search goes depth-first, no counterexample is a shortest one. */
+/**
+ * The expected result in each mode. Depth-first search has no length, since its counterexamples need not be shortest.
+ */
 const inEveryMode = (verdict: "holds" | "violated", distinct: number, steps?: number): ReadonlyArray<unknown> =>
   MODES.map((mode) => ({
     verdict,
@@ -28,7 +30,7 @@ const failure = async (model: Model<any>): Promise<string> =>
 describe("a part of the state that is stored as a value", () => {
   const votes = record(["a", "b"], Schema.Boolean)
 
-  it("in a variable, is what it was then", async () => {
+  it("is snapshotted in a variable", async () => {
     const { action, always, model } = variables({ votes, saved: Schema.Unknown })
     const keeps = model({
       name: "saved",
@@ -42,7 +44,7 @@ describe("a part of the state that is stored as a value", () => {
     expect(await everywhere(keeps)).toEqual(inEveryMode("violated", 13, 2))
   })
 
-  it("in a message, is what it was then", async () => {
+  it("is snapshotted in a message", async () => {
     const { action, always, model } = variables({
       local: struct({ votes }),
       sent: set(Schema.Struct({ _tag: Schema.Literal("Snapshot"), local: Schema.Struct({ votes: Schema.Unknown }) })),
@@ -59,7 +61,7 @@ describe("a part of the state that is stored as a value", () => {
     expect(await everywhere(sends)).toEqual(inEveryMode("violated", 20, 2))
   })
 
-  it("is refused where it is a set or a bag, which must be spread", async () => {
+  it("is rejected if it is a set or bag that was not spread", async () => {
     const { action, model } = variables({
       at: struct({ sent: set(Schema.Int), held: bag(Schema.Int) }),
       saved: Schema.Unknown,
@@ -76,7 +78,7 @@ describe("a part of the state that is stored as a value", () => {
 })
 
 describe("a domain that is enumerated", () => {
-  it("has the absence of optional keys and elements, which parameters take", async () => {
+  it("includes values without their optional keys and elements, also for parameters", async () => {
     const option = Schema.Struct({ a: Schema.optionalKey(Schema.Boolean) })
     const pair = Schema.Tuple([Schema.Boolean, Schema.optionalKey(Schema.Literal("x"))])
     const { action, always, model } = variables({ option, pair })
@@ -94,7 +96,7 @@ describe("a domain that is enumerated", () => {
     expect(await everywhere(takes((s) => s.pair.length > 1))).toEqual(inEveryMode("violated", 12, 1))
   })
 
-  it("keeps its bits: values are found wherever the field is looked at", async () => {
+  it("keeps values with optional keys intact when they move between variables", async () => {
     const { action, always, model } = variables({
       n: Schema.Literals(range(0, 3)),
       x: Schema.Struct({ a: Schema.optionalKey(Schema.Boolean) }),
@@ -119,7 +121,7 @@ describe("a domain that is enumerated", () => {
     ["a property of what has none", Schema.Struct({}), {}, { a: 1 }],
     ["what is not void", Schema.Void, undefined, 1],
     ["a missing key that is undefined", Schema.Struct({ a: Schema.optionalKey(Schema.Boolean) }), {}, { a: undefined }],
-  ])("refuses %s", async (_, of, initial, more) => {
+  ])("rejects %s", async (_, of, initial, more) => {
     const { action, model } = variables({ value: of, seen: set(of) })
     for (const change of [{ value: more }, { seen: add(more) }]) {
       const gives = model({
@@ -135,7 +137,7 @@ describe("a domain that is enumerated", () => {
 })
 
 describe("a domain that is not enumerated", () => {
-  it("refuses excess properties at any depth, and says where they are", async () => {
+  it("rejects excess properties at any depth, with their path", async () => {
     const { action, model } = variables({
       value: Schema.Struct({ n: Schema.Int, more: Schema.optionalKey(Schema.Array(Schema.Struct({ n: Schema.Int }))) }),
     })
@@ -177,12 +179,12 @@ describe("a value outside its domain", () => {
     [{ last: { _tag: "Ack", seen: [1, "2"] } }, "Expected number at [\"seen\"][1]"],
     [{ last: { _tag: "Vote", ballot: 1 } }, "Missing key at [\"by\"]"],
     [{ small: { phase: "five", n: 1 } }, "Expected \"one\" | \"two\" | \"three\" | \"four\" at [\"phase\"]"],
-  ])("says at which path what is expected: %j", async (change, expected) => {
+  ])("is reported with the path and the expected type: %j", async (change, expected) => {
     expect(await gives(change)).toContain(`outside its domain: ${expected}`)
     expect(await starts(change)).toContain(`outside its domain: ${expected}`)
   })
 
-  it("says so of elements too", async () => {
+  it("is reported in the same way for set elements", async () => {
     const element = { _tag: "Vote", ballot: 1, by: { rack: "c" } }
     expect(await gives({ sent: { add: [element] } })).toContain("Expected \"a\" | \"b\" at [\"by\"][\"rack\"]")
   })
@@ -191,7 +193,7 @@ describe("a value outside its domain", () => {
 describe("strings with lone surrogates", () => {
   const odd = ["\ud800", "\udc00", "\ufffd", "\udc00\ud800"] as const
 
-  it("are told apart, as values, as elements and as keys", async () => {
+  it("stay distinct as values, elements and keys", async () => {
     const { action, always, model } = variables({
       said: Schema.Literals(odd),
       heard: set(Schema.String),
@@ -212,7 +214,7 @@ describe("strings with lone surrogates", () => {
 })
 
 describe("a search of a set by a pattern", () => {
-  it("passes over members that have no fields", async () => {
+  it("skips members that have no fields", async () => {
     const { action, always, each, model } = variables({ found: set(Schema.NullOr(Schema.Struct({ n: Schema.Int }))) })
     const searched = model({
       name: "searched",

@@ -1,12 +1,13 @@
 /**
- * What texts with mutants beside the original call, see `weak-mutation.ts`: notes which mutants come to something else.
+ * The runtime of weak mutation (see `weak-mutation.ts`): records which mutants evaluate to a different value than the
+ * original.
  *
  * @module
  */
 import { isDeepStrictEqual } from "node:util"
 
 const noticed = new Set<string>()
-/** A function that is called for the sake of a mutant is not what the protocol does. */
+/** Set while a mutant is evaluated. Its nested calls are not part of the protocol's run, and record nothing. */
 let isForMutant = false
 
 const differs = (evaluate: () => unknown, value: unknown): boolean => {
@@ -26,19 +27,19 @@ const beside = <A>(original: () => A, mutants: ReadonlyArray<readonly [name: str
   try {
     value = original()
   } catch (error) {
-    // They might not throw.
+    // The mutants might not throw, so they count as different.
     for (const [name] of mutants) noticed.add(name)
     throw error
   }
-  // Also those that were noticed before: what is read must depend on the state alone, or the checker says that it does not.
+  // Evaluate mutants that already differ too: reads must depend only on the state, or the checker reports impurity.
   for (const [name, evaluate] of mutants) if (differs(evaluate, value)) noticed.add(name)
   return value
 }
 
 Object.assign(globalThis, { $besideMutants: beside })
 
-/** Forgets which mutants came to something else. */
+/** Clears the recorded mutants. */
 export const forget = (): void => noticed.clear()
 
-/** The mutants that came to something else: their files and names. */
+/** The files and names of the mutants that evaluated differently. */
 export const differing = (): ReadonlyArray<string> => [...noticed]

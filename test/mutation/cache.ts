@@ -1,5 +1,5 @@
 /**
- * What was found out before, by a hash of all that it depends on.
+ * A disk cache of results, keyed by a hash of their inputs.
  *
  * @module
  */
@@ -14,17 +14,17 @@ const FOLDER = join(ROOT, "node_modules/.cache/touchstone-mutation")
 /** A hash of texts. */
 export const hashOf = (texts: Iterable<string>): string => {
   const hash = createHash("sha256")
-  // Each with its length: no two lists of texts are the same.
+  // Length prefixes make the encoding injective.
   for (const text of texts) hash.update(`${text.length}:`).update(text)
   return hash.digest("hex").slice(0, 32)
 }
 
-/** What a file says. */
+/** The contents of a file. */
 export const textOf = (file: string): string => readFileSync(ROOT + file, "utf8")
 
 const codes = new Map<string, string>()
 
-/** What a file does: what is said in its comments, and its types, change nothing. */
+/** The code of a file without comments and types, which do not affect its behaviour. */
 export const codeOf = (file: string): string => {
   const known = codes.get(file)
   if (known !== undefined) return known
@@ -42,15 +42,15 @@ export const codeOf = (file: string): string => {
 
 const fileOf = (key: string): string => join(FOLDER, key.slice(0, 2), `${key.slice(2)}.json`)
 
-/** What is known under a key, in a box, for it may be nothing. */
+/** The cached value for a key, boxed to distinguish an empty value from a miss. */
 export const recall = <A>(key: string): { readonly value: A } | undefined =>
   existsSync(fileOf(key)) ? JSON.parse(readFileSync(fileOf(key), "utf8")) as { readonly value: A } : undefined
 
-/** Keeps something, and returns it. */
+/** Caches a value, and returns it. */
 export const keep = <A>(key: string, value: A): A => {
   const file = fileOf(key)
   mkdirSync(dirname(file), { recursive: true })
-  // Whoever reads it sees all of it, or nothing.
+  // Write atomically, so that readers never see a partial file.
   writeFileSync(`${file}.${process.pid}`, JSON.stringify({ value }))
   renameSync(`${file}.${process.pid}`, file)
   return value

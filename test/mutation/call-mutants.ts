@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const callMutants = [
   {
     name: "calls: a reused copy of a record is not overwritten",

@@ -1,8 +1,8 @@
 /**
- * Modules as they would be if some files had other texts; nothing is written to the tree.
+ * Loads modules with the sources of some files replaced in memory.
  *
- * All that may depend on the file (protocols, specifications, suites) is loaded anew for each change, under an address of its own:
- * the query says which change. The languages and the checker do not depend on protocols, and are loaded once.
+ * Modules that may depend on a changed file (protocols, specifications, suites) are reloaded for each change, under a
+ * URL whose query identifies the change. The languages and the checker do not depend on protocols, and are loaded once.
  *
  * @module
  */
@@ -17,7 +17,7 @@ const QUERY = "?change="
 /** The changes so far, by number. */
 const known: Array<ReadonlyArray<Change>> = []
 
-/** The path of a module from the root, if it is loaded anew for each change. */
+/** The path of a module from the root, if it is reloaded for each change. */
 const dependent = (url: string): string | undefined => {
   if (!url.startsWith("file:")) return undefined
   const path = fileURLToPath(url)

@@ -22,7 +22,7 @@ describe("a process that checks mutants", () => {
     observed: { _tag: "Reported", verdict: "holds", distinct: 76, violated: [], differences: [] },
   }
 
-  it("checks a file as it is, with a change, and as it is again", async () => {
+  it("checks the original file, then a change, then the original again", async () => {
     expect(await check()).toMatchObject(asItIs)
     expect(await check(original.replace(`"Commit" : "Abort"`, `"Abort" : "Commit"`))).toMatchObject(asItIs)
     expect(await check(original.replace("Commit: {}", "Commit: { never: 1 }"))).toMatchObject({
@@ -31,7 +31,7 @@ describe("a process that checks mutants", () => {
     expect(await check()).toMatchObject(asItIs)
   })
 
-  it("says what a file throws that cannot be loaded", async () => {
+  it("reports the error of a file that fails to load", async () => {
     expect(await check(`${original}\nthrow new Error("not today")`)).toEqual({
       _tag: "Checked",
       differing: [],
@@ -39,14 +39,14 @@ describe("a process that checks mutants", () => {
     })
   })
 
-  it("is ended when it does not answer, and the next one answers", async () => {
+  it("is killed and replaced if it hangs", async () => {
     expect(await check(`${original}\nAtomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`)).toEqual({
       _tag: "Silent",
     })
     expect(await check()).toMatchObject(asItIs)
   })
 
-  it("may die, and the next one answers", async () => {
+  it("is replaced if it exits", async () => {
     expect(await check(`${original}\nprocess.exit(3)`)).toEqual({ _tag: "Died", reason: "the process ended (3)" })
     expect(await check()).toMatchObject(asItIs)
   })

@@ -1,5 +1,5 @@
 /**
- * A process that checks mutants, as seen from outside: asked a question, it answers, or is ended.
+ * The client of a child process that checks mutants. It sends requests, and kills the process if it hangs.
  *
  * @module
  */
@@ -9,25 +9,25 @@ import type { Answer, Question } from "./question.ts"
 
 const PROGRAM = new URL("checking-process.ts", import.meta.url)
 
-/** Milliseconds of processor time without a word after which a process is taken for one that never returns. */
+/** Milliseconds of CPU time without a message, after which a process counts as hanging. */
 const PATIENCE = 10_000
-/** One that takes less than this part of the time does nothing, however busy the machine is. */
+/** A process that uses less than this fraction of the elapsed time is blocked, even on a busy machine. */
 const IDLE = 1 / 100
 /** Linux counts processor time in hundredths of a second. */
 const TICK = 10
-/** Tests have so many times as long: all that they use is loaded before the first one ends. */
+/** The timeout multiplier for tests, which load all their modules before the first one finishes. */
 const FOR_TESTS = 6
-/** Modules that are loaded stay: a process that holds more pages of 4 KiB than this is followed by another one. */
+/** Modules are never unloaded, so a process is replaced once it has more resident 4 KiB pages than this. */
 const MOST_PAGES = 2 ** 19
 
-/** What became of a question. */
+/** The result of a request. */
 export type Said<Q extends Question = Question> =
   | Extract<Answer, { readonly _tag: `${Q["_tag"]}ed` }>
   /** A function of the mutant does not return. */
   | { readonly _tag: "Silent" }
   | { readonly _tag: "Died"; readonly reason: string }
 
-/** Starts a process. It says that it is there when all is loaded, however long that takes. */
+/** Starts a process and waits, without a timeout, until it has loaded. */
 const started = async (): Promise<ChildProcess> => {
   const child = fork(PROGRAM, [], { stdio: ["ignore", "ignore", "pipe", "ipc"] })
   const first = await new Promise<unknown>((resolve) => child.once("message", resolve).once("exit", resolve))
@@ -36,8 +36,8 @@ const started = async (): Promise<ChildProcess> => {
 }
 
 /**
- * Milliseconds of processor time that a process has taken, so that no verdict depends on what else the machine does. Where the system does not say it,
- * those of the clock.
+ * The CPU time of a process in milliseconds, which keeps verdicts independent of machine load. Falls back to wall-clock
+ * time without `/proc`.
  */
 const spent = (pid: number | undefined): number => {
   try {
@@ -49,7 +49,7 @@ const spent = (pid: number | undefined): number => {
   }
 }
 
-/** Whether a process holds too much; it is not known where the system does not say it. */
+/** Whether a process uses too much memory; false without `/proc`. */
 const isFull = (pid: number | undefined): boolean => {
   try {
     return Number(readFileSync(`/proc/${pid}/statm`, "utf8").split(" ")[1]) > MOST_PAGES
@@ -58,18 +58,18 @@ const isFull = (pid: number | undefined): boolean => {
   }
 }
 
-/** Answers questions, one at a time, with a process at a time. */
+/** Runs requests sequentially in one child process, replacing it as needed. */
 export class Checker {
   readonly #patience: number
   #child: ChildProcess | undefined
 
   constructor(patience: number = PATIENCE) {
     this.#patience = patience
-    // A mutant that never returns does not notice that nobody waits for it any more.
+    // A hanging mutant would otherwise outlive this process.
     process.once("exit", () => this.end())
   }
 
-  /** Asks a question. */
+  /** Sends a request and waits for its result. */
   async ask<const Q extends Question>(question: Q): Promise<Said<Q>> {
     if (this.#child?.connected === false || isFull(this.#child?.pid)) this.end()
     this.#child ??= await started()
@@ -102,7 +102,7 @@ export class Checker {
     })
   }
 
-  /** Ends its process. It can be asked again. */
+  /** Kills the child process. The next request starts a new one. */
   end(): void {
     this.#child?.kill("SIGKILL")
     this.#child = undefined

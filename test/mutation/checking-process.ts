@@ -1,11 +1,11 @@
 /**
- * The process that checks mutants: it answers one question after the other. Whoever asks may end it at any time, for a mutant may
- * never return.
+ * The child process that checks mutants, one request at a time. Its parent may kill it at any time, since a mutant may
+ * hang.
  *
  * @module
  */
 import { Effect, Result } from "effect"
-// It makes schemas faster.
+// Speeds up schemas.
 import "effect/schema/SchemaJITCompiler/enable"
 import { check } from "../../model-check/check/check.ts"
 import type { Report } from "../../model-check/engine/report.ts"
@@ -23,7 +23,7 @@ const answer = (said: Answer): void => {
   process.send?.(said)
 }
 
-/** What was thrown, in one line that is the same on every machine. */
+/** Formats a thrown value on one line, without machine-specific paths. */
 const said = (thrown: unknown): string =>
   shortened((thrown instanceof Error ? thrown.message : String(thrown)).replaceAll(ROOT, ""), 200)
 
@@ -54,7 +54,7 @@ const observe = async (
   }
 }
 
-/** What {@link untested} looks at, and no more: it is sent, and kept. */
+/** Only the fields that {@link untested} needs, since the result is transmitted and cached. */
 const testedIn = ({ coverage, properties, reached, vacuous }: Report): Tested => ({
   coverage,
   properties: properties.map(({ name }) => ({ name })),
@@ -64,7 +64,7 @@ const testedIn = ({ coverage, properties, reached, vacuous }: Report): Tested =>
 
 const reply = async (question: Question): Promise<Answer> => {
   if (question._tag === "Test") {
-    // What runs tests takes its time to load, and many mutants do not need it.
+    // Imported lazily: the test runner is slow to load, and many mutants do not need it.
     const { failingTest } = await import("./unit-tests.ts")
     return {
       _tag: "Tested",

@@ -1,5 +1,5 @@
 /**
- * Mutants of what lets a search survive its process. Each of them must be noticed by random models whose search is killed again and again.
+ * Mutants of checkpointing. Each must be detected by random models whose search is repeatedly killed and resumed.
  *
  * @module
  */
@@ -10,7 +10,7 @@ const CHECKPOINT = "threads/checkpoint.ts"
 const THREAD = "threads/search-thread.ts"
 const PARTIAL_REPORT = "threads/partial-report.ts"
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const checkpointMutants = [
   {
     name: "checkpoints: states are written that were known already",

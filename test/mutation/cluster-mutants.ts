@@ -11,7 +11,7 @@ const COMMON = "cluster/common-checkpoint.ts"
 
 const mutant = (name: string, file: string, from: string, to = "") => ({ name: `cluster: ${name}`, file, from, to })
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const clusterMutants = [
   mutant(
     "an initial state is new to all runners",

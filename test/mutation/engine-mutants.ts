@@ -1,8 +1,8 @@
 /**
- * Mutants of the engine: mistakes that are easily made, mostly a line that is left out. Each of them must be noticed by the random tests.
+ * Mutants of the engine: plausible bugs, mostly an omitted line. The random tests must kill each of them.
  *
- * When you change a line that one of them stands for, change it here too; when you add something that must be kept up to date, add the mutant
- * that forgets to.
+ * When you change a line that a mutant targets, update the mutant. When you add state that must be kept up to date, add
+ * a mutant that omits the update.
  *
  * @module
  */
@@ -17,18 +17,18 @@ import { symbolicMutants } from "./symbolic-mutants.ts"
 import { symmetryMutants } from "./symmetry-mutants.ts"
 import { threadMutants } from "./thread-mutants.ts"
 
-/** A mistake. */
+/** A textual mutation of one engine file. */
 export interface EngineMutant {
-  /** What is wrong then. */
+  /** A description of the bug. */
   readonly name: string
-  /** Where, below `model-check/engine`. */
+  /** The path relative to `model-check/engine`. */
   readonly file: string
-  /** What occurs there once, and what it is replaced by. */
+  /** The text to replace, which must occur exactly once, and its replacement. */
   readonly from: string
   readonly to: string
 }
 
-/** The mistakes. */
+/** All mutants of the engine. */
 export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...livenessMutants,
   ...threadMutants,

@@ -5,7 +5,7 @@ import { engineMutants } from "./engine-mutants.ts"
 import { changeOf, testsOf } from "./engine.ts"
 import { ROOT } from "./root.ts"
 
-it("finds the place of every mutant of the engine, and each can be parsed", () => {
+it("applies every engine mutant, and the result parses", () => {
   for (const mutant of engineMutants) {
     const { file, text } = changeOf(mutant)
     expect(() => stripTypeScriptTypes(text), `${mutant.name}: ${file}`).not.toThrow()
@@ -13,11 +13,11 @@ it("finds the place of every mutant of the engine, and each can be parsed", () =
   expect(new Set(engineMutants.map(({ name }) => name)).size).toBe(engineMutants.length)
 })
 
-it("runs test files that exist: a missing one would notice every mutant", () => {
+it("runs only existing test files, since a missing one would kill every mutant", () => {
   expect([...new Set(engineMutants.flatMap(testsOf))].filter((test) => !existsSync(ROOT + test))).toEqual([])
 })
 
-it("does not take a mutant whose place is gone for one that changes something", () => {
+it("rejects a mutant whose target text no longer exists", () => {
   const gone = { name: "gone", file: "slice.ts", from: "what nobody has written", to: "" }
   expect(() => changeOf(gone)).toThrow("gone: model-check/engine/slice.ts must have this once: what nobody has written")
 })

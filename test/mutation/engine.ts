@@ -1,7 +1,7 @@
 /**
- * `npm run mutate:engine [-- WORD…]`: breaks the engine, one line at a time, and reports which test notices it.
+ * `npm run mutate:engine [-- WORD…]`: mutates the engine one line at a time, and reports which test kills each mutant.
  *
- * With words, only mutants are tried whose names have one of them, and nothing is written.
+ * With words, it runs only the mutants whose names contain one of them, and writes no report.
  *
  * @module
  */
@@ -14,18 +14,18 @@ import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 import { ScratchCopy } from "./scratch-copy.ts"
 
-/** The tests that are asked about what must happen in the end: those that try random models come first. */
+/** The tests of liveness, with random models first. */
 const LIVENESS = ["random-promises", "liveness", "mistakes", "partial-graphs", "phases", "checkpoints.slow"]
   .map((name) => `liveness/${name}`)
 /** The tests of search with several threads. */
 const THREADS = ["threads/state-transfer", "threads/parallel-search"]
 /** The tests of checkpoints. */
 const CHECKPOINTS = ["threads/checkpoint.slow", "threads/suspension.slow"]
-/** The test that is asked about several machines. */
+/** The tests of cluster search. */
 const CLUSTER = ["cluster/cluster-search.slow"]
-/** The test that is asked about the kernel. */
+/** The tests of the kernel. */
 const KERNEL = ["kernel/kernel"]
-/** The tests that are asked about names that are alike: random models come first. */
+/** The tests of symmetry reduction, with random models first. */
 const SYMMETRY = [
   "reduce/orbits",
   "reduce/permuted-run",
@@ -37,7 +37,7 @@ const SYMMETRY = [
 const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
 /** The tests of the reduction of obsolete messages. */
 const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
-/** The tests that are asked about all else, most of which try random models: those that notice most come first. */
+/** The tests for all other mutants, mostly on random models. Those that kill the most come first. */
 const TESTS = [
   "small-thresholds.slow",
   "step/successors",
@@ -60,7 +60,7 @@ const TESTS = [
 /**
  * The change that a mutant makes.
  *
- * @throws where its place is not there any more, or not the only one.
+ * @throws unless its target text occurs exactly once.
  */
 export const changeOf = ({ file, from, name, to }: EngineMutant): Change => {
   const path = `model-check/engine/${file}`
@@ -87,7 +87,7 @@ export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
   return tests.map((name) => `test/model-check/engine/${name}.test.ts`)
 }
 
-/** The first test that notices a mutant; nothing if none does. */
+/** The first test that kills a mutant, if any. */
 const noticedBy = async (copy: ScratchCopy, mutant: EngineMutant): Promise<string | undefined> => {
   const changed = changeOf(mutant)
   const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed

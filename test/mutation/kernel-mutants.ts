@@ -1,5 +1,6 @@
 /**
- * Mutants of the kernel, and of what keeps its images true. Each of them must be noticed by searches that are done with it and without it.
+ * Mutants of the kernel, and of the code that keeps its memory images current. Each must be killed by comparing
+ * searches with and without the kernel.
  *
  * @module
  */
@@ -12,7 +13,7 @@ const EXPLORATION = "explore/exploration.ts"
 
 const mutant = (name: string, file: string, from: string, to = "") => ({ name: `kernel: ${name}`, file, from, to })
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const kernelMutants = [
   mutant(
     "steps are taken in the order in which they are found",

@@ -31,8 +31,8 @@ const reported = (what: Partial<Reported>): Reported => ({
 })
 const violating = (name: string, kind = "always") => ({ verdict: "violated", violated: [{ name, kind }] }) as const
 
-describe("a mutant is noticed", () => {
-  it("not, if all is as it was", () => {
+describe("a mutant", () => {
+  it("survives if the results are unchanged", () => {
     expect(killOf(holding, reported({}))).toBeUndefined()
     expect(killOf(broken, reported(violating("agreement")))).toBeUndefined()
   })
@@ -53,16 +53,16 @@ describe("a mutant is noticed", () => {
     ],
     ["a search without an end", broken, reported({ verdict: "incomplete" }), "unended", "more than 10 states"],
     ["a function that does not return", holding, { _tag: "Silent" }, "error", "a function does not return"],
-  ])("by %s", (_, baseline, observed, how, detail) => {
+  ])("is killed by %s", (_, baseline, observed, how, detail) => {
     expect(killOf(baseline, observed)).toEqual({ how, by: baseline.name, detail })
   })
 
-  it("by a search that goes on beyond the pinned count, which says what is missing by then", () => {
+  it("is killed by a search that exceeds the pinned count, which lists the unreached goals", () => {
     const kill = killOf(holding, reported({ verdict: "incomplete", distinct: 10, reached: [] }))
     expect(kill?.detail).toBe("more than 10 states, until then not reached: commits")
   })
 
-  it("by what no configuration of a suite tests any more", () => {
+  it("is killed by a new coverage gap in a suite", () => {
     const testing = (name: string, ...reached: ReadonlyArray<string>): Baseline => ({
       ...holding,
       name,
@@ -78,18 +78,18 @@ describe("a mutant is noticed", () => {
       by: "s",
       detail: "s: c receives Ping is not exercised by any configuration that holds: it never did",
     })
-    // What another suite does is of no use to this one.
+    // Coverage in another suite does not count.
     expect(omissionOf([one, testing("t/other", "c receives Ping")], seen("s/one"))).toMatchObject({ by: "s" })
   })
 
-  it("most by a verdict, least by a search without an end", () => {
+  it("keeps the stronger of two kills, preferring a verdict to a count", () => {
     const property: Kill = { how: "property", by: "a", detail: "" }
     const count: Kill = { how: "count", by: "b", detail: "" }
     expect(stronger(count, property)).toBe(property)
     expect(stronger(property, count)).toBe(property)
     expect(stronger(undefined, count)).toBe(count)
     expect(stronger(count, undefined)).toBe(count)
-    // Of equals the first.
+    // The first wins a tie.
     expect(stronger(count, { ...count, by: "c" })).toBe(count)
   })
 })

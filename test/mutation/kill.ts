@@ -1,5 +1,5 @@
 /**
- * How a mutant was noticed: what a configuration gave for it, judged by what it gives for the file as it is.
+ * Classifies how a mutant was killed, by comparing a configuration's result with its result for the original file.
  *
  * @module
  */
@@ -8,24 +8,24 @@ import type { Expected } from "../../model-check/suite-definition/expected.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 
 /**
- * From the strongest to the weakest:
+ * The kinds of kill, from strongest to weakest:
  * - `property`: a property is violated, and the counterexample shows why;
- * - `reachable`: something that must be possible is not;
- * - `sabotage`: a variant that is broken on purpose is no longer found to be;
- * - `untested`: the suite says that none of its configurations puts something to the test any more;
+ * - `reachable`: a goal is no longer reachable;
+ * - `sabotage`: a seeded bug is no longer detected;
+ * - `untested`: the suite has a new coverage gap;
  * - `test`: a unit test fails;
- * - `error`: the check could not be carried out, for something threw, or a function does not return;
- * - `count`: there are other counts of states than those that are pinned, or a shortest counterexample is longer or shorter;
- * - `unended`: there are many more states than are pinned, and no verdict among them.
+ * - `error`: the check did not finish, because a function threw or hung;
+ * - `count`: the state counts, or the length of a shortest counterexample, differ from the pinned ones;
+ * - `unended`: the search far exceeded the pinned count without a verdict.
  */
 export const HOW = ["property", "reachable", "sabotage", "untested", "test", "error", "count", "unended"] as const
-/** One of {@link HOW}. */
+/** One of {@link KILL_KINDS}. */
 export type How = typeof HOW[number]
 
-/** Those that are a verdict of a suite: whoever reads it knows that the protocol does not do what it promises. */
+/** Whether a kill is a suite's verdict, which shows directly that the protocol breaks its guarantees. */
 export const isVerdict = (how: How): boolean => HOW.indexOf(how) <= HOW.indexOf("untested")
 
-/** How a mutant was noticed, and by which configuration. */
+/** How a mutant was killed, and by which configuration. */
 export interface Kill {
   readonly how: How
   /** `suite/configuration`, or the name of the test. */
@@ -33,7 +33,7 @@ export interface Kill {
   readonly detail: string
 }
 
-/** What of a check counts here. */
+/** The parts of a check's result that matter for mutation testing. */
 export type Observed =
   | { readonly _tag: "Failed"; readonly reason: string }
   /** A function of the mutant does not return. */
@@ -45,32 +45,34 @@ export type Observed =
     readonly violated: ReadonlyArray<{ readonly name: string; readonly kind: string }>
     /** The properties of kind `reachable` that have been reached. */
     readonly reached: ReadonlyArray<string>
-    /** What a configuration that holds puts to the test. */
+    /** The coverage, if the configuration holds. */
     readonly tested?: Tested | undefined
-    /** What is not as expected, in the words of the report. */
+    /** The differences from the expected result, as the report words them. */
     readonly differences: ReadonlyArray<string>
   }
 
-/** A configuration, and what it gives for the file as it is. */
+/** A configuration, and its result for the original file. */
 export interface Baseline {
   /** `suite/configuration`. */
   readonly name: string
   readonly expected: Expected
-  /** The states that are explored. */
+  /** The number of states explored. */
   readonly distinct: number
   readonly reached: ReadonlyArray<string>
-  /** What it puts to the test, if it holds. */
+  /** The coverage, if the configuration holds. */
   readonly tested?: Tested | undefined
-  /** What its suite says that none can put to the test. */
+  /** The names that its suite declares unreachable. */
   readonly unreachable: Suite["unreachable"]
-  /** The mutants that come to something else here, by file and name. All others give the same as the file as it is. */
+  /**
+   * The mutants that evaluate differently in this configuration, by file and name. All others behave like the original.
+   */
   readonly differing: ReadonlyArray<string>
 }
 
 const namesOf = (properties: ReadonlyArray<{ readonly name: string }>): string =>
   properties.map(({ name }) => name).join(", ")
 
-/** How a mutant was noticed by a configuration; `undefined` if all is as it was. */
+/** How a configuration kills a mutant; `undefined` if its result is unchanged. */
 export const killOf = (baseline: Baseline, observed: Observed): Kill | undefined => {
   const { expected, name: by } = baseline
   const kill = (how: How, detail: string): Kill => ({ how, by, detail })
@@ -94,7 +96,7 @@ export const killOf = (baseline: Baseline, observed: Observed): Kill | undefined
   return differences.length === 0 ? undefined : kill("count", differences.join("; "))
 }
 
-/** What the suites of some configurations never put to the test, where each tests what is said of it. */
+/** The coverage gaps of the configurations' suites, given the coverage of each configuration. */
 const omissions = (
   configurations: ReadonlyArray<Baseline>,
   testedBy: (configuration: Baseline) => Tested | undefined,
@@ -107,9 +109,9 @@ const omissions = (
 }
 
 /**
- * How a mutant was noticed by suites as a whole: they no longer put to the test what they did.
+ * The kill caused by a new coverage gap in a suite, if any.
  *
- * @param observed - what the configurations give for the mutant, by name. The others give what they did.
+ * @param observed - the results for the mutant, by configuration. Other configurations keep their baseline.
  */
 export const omissionOf = (
   configurations: ReadonlyArray<Baseline>,
@@ -118,13 +120,13 @@ export const omissionOf = (
   const before = omissions(configurations, ({ tested }) => tested)
   const now = omissions(configurations, ({ name, tested }) => {
     const seen = observed.get(name)
-    // One that has not come to its end may still test it.
+    // An incomplete search keeps its baseline coverage, which it might still have reached.
     return seen?._tag === "Reported" && tested !== undefined ? seen.tested ?? tested : tested
   })
   const detail = now.find((said) => !before.includes(said))
   return detail === undefined ? undefined : { how: "untested", by: detail.slice(0, detail.indexOf(":")), detail }
 }
 
-/** The stronger one of two. */
+/** The stronger of two kills. */
 export const stronger = (one: Kill | undefined, other: Kill | undefined): Kill | undefined =>
   one === undefined || (other !== undefined && HOW.indexOf(other.how) < HOW.indexOf(one.how)) ? other : one

@@ -1,6 +1,6 @@
 /**
- * Mutants of what decides liveness: mistakes that other checkers have made, and such as are easily made here. Each of them must be noticed, and
- * all but a few by random models.
+ * Mutants of liveness checking: bugs known from other checkers, and plausible ones here. Each must be killed, and
+ * nearly all by random models.
  *
  * @module
  */
@@ -12,7 +12,7 @@ const LIVENESS = "liveness/liveness.ts"
 const ESCAPES = "liveness/escapes.ts"
 const GRAPH = "liveness/step-graph.ts"
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const livenessMutants = [
   {
     name: "liveness: the kernel takes every action for fair",

@@ -1,5 +1,6 @@
 /**
- * The folder of what takes hours to measure. Git ignores it: it may be copied from where it was measured, and the site shows what is in it.
+ * The folder of measurements that take hours. Git ignores it; it can be copied from the measuring machine, and the site
+ * shows its contents.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import { ROOT } from "./root.ts"
 
 const FOLDER = `${ROOT}measured/`
 
-/** What a file of the folder says, if it is there. */
+/** The contents of a file in the folder, if it exists. */
 export const readMeasured = (name: string): string | undefined =>
   existsSync(FOLDER + name) ? readFileSync(FOLDER + name, "utf8") : undefined
 

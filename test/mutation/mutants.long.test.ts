@@ -9,7 +9,7 @@ const preamble = `import { Schema } from "effect"
 import { ignore, machine, type MachineState } from "../../src/index.ts"
 `
 
-/** A process, and what stands where. */
+/** The source of a process with the given handler body and durable fields. */
 const processOf = (receive: string, durable = "{ vote: Vote }", more = "") =>
   `${preamble}
 const Vote = Schema.Literals(["none", "yes", "no"])
@@ -84,12 +84,12 @@ const program = (() => {
 const mutants = (name: keyof typeof samples): ReadonlyArray<Mutant> =>
   mutantsOf(program.getSourceFile(path(name))!, program.getTypeChecker(), `${name}.ts`)
 
-/** What is changed, by kind. The place is left out. */
+/** The changes of one kind, without their locations. */
 const changes = (name: keyof typeof samples, kind: Kind): ReadonlyArray<string> =>
   mutants(name).filter((mutant) => mutant.kind === kind).map((mutant) => mutant.name.replace(/^[\w.]*: /, ""))
 
 describe("mutants", () => {
-  it("are conditions that always hold, or never", () => {
+  it("force conditions to true or false, and drop their operands", () => {
     expect(changes("guard", "condition")).toEqual(["a === b → true", "a === b → false"])
     expect(changes("both", "condition")).toEqual(["a && !b → a", "a && !b → !b", "!b → b"])
     expect(changes("fallback", "condition")).toEqual(["a ?? 'b' → a", "a ?? 'b' → 'b'"])
@@ -99,7 +99,7 @@ describe("mutants", () => {
     ])
   })
 
-  it("are comparisons turned round, and off by one in both directions", () => {
+  it("reverse comparisons, and shift them by one in both directions", () => {
     expect(changes("order", "comparison")).toEqual([
       "ballot > promised → ballot >= promised",
       "ballot > promised → ballot < promised",
@@ -115,12 +115,12 @@ describe("mutants", () => {
       "ballot === promised → ballot <= promised",
       "ballot === promised → ballot >= promised",
     ])
-    // Strings have no order that matters, and no list has fewer members than none.
+    // Strings have no meaningful order, and a length cannot be negative.
     expect(changes("guard", "comparison")).toEqual(["a === b → a !== b"])
     expect(changes("empty", "comparison")).toEqual(["a.length === 0 → a.length !== 0"])
   })
 
-  it("are numbers that are one too high or too low", () => {
+  it("increment and decrement numbers", () => {
     expect(changes("numbers", "number")).toEqual([
       "Math.floor(n / 2) + 1 → Math.floor(n / 2) - 1",
       "Math.floor(n / 2): ceil",
@@ -134,14 +134,14 @@ describe("mutants", () => {
     expect(changes("ballot", "number")).toEqual(["ballot → ballot: ballot + 1", "ballot → ballot: ballot - 1"])
   })
 
-  it("are quorums of the other phase, and smaller ones", () => {
+  it("swap quorums between phases, and shrink them", () => {
     expect(changes("quorum", "quorum")).toEqual([
       "quorums.phase1 with one member less",
       "quorums.phase1 is phase2",
     ])
   })
 
-  it("are commands that are not given", () => {
+  it("drop commands", () => {
     expect(changes("commands", "command")).toEqual([
       `without send(from, { _tag: "Ask" })`,
       `without setTimer("retry")`,
@@ -153,16 +153,16 @@ describe("mutants", () => {
     expect(changes("oneOfTwo", "command")).toEqual([`without ballot === 1 ? setTimer("retry") : []`])
   })
 
-  it("are steps that are not taken", () => {
+  it("replace steps with ignore", () => {
     expect(changes("ignored", "step")).toEqual(["next(state) → ignore"])
   })
 
-  it("are updates that are forgotten", () => {
+  it("drop updates", () => {
     expect(changes("forgotten", "update")).toEqual([`without "retry"`, "without ...state", "without asked: true"])
     expect(changes("statement", "update")).toEqual(["without a.push('b')"])
   })
 
-  it("are values exchanged for others of their union", () => {
+  it("replace values with other members of their union", () => {
     expect(changes("literals", "value").map((change) => change.split(" in ")[0])).toEqual([
       `"yes" is "none"`,
       `"yes" is "no"`,
@@ -171,7 +171,7 @@ describe("mutants", () => {
     expect(changes("forgotten", "value")).toEqual(["true is false in { ...state, asked: true }"])
   })
 
-  it.each(["forgotten", "declaredElsewhere"] as const)("are durable fields that become volatile (%s)", (name) => {
+  it.each(["forgotten", "declaredElsewhere"] as const)("make durable fields volatile (%s)", (name) => {
     expect(changes(name, "durability")).toEqual(["vote is volatile"])
     const mutant = mutants(name).find(({ kind }) => kind === "durability")
     expect(mutant?.text).toMatch(
@@ -179,7 +179,7 @@ describe("mutants", () => {
     )
   })
 
-  it("are durable fields that are not forced, where others are not", () => {
+  it("make durable fields unforced, if the machine has unforced fields", () => {
     expect(changes("unforced", "durability")).toEqual(["vote is volatile", "vote is unforced"])
     const mutant = mutants("unforced").find(({ name }) => name.includes("vote is unforced"))
     expect(mutant?.text).toMatch(
@@ -187,11 +187,11 @@ describe("mutants", () => {
     )
   })
 
-  it("are none of what a protocol does not do", () => {
+  it("skip types, Schemas, argument validation and error messages", () => {
     expect(mutants("silent")).toEqual([])
   })
 
-  it("say where they are, and have names of their own", () => {
+  it("have a location and a unique name", () => {
     const [first] = mutants("order")
     expect(first).toMatchObject({ file: "order.ts", line: 1, name: "f: ballot > promised → ballot >= promised" })
     expect(first?.text).toBe("export const f = (ballot: number, promised: number) => ballot >= promised")

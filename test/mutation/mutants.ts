@@ -18,19 +18,19 @@ import { value } from "./operators/value.ts"
 
 const operators = [condition, comparison, number, quorum, command, step, update, durability, value]
 
-/** Whether all that a node does is to refuse arguments. */
+/** Whether a node only validates arguments. */
 const refuses = (node: ts.Node): boolean =>
   ts.isThrowStatement(node) ||
-  // Of a pure function that is called for nothing, all that can come is an error.
+  // A pure function whose result is discarded can only throw.
   ts.isExpressionStatement(node) && ts.isCallExpression(node.expression) &&
     ts.isIdentifier(node.expression.expression) ||
   ts.isIfStatement(node) && node.elseStatement === undefined && refuses(node.thenStatement) ||
   ts.isForOfStatement(node) && refuses(node.statement) ||
-  // What is declared in a block that returns nothing is of use there only.
+  // The declarations in such a block serve only its validation.
   ts.isBlock(node) && node.statements.some(refuses) &&
     node.statements.every((statement) => refuses(statement) || ts.isVariableStatement(statement))
 
-/** What is no part of what a protocol does: types, imports, Schemas, and which arguments are refused. */
+/** Whether a node is outside the protocol's behaviour: a type, an import, a Schema or argument validation. */
 const isSilent = (node: ts.Node): boolean =>
   ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || refuses(node) ||
   ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || calledName(node) === "knownOptions" ||
@@ -73,7 +73,7 @@ export const mutantsOf = (source: ts.SourceFile, types: ts.TypeChecker, file: st
   const times = new Map<string, number>()
   return found.toSorted((one, other) => one.edit.start - other.edit.start).flatMap(({ edit, node }) => {
     const mutated = text.slice(0, edit.start) + edit.replacement + text.slice(edit.end)
-    // Two ways to the same text are one mutant.
+    // Edits that produce the same text are one mutant.
     if (texts.has(mutated)) return []
     texts.add(mutated)
     const { change = `${shortened(text.slice(edit.start, edit.end))} → ${shortened(edit.replacement)}` } = edit

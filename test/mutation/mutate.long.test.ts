@@ -11,7 +11,7 @@ import { Trials } from "./trial.ts"
 
 const project = new Project()
 
-/** All mutants take hours. These few stand for them: each forgets in a crash what its protocol must remember. */
+/** A small sample, since all mutants take hours. Each makes a field volatile that must survive a crash. */
 const FORGETTING = [
   ["commit/two-phase-commit", "committed", "recovers-1", "truthful"],
   ["commit/two-phase-commit", "vote", "participant-back-2", "votedWhenAsked"],
@@ -25,7 +25,7 @@ describe("mutants", () => {
   afterAll(() => checker.end())
 
   it.each(FORGETTING.slice(0, all ? Infinity : 1))(
-    "of %s that forget %s are noticed",
+    "of %s that make %s volatile are killed",
     async (name, field, configuration, property) => {
       const mutant = project.mutants(`src/${name}.ts`).find((one) => one.name.endsWith(`: ${field} is volatile`))
       const said = await checker.ask({
@@ -41,7 +41,7 @@ describe("mutants", () => {
     },
   )
 
-  it("are there for each reason why no verdict kills them", () => {
+  it("exist for every entry of reasons.json", () => {
     const reasons = Object.entries(readReasons())
     expect(reasons.length).toBeGreaterThan(0)
     for (const [file, some] of reasons) {
@@ -49,7 +49,7 @@ describe("mutants", () => {
     }
   })
 
-  it("have a reason if no verdict kills them, as far as it was measured and nothing has changed since", () => {
+  it("have a reason if no verdict kills them, in every file whose measurement is current", () => {
     const trials = new Trials(project, MAX_STATES)
     const measured = Object.entries(readResults()).filter(([file, { inputs }]) => trials.inputs(file) === inputs)
     expect(unreasoned(Object.fromEntries(measured), readReasons())).toEqual({ missing: [], superfluous: [] })
@@ -57,7 +57,7 @@ describe("mutants", () => {
 })
 
 describe("mutate", () => {
-  // The parts are tested by themselves; all of them together take half a minute.
+  // The end-to-end run takes half a minute, and its parts have their own tests.
   const files = all ? ["src/commit/message.ts"] : []
   it.each(files)("tries the mutants of %s with the suites that use it, and writes nothing to it", async (file) => {
     const before = readFileSync(file, "utf8")
@@ -81,7 +81,7 @@ describe("mutate", () => {
     )
     expect(readFileSync(file, "utf8")).toBe(before)
 
-    // What is known is not tried again, as long as nothing has changed that it depends on.
+    // Earlier results are reused while their inputs are unchanged.
     const again = async (known: Results) => {
       kills.clear()
       const [found = {}] = await Array.fromAsync(mutate(project, { ...how, known }))
@@ -95,7 +95,7 @@ describe("mutate", () => {
     await expect(mutate(project, { ...how, known: old, onKill }).next()).rejects.toThrow("a mutant is tried again")
   })
 
-  it("refuses what is no protocol", async () => {
+  it("rejects a path that is not a protocol", async () => {
     await expect(mutate(project, { paths: ["src/model/action.ts"] }).next()).rejects.toThrow(CannotMutate)
     await expect(mutate(project, { paths: ["src/commit/tow-phase.ts"] }).next()).rejects.toThrow(
       /^src\/commit\/tow-phase.ts is no file or folder of a protocol; there are: src\/balance, src\/commit, src\/consensus, src\/lock, src\/replication, src\/service, and what is in them$/,

@@ -1,5 +1,5 @@
 /**
- * `npm run mutate [-- PATH…]`: changes the protocols, one small thing at a time, and reports how the suites notice it.
+ * `npm run mutate [-- PATH…]`: mutates the protocols one change at a time, and reports how the suites kill each mutant.
  *
  * @module
  */
@@ -18,29 +18,29 @@ import { rendered } from "./table.ts"
 import { FailsUnchanged, Trials } from "./trial.ts"
 import { viableMutants } from "./viable.ts"
 
-/** Processes that check at the same time. */
+/** The number of concurrent checker processes. */
 const PROCESSES = 2
 
 /** Configurations with more states take more than a second, which thousands of mutants would each have to wait for. */
 export const MAX_STATES = 50_000
 
-/** What was asked cannot be done. */
+/** A usage error. */
 export class CannotMutate extends Error {
   override readonly name = "CannotMutate"
 }
 
-/** What to mutate. */
+/** The options of a mutation run. */
 export interface MutationOptions {
-  /** Files and folders, from the root; all protocols if there are none. */
+  /** Files and folders, relative to the root. An empty list means all protocols. */
   readonly paths: ReadonlyArray<string>
-  /** How many mutants are tried, chosen at random; all unless given. */
+  /** The size of a random sample of mutants. Defaults to all of them. */
   readonly sample?: number | undefined
   readonly seed?: number
-  /** What was found out before: what it depends on may be the same. */
+  /** Earlier results, which are reused if their inputs are unchanged. */
   readonly known?: Results
   /** Configurations with more states are left out. */
   readonly maxStates?: number
-  /** Called when it is known what comes of a mutant. */
+  /** Called with the result of each mutant. */
   readonly onKill?: (mutant: Mutant, kill: Kill | undefined, done: number, of: number) => void
 }
 
@@ -57,13 +57,13 @@ const filesOf = (project: Project, paths: ReadonlyArray<string>): ReadonlyArray<
   return paths.length === 0 ? protocols : protocols.filter((file) => paths.some((path) => isIn(file, path)))
 }
 
-/** Some of a list, chosen by a seed: those with the lowest hashes. */
+/** A seeded sample: the mutants with the lowest hashes. */
 const sampled = (mutants: ReadonlyArray<Mutant>, count: number, seed: number): ReadonlyArray<Mutant> => {
   const hashed = mutants.map((mutant) => [hashOf([String(seed), mutant.file, mutant.name]), mutant] as const)
   return hashed.toSorted(([one], [other]) => one < other ? -1 : 1).slice(0, count).map(([, mutant]) => mutant)
 }
 
-/** Tries some mutants, by several processes. */
+/** Tests mutants in several processes. */
 const killsOf = async (
   trials: Trials,
   checkers: ReadonlyArray<Checker>,
@@ -76,14 +76,14 @@ const killsOf = async (
   const killers = new Map(before?.results.map(({ kill, name }) => [name, kill]))
   const work = async (checker: Checker): Promise<void> => {
     try {
-      // All take from the same list.
+      // The workers share one iterator.
       for (const mutant of left) {
         const kill = await trials.kill(mutant, checker, killers.get(mutant.name))
         kills.set(mutant, kill)
         onKill(mutant, kill, kills.size, mutants.length)
       }
     } catch (error) {
-      // Nothing is left for the others.
+      // Drain the iterator to stop the other workers.
       left.toArray()
       throw error
     }
@@ -95,7 +95,7 @@ const killsOf = async (
 /**
  * Tries mutants.
  *
- * @returns what came of them, file by file, as soon as it is known.
+ * @returns the results of each file as soon as it is finished.
  * @throws CannotMutate, FailsUnchanged
  */
 export async function* mutate(
@@ -179,7 +179,7 @@ const main = async (): Promise<number> => {
   const results: { [file: string]: FileResult } = {}
   for await (const some of found) {
     Object.assign(results, some)
-    // What is known of a file is kept if the next one is never tried. A sample takes the place of nothing.
+    // Save after each file, in case the run is interrupted. A sample never replaces stored results.
     if (sample === undefined) writeResults(merged(before, results))
   }
   if (sample === undefined) return report(merged(before, results))

@@ -10,16 +10,16 @@ import { mutantsOf } from "./mutants.ts"
 import { ROOT } from "./root.ts"
 import { type Besides, withMutantsBeside } from "./weak-mutation.ts"
 
-/** The protocols: what is in a folder of `src` that is not one of the languages. */
+/** Protocol files: every folder of `src` except the languages and the runtime. */
 const PROTOCOL = /^src\/(?!model\/|history\/|system\/|runtime\/)[^/]+\//
-/** Each suite is a file in a folder of these; the files beside the folders put them together. */
+/** Suite files are in subfolders; the top-level files only assemble them. */
 const SUITE = /^model-check\/suites\/[^/]+\/[^/]+$/
 
-/** What checks mutants. */
+/** The program that checks mutants. */
 export const CHECKING = "test/mutation/checking-process.ts"
 const TEST = /^test\/src\/.*\.test\.ts$/
 
-/** Mutants that are compiled together. */
+/** The number of mutants compiled together. */
 const BATCH = 250
 
 /** The sources of the repository. */
@@ -36,7 +36,7 @@ export class Project {
       ts.sys,
       ROOT,
     )
-    // What a mutant no longer uses is no error of its types.
+    // A mutant may leave variables unused.
     this.#options = { ...options, noUnusedLocals: false, noUnusedParameters: false }
     this.#program = ts.createProgram(fileNames, this.#options)
     this.#types = this.#program.getTypeChecker()
@@ -47,7 +47,7 @@ export class Project {
     return this.#files(PROTOCOL)
   }
 
-  /** The files of suites that use a file, be it by way of others. */
+  /** The suite files that use a file, directly or transitively. */
   suitesUsing(file: string): ReadonlyArray<string> {
     return this.#files(SUITE).filter((suite) => this.closure(suite).has(file))
   }
@@ -57,10 +57,10 @@ export class Project {
     return this.#files(TEST).filter((test) => this.closure(test).has(file))
   }
 
-  /** A file with all files that it uses. */
+  /** A file and its transitive dependencies. */
   closure(file: string): ReadonlySet<string> {
     const reached = new Set([file])
-    // A set is walked to its end, also to what is added on the way.
+    // Iterating over a Set also visits elements added during the loop.
     for (const one of reached) for (const used of this.#uses(one)) reached.add(used)
     return reached
   }
@@ -71,14 +71,14 @@ export class Project {
     return source === undefined ? [] : mutantsOf(source, this.#types, file)
   }
 
-  /** A file with mutants of it beside what stands there. */
+  /** Instruments a file for weak mutation. */
   besides(file: string, mutants: ReadonlyArray<Mutant>): Besides {
     const source = this.#program.getSourceFile(ROOT + file)
     if (source === undefined) throw new Error(`there is no file ${file}`)
     return withMutantsBeside(source, mutants)
   }
 
-  /** The mutants that compile. (Files that use a mutant are not looked at; what they throw is found later.) */
+  /** The mutants that compile. Importing files are not type-checked; their errors appear at run time. */
   viable(mutants: ReadonlyArray<Mutant>): ReadonlyArray<Mutant> {
     const batches = Array.from(
       { length: Math.ceil(mutants.length / BATCH) },
@@ -94,7 +94,10 @@ export class Project {
       .toSorted()
   }
 
-  /** Where what a file imports is declared: not the file that only exports it again, as all protocols of a folder are. */
+  /**
+   * The files that declare a file's imports. Re-exports are resolved, since an index exports every protocol of its
+   * folder.
+   */
   #uses(file: string): ReadonlySet<string> {
     const known = this.#used.get(file)
     if (known !== undefined) return known
@@ -109,7 +112,7 @@ export class Project {
       }
     }
     for (const statement of this.#program.getSourceFile(ROOT + file)?.statements ?? []) {
-      // Only who imports a folder as a whole (`import * as all`) uses its index, and so all that it exports.
+      // An index is reached only through `import * as all`, which depends on everything that it exports.
       if (ts.isExportDeclaration(statement) && !statement.isTypeOnly && statement.moduleSpecifier !== undefined) {
         add(statement.moduleSpecifier)
         continue
@@ -128,7 +131,7 @@ export class Project {
   }
 
   #viable(mutants: ReadonlyArray<Mutant>): ReadonlyArray<Mutant> {
-    // Each seems to lie beside the file that it is made of, so that it imports the same; nobody imports it.
+    // Each mutant is a virtual sibling of its original, so that its imports resolve identically. Nothing imports it.
     const texts = new Map(mutants.map(({ file, text }, index) => [`${ROOT}${dirname(file)}/mutant-${index}.ts`, text]))
     const host = ts.createCompilerHost(this.#options)
     const { fileExists, getSourceFile, readFile } = host

@@ -1,5 +1,5 @@
 /**
- * What is asked of a process that checks mutants, and what it answers.
+ * The requests and responses of the process that checks mutants.
  *
  * @module
  */
@@ -14,14 +14,14 @@ export interface Change {
   readonly text: string
 }
 
-/** How much of a configuration is looked at. */
+/** The search strategy and limits for a configuration. */
 export type Effort = Pick<CheckOptions, "maxStates" | "maxSeconds" | "search" | "walks" | "depth">
 
-/** What is asked. */
+/** A request to the process. */
 export type Question =
-  /** Which configurations a file of suites has. */
+  /** Lists the configurations of a suite file. */
   | { readonly _tag: "List"; readonly suite: string }
-  /** What a configuration gives with some changes, or none. */
+  /** Checks a configuration, with zero or more changes applied. */
   | {
     readonly _tag: "Check"
     readonly changes: ReadonlyArray<Change>
@@ -30,27 +30,27 @@ export type Question =
     readonly configuration: string
     readonly effort: Effort
   }
-  /** Which unit test fails with a change, or without one. */
+  /** Runs unit tests, optionally with a change. */
   | { readonly _tag: "Test"; readonly tests: ReadonlyArray<string>; readonly change?: Change | undefined }
 
-/** What is answered. */
+/** A message from the process. */
 export type Answer =
-  /** The process is there, or the search or the tests go on. */
+  /** A heartbeat, sent after loading and during a search or test run. */
   | { readonly _tag: "Alive" }
   | {
     readonly _tag: "Listed"
     readonly configurations: ReadonlyArray<{
       readonly name: string
       readonly expected: Expected
-      /** What its suite says that none can put to the test. */
+      /** The names that its suite declares unreachable. */
       readonly unreachable: Suite["unreachable"]
     }>
   }
   | {
     readonly _tag: "Checked"
     readonly observed: Observed
-    /** Of the mutants that were evaluated beside the original, those that came to something else: their files and names. */
+    /** The files and names of the weak mutants that evaluated differently from the original. */
     readonly differing: ReadonlyArray<string>
   }
-  /** The first that fails, if one does. */
+  /** The first failing test, if any. */
   | { readonly _tag: "Tested"; readonly failing?: string | undefined }

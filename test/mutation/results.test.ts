@@ -30,14 +30,14 @@ const results: Results = {
 const reasons = { [file]: { i: { reason: "the order makes no difference", equivalent: true } } } as const
 
 describe("results", () => {
-  it("count what is killed among all that could be", () => {
-    // Neither what throws nor what is equivalent: 3 and 4 of 6.
+  it("compute the mutation score over the killable mutants", () => {
+    // Excluding throwing and equivalent mutants: 3 and 4 of 6.
     expect(rendered(results, reasons)).toContain(
       `| \`${file}\` | 9 | 8 | 1 | 1 | 1 | 0 | 1 | 1 | 1 | 0 | 2 | 1 | 50 % | 67 % |`,
     )
   })
 
-  it("list what no verdict kills, with the reason", () => {
+  it("list the mutants that no verdict kills, with their reasons", () => {
     const text = rendered(results, reasons)
     expect(text).toContain("| `` f `` | count | suite/configuration |  |")
     expect(text).toContain("| `` g \\| h `` | **survived** |  |  |")
@@ -56,7 +56,7 @@ describe("results", () => {
     expect(unreasoned(results, more).superfluous).toEqual([`${file} a`, `${file} gone`])
   })
 
-  it("keep what is known of files that were not tried, and forget files that are no more", () => {
+  it("keep the results of files that were not rerun, and drop deleted files", () => {
     const other = "src/commit/participant.ts"
     const empty = { inputs: "", mutants: 1, leftOut: [], results: [] }
     const all = merged({ [other]: empty, [file]: empty, "gone.ts": empty }, results)

@@ -1,6 +1,6 @@
 /**
- * The results, which take hours: for each file its mutants and how they were noticed; and the reasons, written by hand, for those that no
- * verdict of a suite kills. Only the reasons are checked in.
+ * Stores mutation results, which take hours to compute, and the written reasons for mutants that no verdict kills. The
+ * results list each file's mutants and their kills. Only the reasons are checked in.
  *
  * @module
  */
@@ -10,32 +10,32 @@ import { readMeasured, writeMeasured } from "./measured.ts"
 import type { Kind } from "./mutant.ts"
 import { ROOT } from "./root.ts"
 
-/** What came of a mutant. */
+/** The result for one mutant. */
 export interface MutantResult {
   readonly name: string
   readonly kind: Kind
-  /** Absent if nothing noticed it. */
+  /** Absent if the mutant survived. */
   readonly kill?: Kill
 }
 
-/** What came of the mutants of a file. */
+/** The results for the mutants of one file. */
 export interface FileResult {
-  /** A hash of all that it depends on: as long as it is the same, nothing need be tried again. */
+  /** A hash of all inputs. The results stay valid while it is unchanged. */
   readonly inputs: string
-  /** Those that do not compile are counted only here. */
+  /** The total number of mutants, including those that do not compile. */
   readonly mutants: number
   /** The configurations of suites that use it, but have too many states. */
   readonly leftOut: ReadonlyArray<string>
   readonly results: ReadonlyArray<MutantResult>
 }
 
-/** All that is known, by file. */
+/** The results, by file. */
 export type Results = { readonly [file: string]: FileResult }
 
 /** Why no verdict of a suite kills a mutant. */
 export interface Reason {
   readonly reason: string
-  /** It does what the original does. */
+  /** The mutant behaves exactly like the original. */
   readonly equivalent?: true
 }
 
@@ -47,7 +47,7 @@ const REASONS = new URL("reasons.json", import.meta.url)
 
 /** Whether a verdict of a suite kills a mutant. */
 export const isKilledByVerdict = ({ kill }: MutantResult): boolean => kill !== undefined && isVerdict(kill.how)
-/** Whether it is told why no verdict does: a test fails, which has a name; or something throws, and says what is wrong. */
+/** Whether a kill needs no reason, because a failing test or an error already explains it. */
 const speaksForItself = ({ kill }: MutantResult): boolean => kill?.how === "test" || kill?.how === "error"
 
 /** Why no verdict kills a mutant, if that is known. */
@@ -70,13 +70,13 @@ export const unreasoned = (files: Results, reasons: Reasons) => {
   }
 }
 
-/** What was found out last; nothing where nothing was measured. */
+/** The stored results; empty if nothing was measured. */
 export const readResults = (): Results => JSON.parse(readMeasured(RESULTS) ?? "{}") as Results
 
 /** The reasons. */
 export const readReasons = (): Reasons => JSON.parse(readFileSync(REASONS, "utf8")) as Reasons
 
-/** Files that were tried anew take the place of what was known of them; files that are no more are forgotten. */
+/** Merges new results over earlier ones, and drops deleted files. */
 export const merged = (before: Results, now: Results): Results =>
   Object.fromEntries(
     Object.entries({ ...before, ...now }).filter(([file]) => existsSync(ROOT + file))

@@ -1,5 +1,5 @@
 /**
- * Where the repository is.
+ * The location of the repository.
  *
  * @module
  */

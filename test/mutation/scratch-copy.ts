@@ -88,7 +88,7 @@ export class ScratchCopy {
     return failed?.fullName ?? "an error outside the tests"
   }
 
-  /** Kills what the run has left behind: a mutant may never return. */
+  /** Kills the run's remaining processes, since a mutant may hang. */
   #kill(): void {
     try {
       if (this.#group !== undefined) process.kill(-this.#group, "SIGKILL")

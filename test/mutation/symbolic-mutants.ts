@@ -7,7 +7,7 @@
 const CASES = "symbolic/case-analysis.ts"
 const EXAMINER = "symbolic/examiner.ts"
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const symbolicMutants = [
   {
     name: "symbolic: a function sees values outside the projection as zeros",

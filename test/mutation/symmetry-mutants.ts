@@ -9,7 +9,7 @@ const ORBITS = "reduce/orbits.ts"
 const OCCURRENCES = "reduce/name-occurrences.ts"
 const NAMES = "state/symmetric-names.ts"
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const symmetryMutants = [
   {
     name: "symmetry: a resumed run keeps the read whose choice has changed",

@@ -26,7 +26,7 @@ const summary = (files: Results, reasons: Reasons): ReadonlyArray<string> => {
     const count = (how: How | undefined) => all.filter(([, { kill }]) => kill?.how === how).length
     const isEquivalent = ([file, result]: readonly [string, MutantResult]) =>
       reasonFor(reasons, file, result)?.equivalent === true
-    // A mutant that throws is no mistake that could go unnoticed; one that is equivalent is no mistake.
+    // The score excludes throwing mutants, which cannot go unnoticed, and equivalent ones, which are not bugs.
     const mistakes = all.filter((one) => !isEquivalent(one) && one[1].kill?.how !== "error")
     const killed = mistakes.filter(([, result]) => isKilledByVerdict(result)).length
     return row([

@@ -1,5 +1,5 @@
 /**
- * Mutants of what lets several threads search together. Each of them must be noticed by random models that several threads search.
+ * Mutants of parallel search. Each must be killed by random models searched with several threads.
  *
  * @module
  */
@@ -13,7 +13,7 @@ const THREAD = "threads/search-thread.ts"
 const SEARCH = "threads/parallel-search.ts"
 const PARTIAL_REPORT = "threads/partial-report.ts"
 
-/** The mistakes. */
+/** The mutants, in the form of `engine-mutants.ts`. */
 export const threadMutants = [
   {
     name: "threads: the canonical path keeps the parent that was found first",

@@ -1,5 +1,5 @@
 /**
- * Trials: a mutant, and the suites that use it.
+ * Runs mutants against the suites that use them.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { CHECKING, type Project } from "./project.ts"
 import type { Answer, Change, Effort } from "./question.ts"
 import { viableMutants } from "./viable.ts"
 
-/** A suite is not as expected, or a test fails, while nothing is changed. */
+/** A suite or test fails without any mutation. */
 export class FailsUnchanged extends Error {
   override readonly name = "FailsUnchanged"
 }
@@ -19,42 +19,44 @@ export class FailsUnchanged extends Error {
 /** The configurations of a file of suites. */
 export interface SuiteFile {
   readonly file: string
-  /** Those that are checked, in this order. */
+  /** The configurations to check, in order. */
   readonly configurations: ReadonlyArray<Baseline>
-  /** The names of those that have too many states, and are only put to walks. */
+  /** The names of the configurations that are too large, and are only fuzzed. */
   readonly leftOut: ReadonlyArray<string>
 }
 
 type Listed = Extract<Answer, { readonly _tag: "Listed" }>
 
-/** A search may go on beyond what the file as it is needs, for a violation that lies deeper. */
+/** A mutant's search may exceed the baseline's state count by this factor, to find deeper violations. */
 const DEEPER = 10
-/** States that grow without end take more and more time. What comes of a mutant by then is enough. */
+/** The time limit per search. A mutant whose states grow without bound would otherwise become ever slower. */
 const SECONDS = 20
-/** So many states take no time. */
+/** Searches of up to this many states take negligible time. */
 const FEW = 10_000
 
-/** A configuration with too many states is put to walks. They find most mistakes within seconds, and never that all is well. */
+/** The fuzzing budget for large configurations. It finds most bugs within seconds, but cannot prove their absence. */
 const WALKS: Effort = { search: "walk", walks: 500, depth: 60 }
 
-/** Protocols, what must hold of them, suites and tests. */
+/** The files that determine kills: protocols, specifications, suites and tests. */
 const DECIDING = /^(src\/(?!model\/|history\/|system\/|oracle\/)[^/]+\/|spec\/|model-check\/suites\/|test\/)/
 
-/** In which order: what is small comes first, and among that what holds, for a property that is violated says most. */
+/**
+ * Orders small configurations first, and among them those that hold, since a violated property is the strongest kill.
+ */
 const rankOf = ({ distinct, expected }: Baseline): number =>
   distinct > FEW ? 2 * FEW + distinct : expected.verdict === "holds" ? distinct : FEW + distinct
 
-/** Puts mutants to the test. What it needs to know is kept from one time to the next. */
+/** Tests mutants, caching baselines and results between runs. */
 export class Trials {
   readonly #project: Project
   readonly #maxStates: number
   readonly #suites = new Map<string, Promise<SuiteFile>>()
   readonly #lists = new Map<string, Listed["configurations"]>()
-  /** Of a file: the test that uses it and fails while nothing is changed, if there is one. */
+  /** Per file: a test that uses it and fails without any mutation, if there is one. */
   readonly #tests = new Map<string, Promise<string | undefined>>()
-  /** All that a check depends on besides the suite: the checker, what it runs on, and what is written here. */
+  /** A hash of a check's inputs other than the suite: the checker, its runtime and dependencies, and this harness. */
   readonly #judging: string
-  /** All that a unit test depends on besides what it uses. */
+  /** A hash of a unit test's inputs other than its imports. */
   readonly #testing = hashOf([process.version, ...["package-lock.json", "test/mutation/unit-tests.ts"].map(textOf)])
 
   constructor(project: Project, maxStates: number) {
@@ -65,7 +67,7 @@ export class Trials {
     this.#judging = hashOf([process.version, String(maxStates), ...files.map(textOf)])
   }
 
-  /** A file of suites, checked as it is. @throws FailsUnchanged */
+  /** The baseline of a suite file. @throws FailsUnchanged */
   suite(file: string, checker: Checker): Promise<SuiteFile> {
     const known = this.#suites.get(file) ?? this.#measured(file, checker)
     this.#suites.set(file, known)
@@ -73,8 +75,8 @@ export class Trials {
   }
 
   /**
-   * A hash of all that decides which mutants a file has and how they are noticed. The languages and the checker are not part of it: they have tests of
-   * their own, and would let nothing stay that was found out before.
+   * A hash of the inputs that determine a file's mutants and their kills. It excludes the languages and the checker,
+   * which have their own tests, and whose changes would invalidate every result.
    */
   inputs(file: string): string {
     const using = [...this.#project.suitesUsing(file), ...this.#project.testsUsing(file)]
@@ -91,9 +93,9 @@ export class Trials {
   }
 
   /**
-   * How a mutant is noticed. Where several configurations notice it, it is the strongest of the first until a verdict.
+   * Finds the strongest kill of a mutant, stopping at the first verdict.
    *
-   * @param before - how it was noticed the last time. If it still is, nothing else is tried.
+   * @param before - the previous kill. If it still applies, nothing else is tried.
    */
   async kill(mutant: Mutant, checker: Checker, before?: Kill): Promise<Kill | undefined> {
     let kill = before && await this.#killedAgain(mutant, checker, before)
@@ -107,13 +109,16 @@ export class Trials {
       const found = await this.#killedByWalks(mutant, await this.suite(file, checker), checker)
       if (found !== undefined) return found
     }
-    // What throws says itself what is wrong, and what does not return would not return to a test either.
+    // Skip the tests after an error: an exception explains itself, and a hanging mutant would hang them too.
     return kill?.how === "error"
       ? kill
       : stronger(kill, await this.#killedByTest(mutant, checker))
   }
 
-  /** What no verdict has killed is put to everything: there may be one by now. */
+  /**
+   * Retries the previous kill. Only a verdict or an error is reused; otherwise all suites run, since one may now give a
+   * verdict.
+   */
   async #killedAgain(change: Mutant, checker: Checker, { by }: Kill): Promise<Kill | undefined> {
     for (const file of this.#project.suitesUsing(change.file)) {
       const listed = (await this.#listed(file, checker)).find(({ name }) => name === by)
@@ -145,7 +150,7 @@ export class Trials {
     if (known !== undefined) return known.value ?? undefined
     const said = await checker.ask({ _tag: "Test", tests, change: change && { file: change.file, text: change.text } })
     const failing = said._tag === "Tested" ? said.failing : "the tests do not end"
-    // What fails with nothing changed will be mended, and with it perhaps what is no part of the key.
+    // Do not cache a baseline failure: its fix may be in a file that the key does not cover.
     if (failing === undefined || change !== undefined) keep(key, failing ?? null)
     return failing
   }
@@ -162,7 +167,7 @@ export class Trials {
       const { observed } = await this.#observe(file, baseline.name, this.#limitOf(baseline), checker, [change])
       seen.set(baseline.name, observed)
       kill = stronger(kill, killOf(baseline, observed))
-      // What does not return here does not return elsewhere, and each time costs ten seconds.
+      // A mutant that hangs here will hang elsewhere, at ten seconds each time.
       if (observed._tag === "Silent" || (kill !== undefined && isVerdict(kill.how))) break
     }
     if (kill === undefined || !isVerdict(kill.how)) kill = stronger(kill, omissionOf(configurations, seen))
@@ -207,13 +212,13 @@ export class Trials {
     const leftOut: Array<string> = []
     for (const { expected, name, unreachable } of listed) {
       const isLarge = expected.verdict === "holds" && (expected.distinct ?? Infinity) > this.#maxStates
-      // What is kept of one configuration in the modules must not hide from the next what differs.
+      // Reload the modules for each configuration, so that their caches cannot hide a difference.
       const changes = besides.map((one) => ({ file: one.file, text: `${one.text}\n// ${name}` }))
       const observe = (changes: ReadonlyArray<Change>) =>
         this.#observe(file, name, { maxStates: this.#maxStates }, checker, changes)
       let { differing, observed } = isLarge ? { differing: [], observed: undefined } : await observe(changes)
       if (observed?._tag === "Silent") {
-        // A mutant does not return and holds up all others, or there are too many: those of each file are tried by themselves.
+        // One mutant hangs and blocks the others, or there are too many. Instrument each file separately.
         observed = (await observe([])).observed
         const found: Array<string> = []
         for (const [at, { file, viable }] of mutants.entries()) {
@@ -261,7 +266,7 @@ export class Trials {
     return { observed: said._tag === "Silent" ? said : { _tag: "Failed", reason: said.reason }, differing: [] }
   }
 
-  /** Of a file with all that it uses. */
+  /** A cache key for a file and its transitive dependencies. */
   #key(suite: string, change?: Change): string {
     const files = [...this.#project.closure(suite)].toSorted()
     const texts = files.flatMap((file) => [file, file === change?.file ? change.text : textOf(file)])

@@ -7,10 +7,10 @@ const original = readFileSync(file, "utf8")
 const tests = ["test/src/consensus/quorum-system.test.ts"]
 
 describe("unit tests", () => {
-  it("fail with a change that they notice, and pass again for the file as it is", async () => {
+  it("fail for a mutant, and pass again for the original file", async () => {
     const everyHalf = original.replace("Math.floor(members.length / 2) + 1", "Math.floor(members.length / 2)")
     expect(await failingTest(tests, { file, text: everyHalf })).toMatch(/^quorum systems /)
-    // What is kept of a change must not be taken for the file.
+    // The mutated module must not stay cached.
     expect(await failingTest(tests, undefined)).toBeUndefined()
   })
 

@@ -1,5 +1,5 @@
 /**
- * Unit tests, run with a change: what no suite notices, a test of the promise may.
+ * Runs unit tests against a mutant, which may kill one that survives the suites.
  *
  * @module
  */
@@ -8,9 +8,9 @@ import { BaseSequencer, createVitest, type TestModule, type TestSpecification, t
 import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 
-/** The file that has another text now. */
+/** The current mutation. */
 let change: Change | undefined
-/** Told of each test that ends. */
+/** Called after each test. */
 let heard = (): void => {}
 /** The first test that failed. */
 let failing: string | undefined
@@ -24,22 +24,22 @@ class OwnTestFirst extends BaseSequencer {
   }
 }
 
-/** Starts what runs tests. It stays, for to start takes longer than most tests. */
+/** Starts Vitest. The instance is reused, since startup takes longer than most tests. */
 const started = async (): Promise<Vitest> => {
   const fails = (name: string): void => {
     failing ??= name
-    // The first that fails says enough.
+    // One failure is enough.
     void vitest.cancelCurrentRun("test-failure")
   }
   const vitest: Vitest = await createVitest("test", {
     root: ROOT,
     watch: false,
     maxWorkers: 1,
-    // They end with this process, also where a mutant never returns.
+    // Threads end with this process, even if a mutant hangs.
     pool: "threads",
     // Nothing in these modules changes, so files of tests can share them.
     isolate: false,
-    // It is kept by what the file says, not by what is said in its place.
+    // This cache is keyed by the file on disk, not by the mutated source.
     fsModuleCache: false,
     sequence: { sequencer: OwnTestFirst },
     reporters: [{

@@ -1,5 +1,5 @@
 /**
- * The mutants of a file that compile: known from before, unless something has changed.
+ * Finds the mutants of a file that compile, with a cache keyed by their inputs.
  *
  * @module
  */

@@ -36,7 +36,9 @@ const outcome = (text: string, args: ReadonlyArray<unknown>): string => {
   }
 }
 
-/** What is noticed when a function is called, and the mutants that in truth return something else. */
+/**
+ * Calls an instrumented function, and returns the mutants that it flags and those that really return another result.
+ */
 const compared = (
   text: string,
   changes: ReadonlyArray<readonly [string, string]>,
@@ -76,19 +78,19 @@ const changes = [
   [": list.every(within(a))", ": list.missing.every(within(a))"],
 ] as const
 
-describe("mutants beside what stands there", () => {
-  it("are noticed where they return something else, and nowhere else", () => {
+describe("weak mutants", () => {
+  it("are flagged exactly when they change the result", () => {
     for (const calls of [[[1, [1, 2]]], [[3, [3]]], [[3, [1, 3]]], [[2, [2]]], [[2, [2, 3]], [4, [4, 5]]], []]) {
       const { noticed, truth, unknown } = compared(text, changes, calls)
       expect(unknown).toEqual([])
-      // What a function returns that another one calls is compared where it returns.
+      // A callee's result is compared where it returns, even if the caller's result is unchanged.
       const isOfAnother = (name: string) => name.includes("limit")
       expect(noticed.filter((name) => !isOfAnother(name))).toEqual(truth.filter((name) => !isOfAnother(name)))
       expect(noticed).toEqual(expect.arrayContaining(truth))
     }
   })
 
-  it("are noticed where what stands there throws", () => {
+  it("are flagged if the original throws", () => {
     const throwing = "const f = (a: { b: number } | undefined) => a!.b + 1"
     const mutants = mutantsOf(throwing, [["1", "2"]])
     const besides = withMutantsBeside(ts.createSourceFile("f.ts", throwing, ts.ScriptTarget.Latest, true), mutants)
@@ -97,11 +99,11 @@ describe("mutants beside what stands there", () => {
     expect(differing()).toEqual(["f.ts 1 → 2"])
   })
 
-  it("are unknown where they would change something twice", () => {
+  it("are unknown if evaluating them would repeat a side effect", () => {
     const changing =
       `const f = (list: Array<number>) => { const more = [...list]; more.push(1 + 1); return more.length > 1 }`
     const { noticed, unknown } = compared(changing, [["1 + 1", "1 - 1"], ["> 1", "< 1"]], [[[1]]])
-    // The number is a value of its own; that it is put into a list is not.
+    // The argument can be evaluated twice; the `push` cannot.
     expect(unknown).toEqual([])
     expect(noticed).toEqual(["f.ts 1 + 1 → 1 - 1", "f.ts > 1 → < 1"])
     expect(compared(changing, [["more.push(1 + 1)", "{}"]], [[[1]]]).unknown).toEqual(["more.push(1 + 1) → {}"])

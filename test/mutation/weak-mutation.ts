@@ -1,16 +1,16 @@
 /**
- * Weak mutation (Howden 1982): all mutants of a file in one text, each evaluated beside what stands there, to see where it comes to
- * something else.
+ * Weak mutation (Howden 1982): instruments a file so that every mutant is evaluated alongside the original expression,
+ * and differences are recorded.
  *
- * A mutant whose expression is never anything else cannot be noticed: protocols are pure, so all that follows is the same. One run
- * of a configuration tells for all mutants at once whether it need be tried with them.
+ * A mutant whose expression never differs cannot be killed, because protocols are pure. One run of a configuration
+ * therefore determines, for all mutants, which ones need a run of their own.
  *
  * @module
  */
 import ts from "typescript"
 import type { Mutant } from "./mutant.ts"
 
-/** The name by which the text calls {@link beside}. */
+/** The global name through which instrumented code calls {@link beside}. */
 const BESIDE = "$besideMutants"
 
 const MUTATING = new Set([
@@ -30,7 +30,7 @@ const MUTATING = new Set([
 
 const { SyntaxKind } = ts
 
-/** Whether something is changed by evaluating a node, which so must not be done twice. */
+/** Whether a node has a side effect, and so must not be evaluated twice. */
 const hasEffect = (node: ts.Node): boolean =>
   ts.isBinaryExpression(node) && node.operatorToken.kind >= SyntaxKind.FirstAssignment &&
     node.operatorToken.kind <= SyntaxKind.LastAssignment ||
@@ -40,7 +40,7 @@ const hasEffect = (node: ts.Node): boolean =>
     MUTATING.has(node.expression.name.text) ||
   (ts.forEachChild(node, hasEffect) ?? false)
 
-/** Whether a node is a value of its own: not a name, not what a method is called on, not a link of `a?.b.c`. */
+/** Whether a node can be evaluated in isolation, unlike a name, a callee, or a link of `a?.b.c`. */
 const isValue = (node: ts.Node): boolean => {
   const { parent } = node
   if (!ts.isExpression(node) || ts.isSpreadElement(node) || ts.isExpressionWithTypeArguments(parent)) return false
@@ -52,12 +52,12 @@ const isValue = (node: ts.Node): boolean => {
   return !ts.isIdentifier(node) || !("name" in parent && parent.name === node)
 }
 
-/** Whether a function is one that is called on the spot, as by `every`: then what it is called for is the value. */
+/** Whether a function is a callback, as for `every`. The enclosing call is then the value to compare. */
 const isCallback = ({ parent }: ts.Node): boolean => ts.isCallExpression(parent)
 
 /**
- * The largest value that a mutant changes, if it can be evaluated twice: a difference that is of no consequence there is of none
- * elsewhere.
+ * The largest side-effect-free expression around a mutation. A difference that does not change its value cannot
+ * propagate further.
  */
 const valueOf = (source: ts.SourceFile, { end, start }: Mutant): ts.Expression | undefined => {
   const around: Array<ts.Node> = []
@@ -72,15 +72,15 @@ const valueOf = (source: ts.SourceFile, { end, start }: Mutant): ts.Expression |
   return within.findLast((node): node is ts.Expression => isValue(node) && !hasEffect(node))
 }
 
-/** A text in which mutants are evaluated beside what stands there. */
+/** A source instrumented for weak mutation. */
 export interface Besides {
   readonly text: string
-  /** The names of those that cannot be: they may make a difference anywhere. */
+  /** The mutants that cannot be instrumented, and so may differ anywhere. */
   readonly unknown: ReadonlySet<string>
 }
 
 /**
- * Writes mutants of a file beside what stands there.
+ * Instruments a file to evaluate its mutants alongside the original expressions.
  *
  * @param source - the file.
  * @param mutants - of this file.
@@ -102,7 +102,7 @@ export const withMutantsBeside = (source: ts.SourceFile, mutants: ReadonlyArray<
     })
     const length = end - start
     return [
-      // What is longer begins before what is in it, and ends after it.
+      // An outer expression opens before its inner ones, and closes after them.
       { at: start, order: -length, piece: `${BESIDE}(() => (` },
       { at: end, order: length, piece: `), [${others.join(", ")}])` },
     ]

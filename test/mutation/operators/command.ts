@@ -1,6 +1,6 @@
 /**
- * Commands that are not given: nothing is sent, or not to everybody, no timer set or cancelled, nobody answered; and what a process does
- * not do then.
+ * Drops commands: a send, one recipient of a broadcast, setting or cancelling a timer, a reply, or an `andThen`
+ * continuation.
  *
  * @module
  */
@@ -8,17 +8,17 @@ import ts from "typescript"
 import { type Operator, replaced, shortened, withoutMember } from "../mutant.ts"
 import { calledName } from "./types.ts"
 
-/** What makes commands. */
+/** The command constructors. */
 const COMMANDS = new Set(["send", "broadcast", "setTimer", "cancelTimer", "reply"])
 
 /** Whether a node makes a command, or several. */
 export const isCommand = (node: ts.Node): boolean => COMMANDS.has(calledName(node) ?? "")
 
-/** Whether nothing is the other way of a condition: then the condition is changed, and not the command. */
+/** Whether the other branch of a conditional is `[]`. Mutating the condition then already drops the command. */
 const isOneOfTwo = ({ parent }: ts.Node): boolean =>
   ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some((way) => way.getText() === "[]")
 
-/** See the module. */
+/** The mutation operator for commands. */
 export const command: Operator = (node) => {
   if (!ts.isCallExpression(node)) return []
   if (calledName(node) === "next" || calledName(node) === "andThen") {
@@ -30,7 +30,7 @@ export const command: Operator = (node) => {
     ? [replaced("command", to, `${to.getText()}.slice(1)`, `${shortened(node.getText())} not to the first`)]
     : []
   const { parent } = node
-  // The arguments of `next` are looked at there.
+  // The arguments of `next` are mutated at that call.
   if (calledName(parent) === "next" || isOneOfTwo(node)) return notToAll
   if (ts.isArrayLiteralExpression(parent)) return [...notToAll, withoutMember("command", parent.elements, node)]
   return [...notToAll, replaced("command", ts.isSpreadElement(parent) ? parent.expression : node, "[]")]

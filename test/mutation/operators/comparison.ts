@@ -1,5 +1,5 @@
 /**
- * Comparisons: turned round, and off by one in either direction.
+ * Reverses comparisons, and shifts them by one in either direction.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { isNumber } from "./types.ts"
 
 const { SyntaxKind } = ts
 
-/** For the operators between two numbers: what stands for it, and which number makes it off by one the other way. */
+/** For each ordering operator: its replacements, and the shift that makes it off by one in the other direction. */
 const ORDERS: { readonly [operator: number]: { readonly others: ReadonlyArray<string>; readonly shift: string } } = {
   [SyntaxKind.LessThanToken]: { others: ["<=", ">"], shift: "- 1" },
   [SyntaxKind.LessThanEqualsToken]: { others: ["<", ">="], shift: "+ 1" },
@@ -24,15 +24,15 @@ const EQUALITIES: {
   [SyntaxKind.ExclamationEqualsEqualsToken]: { negated: "===", orders: ["<", ">"] },
 }
 
-/** Whether it is asked whether a list is empty: it has no fewer members than none. */
+/** Whether a length is compared with 0. Ordering mutants would be redundant, since a length cannot be negative. */
 const asksForNone = ({ left, right }: ts.BinaryExpression): boolean =>
   right.getText() === "0" && ts.isPropertyAccessExpression(left) && left.name.text === "length"
 
-/** Whether a node is a comparison of numbers or of anything else. */
+/** Whether a node is an ordering or equality comparison. */
 export const isComparison = (node: ts.Node): node is ts.BinaryExpression =>
   ts.isBinaryExpression(node) && (node.operatorToken.kind in ORDERS || node.operatorToken.kind in EQUALITIES)
 
-/** See the module. */
+/** The mutation operator for comparisons. */
 export const comparison: Operator = (node, types) => {
   if (!isComparison(node)) return []
   const { left, operatorToken: { kind }, right } = node

@@ -1,5 +1,5 @@
 /**
- * Conditions: one that always holds or never does (a guard removed), one of two that is not asked, one turned round.
+ * Mutates conditions: forces them to true or false (removing a guard), drops an operand, or removes a negation.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Operator, replaced } from "../mutant.ts"
 
 const { SyntaxKind } = ts
 
-/** What decides between two ways. */
+/** The condition of an `if` or a conditional expression. */
 const decides = (node: ts.Node): ts.Expression | undefined =>
   ts.isIfStatement(node) ? node.expression : ts.isConditionalExpression(node) ? node.condition : undefined
 
@@ -18,11 +18,11 @@ const LOGICAL: ReadonlySet<ts.SyntaxKind> = new Set([
   SyntaxKind.QuestionQuestionToken,
 ])
 
-/** See the module. */
+/** The mutation operator for conditions. */
 export const condition: Operator = (node) => {
   const decisive = decides(node)
   if (decisive !== undefined) return ["true", "false"].map((always) => replaced("condition", decisive, always))
-  // A loop without an end is no mistake that anybody overlooks.
+  // Loop conditions are not forced to true, since an infinite loop would not go unnoticed.
   if (ts.isForStatement(node) && node.condition) return [replaced("condition", node.condition, "false")]
   if (ts.isWhileStatement(node)) return [replaced("condition", node.expression, "false")]
   if (ts.isBinaryExpression(node) && LOGICAL.has(node.operatorToken.kind)) {

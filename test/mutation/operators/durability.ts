@@ -1,6 +1,6 @@
 /**
- * Durability: a field of the log is kept in memory only, and forgotten in a crash; or, where the machine tells the two apart, it is
- * written without being forced, and may be.
+ * Mutates durability: makes a durable field volatile, so that a crash loses it, or unforced if the machine has such
+ * fields, so that a crash may lose it.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { calledName } from "./types.ts"
 
 const named = (name: string) => (property: ts.ObjectLiteralElementLike): boolean => property.name?.getText() === name
 
-/** See the module. */
+/** The mutation operator for durability. */
 export const durability: Operator = (node, types) => {
   const [declaration] = ts.isCallExpression(node) && calledName(node) === "machine" ? node.arguments : []
   if (declaration === undefined || !ts.isObjectLiteralExpression(declaration)) return []
@@ -22,7 +22,7 @@ export const durability: Operator = (node, types) => {
   const durable = valueOf("durable")
   if (durable === undefined) return []
   const kinds = ["volatile", ...(valueOf("unforced") === undefined ? [] : ["unforced"])]
-  // The fields may be declared elsewhere, so the types say what they are, and each is taken out of the whole.
+  // The fields may be declared elsewhere, so list them from the type, and remove each by destructuring.
   return types.getTypeAtLocation(durable).getProperties().flatMap(({ name }) =>
     kinds.map((kind) => {
       const others = properties.filter((property) => !named("durable")(property) && !named(kind)(property))

@@ -20,7 +20,7 @@ const ARITHMETIC: { readonly [operator: number]: string } = {
 
 const ROUNDING: { readonly [called: string]: string } = { max: "min", min: "max", ceil: "floor", floor: "ceil" }
 
-/** The number that is written here. */
+/** The value of a numeric literal, with its sign. */
 const written = (node: ts.Node): number | undefined => {
   if (ts.isNumericLiteral(node)) return ts.isPrefixUnaryExpression(node.parent) ? undefined : Number(node.text)
   return ts.isPrefixUnaryExpression(node) && node.operator === SyntaxKind.MinusToken &&
@@ -29,17 +29,17 @@ const written = (node: ts.Node): number | undefined => {
     : undefined
 }
 
-/** A number that is known by a name. What is computed here is changed where it is computed. */
+/** Whether a node is a numeric variable or field. Computed numbers are mutated at their operators instead. */
 const isNamedNumber = (node: ts.Expression, types: ts.TypeChecker): boolean =>
   (ts.isIdentifier(node) || ts.isPropertyAccessExpression(node)) && isNumber(types.getTypeAtLocation(node))
 
 const shifted = (node: ts.Node, before = ""): ReadonlyArray<Edit> =>
   ["+ 1", "- 1"].map((shift) => replaced("number", node, `${before}${node.getText()} ${shift}`))
 
-/** See the module. */
+/** The mutation operator for numbers. */
 export const number: Operator = (node, types) => {
   const value = written(node)
-  // A number that something is compared with is changed by the comparison.
+  // The comparison operator already shifts a literal in a comparison.
   if (value !== undefined) {
     return isComparison(node.parent)
       ? []

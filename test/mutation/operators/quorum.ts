@@ -8,11 +8,11 @@ import { type Operator, replaced } from "../mutant.ts"
 
 const PHASES: { readonly [phase: string]: string } = { phase1: "phase2", phase2: "phase1" }
 
-/** See the module. */
+/** The mutation operator for quorums. */
 export const quorum: Operator = (node, types) => {
   if (!ts.isPropertyAccessExpression(node)) return []
   const other = PHASES[node.name.text]
-  // A list of quorums, not how large they are.
+  // Mutate lists of quorums, not quorum sizes.
   if (other === undefined || !types.isArrayLikeType(types.getTypeAtLocation(node))) return []
   return [
     replaced("quorum", node.name, other, `${node.getText()} is ${other}`),

@@ -1,6 +1,6 @@
 /**
- * Steps: something is ignored that should be answered. (To consume what should be ignored changes nothing but the counts: that a
- * message comes too early and must wait is a condition, which is mutated as such.)
+ * Replaces a step with `ignore`. The converse changes only state counts: deferring an early message is a condition, and
+ * is mutated as one.
  *
  * @module
  */
@@ -8,14 +8,14 @@ import ts from "typescript"
 import { type Operator, replaced } from "../mutant.ts"
 import { isStep } from "./types.ts"
 
-/** Whether a node is what a function, or one of its ways, comes to. */
+/** Whether a node is the result of a function, or of one of its branches. */
 const isResult = (node: ts.Node): boolean => {
   const { parent } = node
   if (ts.isConditionalExpression(parent)) return parent.condition !== node && isResult(parent)
   return ts.isReturnStatement(parent) || ts.isArrowFunction(parent)
 }
 
-/** See the module. */
+/** The mutation operator for steps. */
 export const step: Operator = (node, types) => {
   const isIgnoreKnown = types.resolveName("ignore", node, ts.SymbolFlags.Value, true) !== undefined
   return ts.isCallExpression(node) && isResult(node) && isIgnoreKnown && isStep(types.getTypeAtLocation(node))

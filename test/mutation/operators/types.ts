@@ -1,5 +1,5 @@
 /**
- * What the operators ask the compiler about types.
+ * Type queries for the mutation operators.
  *
  * @module
  */
@@ -7,17 +7,17 @@ import ts from "typescript"
 
 const membersOf = (type: ts.Type): ReadonlyArray<ts.Type> => type.isUnion() ? type.types : [type]
 
-/** Whether a type is that of a number, which may be missing. */
+/** Whether a type is numeric, ignoring `null` and `undefined`. */
 export const isNumber = (type: ts.Type): boolean => {
   const present = membersOf(type).filter(({ flags }) => (flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Null)) === 0)
   return present.length > 0 && present.every(({ flags }) => (flags & ts.TypeFlags.NumberLike) !== 0)
 }
 
-/** The strings that a type lists. */
+/** The string literals in a type. */
 export const stringsOf = (type: ts.Type): ReadonlyArray<string> =>
   membersOf(type).flatMap((member) => member.isStringLiteral() ? [member.value] : [])
 
-/** The strings that the property of an object, or of one of several, may be. */
+/** The string literals that a property can have, across all members of a union. */
 export const stringsOfProperty = (type: ts.Type, name: string, types: ts.TypeChecker): ReadonlyArray<string> => [
   ...new Set(
     membersOf(type).flatMap((member) => {
@@ -31,7 +31,7 @@ export const stringsOfProperty = (type: ts.Type, name: string, types: ts.TypeChe
 export const isStep = (type: ts.Type): boolean =>
   type.getProperty("state") !== undefined && type.getProperty("commands") !== undefined
 
-/** The name of what is called: `send` in `send(…)` and in `acceptor.send(…)`. */
+/** The name of the callee: `send` in `send(…)` and in `acceptor.send(…)`. */
 export const calledName = (node: ts.Node): string | undefined => {
   if (!ts.isCallExpression(node)) return undefined
   const { expression } = node

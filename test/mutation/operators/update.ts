@@ -1,5 +1,5 @@
 /**
- * Updates that are forgotten: a field of the next state, what was known before, an element of a list, a statement.
+ * Drops updates: a field of the next state, a spread of the previous one, a list element, or a statement.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import ts from "typescript"
 import { type Operator, replaced, withoutMember } from "../mutant.ts"
 import { isCommand } from "./command.ts"
 
-/** See the module. */
+/** The mutation operator for updates. */
 export const update: Operator = (node) => {
   if (ts.isObjectLiteralExpression(node) && node.properties.some(ts.isSpreadAssignment)) {
     return node.properties.map((property) => withoutMember("update", node.properties, property))

@@ -1,5 +1,5 @@
 /**
- * Values of a union exchanged: a decision, a vote, a phase or the tag of a message that is another one of the same kind.
+ * Replaces a value with another member of its union, such as a decision, a vote, a phase or a message tag.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Operator, replaced, shortened } from "../mutant.ts"
 import { isComparison } from "./comparison.ts"
 import { stringsOf, stringsOfProperty } from "./types.ts"
 
-/** What may stand in place of a string. */
+/** The string literals that the types allow in place of this one. */
 const alternatives = (node: ts.StringLiteral, types: ts.TypeChecker): ReadonlyArray<string> => {
   const { parent } = node
   if (isComparison(parent)) {
@@ -16,14 +16,14 @@ const alternatives = (node: ts.StringLiteral, types: ts.TypeChecker): ReadonlyAr
   }
   if (ts.isPropertyAssignment(parent) && ts.isObjectLiteralExpression(parent.parent)) {
     const whole = types.getContextualType(parent.parent)
-    // Asked for the string itself, the compiler looks at the tag that it has, and knows of no other.
+    // Use the object's type: the literal's own contextual type is already narrowed by the tag.
     if (whole !== undefined) return stringsOfProperty(whole, parent.name.getText(), types)
   }
   const type = types.getContextualType(node)
   return type === undefined ? [] : stringsOf(type)
 }
 
-/** See the module. */
+/** The mutation operator for values. */
 export const value: Operator = (node, types) => {
   const change = (other: string) => `${node.getText()} is ${other} in ${shortened(node.parent.parent.getText())}`
   if (ts.isStringLiteral(node)) {
