@@ -32,7 +32,7 @@ export type EdnValue =
   | ReadonlyMap<EdnValue, EdnValue>
   | { readonly tag: string; readonly value: EdnValue }
 
-/** What is not in brackets or in quotation marks. Objects that Clojure cannot write in EDN stand in `#<…>`. */
+/** Matches a bare token. Clojure prints objects that have no EDN form as `#<…>`. */
 const WORD = /#<[^>]*>|\\(?:[^\s,;"()[\]{}]+|[^])|#_|[^\s,;"()[\]{}]+/y
 
 const INTEGER = /^[-+]?(?:0|[1-9]\d*)N?$/
@@ -68,7 +68,7 @@ export const ednWord = (word: string): EdnWord => {
   return known
 }
 
-/** What is open: a collection, or a tag that waits for its value. */
+/** An entry of the parser's stack: an unclosed collection, or a tag that awaits its value. */
 interface Open {
   readonly sign: string
   readonly at: number
@@ -80,7 +80,7 @@ const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}"
 /**
  * Parses the values in a text.
  *
- * @param most - the number of values after which the rest is ignored.
+ * @param limit - the number of values after which the rest is ignored.
  * @throws {@link UnreadableHistory}
  */
 export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<EdnValue> => {
@@ -91,14 +91,14 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
   const found: Array<EdnValue> = []
   let next = 0
   const open: Array<Open> = []
-  /** A value is complete. It may be the one that a tag waits for. */
+  /** Adds a parsed value to the enclosing collection, tag or top level. */
   const add = (value: EdnValue): void => {
     const within = open.at(-1)
     if (within === undefined) found.push(value)
     else if (!within.sign.startsWith("#") || within.sign === "#{") within.parts.push(value)
     else {
       open.pop()
-      // Clojure's records are named with a point, and are their maps.
+      // A tag that contains a dot names a Clojure record, which is read as a plain map.
       if (within.sign.includes(".") && value instanceof Map) add(value)
       else if (within.sign !== "#_") add({ tag: within.sign.slice(1), value })
     }
@@ -116,7 +116,7 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
     for (let key = 0; key < parts.length; key += 2) map.set(parts[key] as EdnValue, parts[key + 1] as EdnValue)
     return map
   }
-  /** The text that begins at a quotation mark. */
+  /** Parses the string literal that starts at `at`. */
   const quoted = (at: number): string => {
     let end = at + 1
     while (text[end] !== "\"") {

@@ -65,7 +65,7 @@ export interface ReadingOptions extends JepsenSettings {
  * @category Reading files
  */
 export class HistoryReader extends RecordingReader {
-  /** For each operation its line, where some were done in one go. */
+  /** The line of each operation, if drains were expanded into dequeues. */
   #lines: ReadonlyArray<number> | undefined
 
   /** @param object - the name of the specification, which determines the valid operations. */

@@ -35,13 +35,13 @@ export interface JepsenSettings {
   readonly independent?: boolean
 }
 
-/** A keyword, or whatever stands for one in JSON, without its colon. */
+/** The name of a keyword, or of its JSON equivalent, without the colon. */
 const nameOf = (value: unknown): string => {
   const word = String(value)
   return word.startsWith(":") ? word.slice(1) : word
 }
 
-/** The fields of these names of a map, whose keys are keywords, or texts as in JSON. */
+/** Picks the named fields of a map whose keys are keywords or strings. */
 const fieldsOf = <Name extends string>(
   value: unknown,
   ...names: ReadonlyArray<Name>
@@ -75,7 +75,7 @@ export const naming = () => {
   }
 }
 
-/** A function `:f` in the words of an object. `asks` gives nothing where the value is none that it could have. */
+/** Translates a Jepsen function `:f` for one specification. `operation` returns undefined for an invalid value. */
 interface Translation {
   readonly asks: (value: any, name: (value: unknown) => string, key: unknown) => object | undefined
   readonly answers: (value: any, name: (value: unknown) => string) => object
@@ -97,10 +97,10 @@ const put: Translation = {
   answers: () => ({ _tag: "PutOk" }),
 }
 
-/** Jepsen's mutex knows no owners: whoever releases it, it is free. So to ours all are the same one. */
+/** Any process may release Jepsen's mutex, so all operations get the same owner. */
 const owner = "anybody"
 
-/** What Jepsen calls the operations of each object. */
+/** The translations for each object, by Jepsen's function name. */
 const translations: { readonly [name in RecordableName]?: { readonly [f: string]: Translation } } = {
   register,
   "compare-and-set-register": {
@@ -163,7 +163,7 @@ const translations: { readonly [name in RecordableName]?: { readonly [f: string]
 }
 
 const TYPES = ["invoke", "ok", "fail", "info"]
-/** What only asks, under any of its names: whether it took effect is all the same. */
+/** The names of read-only functions, for which it does not matter whether they took effect. */
 const READS = new Set(["read", "get"])
 
 /** The error for an operation without a process. */
@@ -176,14 +176,14 @@ export interface JepsenOperation {
   readonly f: string
   readonly value: unknown
   readonly key?: unknown
-  /** @throws {@link UnreadableHistory} that names the place of a field. */
+  /** @throws {@link UnreadableHistory} at the position of the field. */
   readonly refuse: (field: string, reason: string) => never
 }
 
 /**
- * An operation of its fields.
+ * Builds an operation from its fields.
  *
- * @returns nothing for those of the nemesis, which breaks things: it has a name and no number.
+ * @returns undefined for operations of the nemesis (the fault injector), whose process is not numeric.
  * @throws {@link UnreadableHistory}
  */
 const jepsenOperation = (
@@ -212,7 +212,7 @@ const jepsenOperation = (
 export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): JepsenOperation | undefined => {
   const isJson = /^\{\s*"(?:[^"\\]|\\.)*"\s*:/.test(written.text)
   const values = isJson ? [new JsonText(written).value] : parseEdn(written)
-  // A value that is left out by #_ is none.
+  // The value was discarded by #_.
   if (values.length === 0) return undefined
   const place = placesIn(written)
   const fields = fieldsOf(values[0], "process", "type", "f", "key", "value")
@@ -229,8 +229,9 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
 }
 
 /**
- * `0	:invoke	:write	3`, as in a `history.txt`, with spaces or tabs between the fields; in a log there is something before it, such as
- * `INFO [2017-03-30 15:28:17,423] jepsen worker 0 - jepsen.util`, or `INFO  jepsen.util -`, or `INFO [jepsen worker 0] jepsen.util:`.
+ * `0	:invoke	:write	3`, as in a `history.txt`, with spaces or tabs between the fields; in a log it has a prefix, such
+ * as `INFO [2017-03-30 15:28:17,423] jepsen worker 0 - jepsen.util`, or `INFO  jepsen.util -`, or `INFO [jepsen worker
+ * 0] jepsen.util:`.
  */
 const LOGGED = /(?:^\uFEFF?|\bjepsen\.util\b)[\s:-]*(?=\d+\s+:)(\d+)\s+(:\S+)(?:\s+(:\S+))?\s*/
 
@@ -248,14 +249,14 @@ export const jepsenLogLine = ({ column, line, text }: WrittenValue): JepsenOpera
     throw new UnreadableHistory({ line, column: column + found.index + whole.indexOf(process), reason })
   }
   const behind = found.index + whole.length
-  // Of what failed, or may have, nobody needs the value; and it may be any text, too.
+  // The value of a failed or indeterminate operation is not needed, and may be arbitrary text.
   const isKnown = type === ":invoke" || type === ":ok"
   const [value] = isKnown ? parseEdn({ line, column: column + behind, text: text.slice(behind) }, 1) : [null]
   if (value === undefined || f === undefined) refuse("", "four fields are needed: process, type, function, value")
   return jepsenOperation({ process, type, f, value }, refuse)
 }
 
-/** Who drains a queue takes out one value after the other until it is empty, and is told all of them in the end. */
+/** Translates a drain, which dequeues until the queue is empty and returns all the values together. */
 const drainEvent = ({ process, refuse, type, value }: JepsenOperation): HistoryEvent => {
   if (type === "invoke") return { process, _tag: "Invoked", operation: { _tag: "Drain" } }
   if (type === "fail") return { process, _tag: "Failed" }

@@ -23,7 +23,7 @@ export const Time = Schema.Union([Schema.Finite, Schema.String]).annotate({
   description: "a number in any unit, from one clock; or its digits as a string",
 })
 
-/** When it was, for objects that ask. Others may have noted anything under this name. */
+/** The event's time, for objects that depend on it. Not validated here: other histories may use the field freely. */
 const milliseconds = Schema.optionalKey(Schema.Unknown).annotate({
   description: "the time in milliseconds, on a clock that all processes share. Only leases need it",
 })

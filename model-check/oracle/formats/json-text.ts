@@ -52,25 +52,25 @@ export const byTag = (
   }
 }
 
-/** A number that cannot be read exactly as such has at least so many digits. */
+/** An integer beyond the safe range has at least 16 digits. */
 const LONG_NUMBER = /\d{16}/
 
-/** Reads JSON. An integer that a number cannot hold is a bigint, so that different ones stay different. */
+/** Parses JSON. Unsafe integers become bigints, so that distinct ones stay distinct. */
 const parsed = (text: string): unknown => {
   if (!LONG_NUMBER.test(text)) return JSON.parse(text)
   const exact = (_: string, value: unknown, { source = "" }: { readonly source?: string }) =>
     typeof value === "number" && !Number.isSafeInteger(value) && /^-?\d+(\.0*)?$/.test(source)
       ? BigInt(source.replace(/\..*/, ""))
       : value
-  // The types do not know the third argument yet.
+  // TypeScript does not declare the reviver's third argument yet.
   return JSON.parse(text, exact as (name: string, value: unknown) => unknown)
 }
 
-/** JSON as people type it, without comments and without commas that nothing comes after. Everything keeps its place. */
+/** Replaces comments and trailing commas with spaces, which preserves offsets. */
 const tidied = (text: string): string =>
   stripComments(text, " ").replace(/("(?:[^"\\]|\\.)*")|,(?=\s*[}\]])/g, (_, quoted?: string) => quoted ?? " ")
 
-/** Where the first error is. No more is read than that takes. */
+/** The offset of the first syntax error. Parsing stops there. */
 const errorIn = (text: string): number => {
   let first = 0
   const found = new Error("an error is found")
@@ -108,7 +108,7 @@ export class JsonText {
   readonly #text: string
   readonly #written: WrittenValue
   #places: ReturnType<typeof placesIn> | undefined
-  /** Where everything is; looked for when it is asked for. */
+  /** The syntax tree with offsets, built lazily. */
   #tree: Node | undefined
 
   /** @throws {@link UnreadableHistory} */
@@ -186,10 +186,10 @@ export class JsonText {
       const [, position] = /at position (\d+)/.exec(message) ?? []
       const found = position === undefined ? /token '(.)'/s.exec(message)?.[1] : this.#text[Number(position)]
       try {
-        // Only comments and commas are forgiven.
+        // Only comments and trailing commas are tolerated.
         if (found !== undefined && "/]}".includes(found)) return parsed(tidied(this.#text))
       } catch {
-        // What is wrong is told of the text as it is.
+        // Report the error in the original text.
       }
       const reason = message.replace(/,? (in JSON )?at position[^]*|, (\.{3})?"[^]*/, "")
       throw this.#unreadable(errorIn(this.#text), reason)

@@ -19,7 +19,7 @@ export class RecordingReader {
   readonly #values: TextValues | TextLines
   readonly #parse: (written: WrittenValue) => HistoryEvent | TimedOperation | undefined
   readonly #recorder = new HistoryRecorder<any, any>()
-  /** Those that were written as a whole. */
+  /** The operations that were written with their times, instead of as events. */
   readonly #whole: Array<TimedOperation> = []
   /** The line of each operation. An array of a million numbers is built only if it is needed, for an explanation. */
   #lineOf = new Uint32Array(64)

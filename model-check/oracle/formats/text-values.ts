@@ -13,15 +13,15 @@ export interface WrittenValue {
   readonly column: number
 }
 
-/** What has more characters than this is no operation that somebody has recorded: a bracket is not closed. */
+/** The maximum length of a value. A longer one almost certainly has an unclosed bracket. */
 const LONGEST = 2 ** 24
 
-/** Nobody records what is nested so deeply, and whoever goes through it needs a stack for it. */
+/** The maximum nesting depth, which keeps recursive traversals from overflowing the stack. */
 const DEEPEST = 500
 
 /** Converts offsets in a value's text to positions in the file. */
 export const placesIn = ({ column, line, text }: WrittenValue) => {
-  /** Where its lines begin; looked for when it is asked for. A file that is one value may have a hundred thousand. */
+  /** The offsets of line starts, computed lazily. A file that is a single value may have 100,000 lines. */
   let starts: ReadonlyArray<number> | undefined
   return (offset: number): { readonly line: number; readonly column: number } => {
     starts ??= [1 - column, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)]
@@ -48,7 +48,7 @@ const QUOTE = codeOf("\"")
 const BACKSLASH = codeOf("\\")
 const NEWLINE = codeOf("\n")
 
-/** What a character outside of strings means to {@link endOnLine}; 0 for most. */
+/** Character classes outside strings, for {@link endOnLine}. Other characters have class 0. */
 const OPENS = 1
 const CLOSES = 2
 const QUOTES = 3
@@ -92,21 +92,23 @@ export class TextValues {
   readonly #longest: number
   /** The list whose members are read, if the text is one. */
   #list: { readonly line: number; readonly column: number; readonly end: string } | undefined
-  /** What has been read of a value, and where it began. */
+  /** The text read so far of the current value, and its start position. */
   #begun: WrittenValue | undefined
-  /** How many of its brackets are open. */
+  /** The number of open brackets in the current value. */
   #depth = 0
-  /** Whether its last word is a tag of EDN, such as `#inst`, which belongs to what comes next; and whether that word is over. */
+  /**
+   * Whether the last token is an EDN tag such as `#inst`, which applies to the next value, and whether it has ended.
+   */
   #isTag = false
   #isOver = false
   #isQuoted = false
   #isComment = false
-  /** Whether the next character stands for itself, after a backslash. */
+  /** Whether the previous character was an escaping backslash. */
   #isEscaped = false
   #line = 1
-  /** How much of the line came before this piece. */
+  /** The number of characters of the current line in earlier chunks. */
   #passed = 0
-  /** What is wrong with the text: it is told after the values before it, with which something may be wrong, too. */
+  /** A deferred syntax error. The values before it are returned first, because they may contain an earlier error. */
   #refusal: UnreadableHistory | undefined
 
   /** The last line that was read. */
@@ -114,7 +116,7 @@ export class TextValues {
     return this.#passed === 0 ? Math.max(1, this.#line - 1) : this.#line
   }
 
-  /** @param longest - how many characters a value may have. */
+  /** @param maxLength - the maximum number of characters in a value. */
   constructor(notation: "json" | "edn", longest = LONGEST) {
     this.#isEdn = notation === "edn"
     this.#longest = longest
@@ -135,7 +137,7 @@ export class TextValues {
 
   #find(piece: string, found: Array<WrittenValue>): void {
     let lineStart = -this.#passed
-    /** Where in this piece the value begins, or goes on. */
+    /** The offset in this chunk at which the current value starts or continues. */
     let from = 0
     const begin = (at: number): void => {
       if (this.#begun !== undefined) return
@@ -149,7 +151,7 @@ export class TextValues {
       this.#depth = 0
       this.#isTag = false
     }
-    /** A word ends where something else begins, unless it is in brackets. */
+    /** Ends a token. At the top level this also ends the value, unless the token is a tag. */
     const finishWord = (end: number): void => {
       this.#isOver = true
       if (this.#depth === 0 && !this.#isTag) finish(end)
@@ -167,7 +169,7 @@ export class TextValues {
           this.#isQuoted = false
           if (this.#depth === 0) finish(at + 1)
         } else if (character === "\n" && !this.#isEdn) {
-          // The line is cut off. The next one may be whole.
+          // This line is truncated, but the next one may be intact.
           this.#isQuoted = false
           finish(at)
         }
@@ -179,7 +181,7 @@ export class TextValues {
           case " ":
           case ",":
           case "\uFEFF":
-          // It stands before the values of a JSON text sequence (RFC 7464).
+          // The record separator of JSON text sequences (RFC 7464).
           case "\x1E":
             finishWord(at)
             break

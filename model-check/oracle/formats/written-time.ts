@@ -25,7 +25,7 @@ export const isTime: Validator = (value) =>
     ? undefined
     : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
 
-/** As a number, if that is exact. */
+/** Converts a timestamp to a number, or to a bigint if it is an unsafe integer. */
 const exact = (time: WrittenTime): number | bigint => {
   if (typeof time === "string") return exact(/\.0*[1-9]/.test(time) ? Number(time) : BigInt(time.replace(/\..*/, "")))
   return typeof time === "bigint" && Number.isSafeInteger(Number(time)) ? Number(time) : time

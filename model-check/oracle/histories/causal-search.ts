@@ -12,33 +12,33 @@ import type { Recorded, Transitions } from "../../../src/history/transitions.ts"
 import type { Entry, SearchEnding } from "../../../src/history/witness.ts"
 import { LoneReplica } from "./lone-replica.ts"
 
-/** A change that a process has made, and how many changes of each process its replica had by then. */
+/** An update, with the vector clock of its process's replica when it was made. */
 interface Change {
   readonly recorded: Recorded
-  /** Its place in what the process did. */
+  /** Its index in program order. */
   readonly index: number
   readonly after: ReadonlyArray<number>
 }
 
 interface Replica {
   readonly state: number
-  /** How many changes of each process have reached it. */
+  /** The vector clock: the number of updates applied from each process. */
   readonly applied: ReadonlyArray<number>
 }
 
 interface Node {
-  /** For each process, how many of its operations are over. */
+  /** The number of operations that each process has finished. */
   readonly over: ReadonlyArray<number>
   readonly replicas: ReadonlyArray<Replica>
   readonly changes: ReadonlyArray<ReadonlyArray<Change>>
-  /** For each process, a number for its changes with what came before them. */
+  /** For each process, the interned ID of its updates and their dependencies. */
   readonly made: ReadonlyArray<number>
-  /** The process whose replica was reached by a change: the next step is its own. */
+  /** The process that has just applied a remote update, and must take the next step. */
   readonly turn: number | undefined
-  /** The processes that have got further. */
+  /** The processes that advanced in the last step. */
   readonly changed: ReadonlyArray<number>
   readonly left: number
-  /** The operation that it came to, and from where. */
+  /** The operation executed by the step from `before`, if any. */
   readonly entry: number | undefined
   readonly before: Node | undefined
 }
@@ -47,15 +47,15 @@ interface Node {
 export class CausalSearch {
   readonly #transitions: Transitions
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
-  /** The number of the first entry of each thread. */
+  /** The global index of each thread's first entry. */
   readonly #begin: ReadonlyArray<number>
   readonly #most: number
-  /** What was changed after which changes. */
+  /** Interns sequences of updates with their dependencies. */
   readonly #made = new Numbered()
   readonly #alone: ReadonlyArray<LoneReplica>
   readonly #tried = new Set<string>()
   readonly #stack: Array<Iterator<Node>>
-  /** Those of which it would take longer to know whether all processes can go on from there. */
+  /** Nodes whose feasibility check ran out of steps. They are retried with a larger budget. */
   #later: Array<Node> = []
   #again = new Set<Node>()
   #asking: Iterator<number, undefined> | undefined
@@ -152,7 +152,7 @@ export class CausalSearch {
     else this.#asking = this.#goOn(node)
   }
 
-  /** Goes on from there if each process could if it were alone; later, if it takes long to know. */
+  /** Expands a node if each process could finish when considered alone. Defers it if that check exceeds the budget. */
   *#goOn(node: Node): Generator<number, undefined> {
     const { changed, changes, over, replicas } = node
     let isKnown = true
@@ -174,7 +174,7 @@ export class CausalSearch {
 
   *#next(node: Node): Generator<Node> {
     const turns = node.turn === undefined ? [...this.#threads.keys()] : [node.turn]
-    // What only asks, and would be answered so now, may as well be done: nothing depends on it.
+    // Run a query greedily if its result matches now: nothing depends on it.
     for (const process of turns) {
       const entry = this.#nextOf(node, process)
       if (
@@ -200,7 +200,7 @@ export class CausalSearch {
       if (entry === undefined) continue
       const reached = this.#reached(node, process)
       const isAnswered = (next: Node): boolean => this.#after(next.replicas[process]?.state as number, entry).length > 0
-      // First those after which the process can go on.
+      // Try first the updates that enable the process's next operation.
       yield* reached.filter(isAnswered)
       yield* reached.filter((next) => !isAnswered(next))
     }
@@ -214,7 +214,7 @@ export class CausalSearch {
     return this.#transitions.isQuery(this.#transitions.kindOf(entry))
   }
 
-  /** A process has done its next operation; if that took effect as a change, with the state that it led to. */
+  /** The node after a process's next operation. `state` is the new state if the operation took effect as an update. */
   #done(node: Node, process: number, state: number | undefined): Node {
     const { changes, left, made, over, replicas } = node
     const index = over[process] as number
@@ -245,7 +245,7 @@ export class CausalSearch {
     }
   }
 
-  /** What a change of another process can make of the replica of a process. */
+  /** The nodes that result from delivering one causally ready remote update to a process's replica. */
   #reached(node: Node, process: number): ReadonlyArray<Node> {
     const { applied, state } = node.replicas[process] as Replica
     return node.changes.flatMap((made, other) => {

@@ -141,10 +141,10 @@ type Interval = readonly [from: number, to: number]
 const EVER: Interval = [-Infinity, Infinity]
 
 /**
- * In which order a process may see its own operations: one comes before another one if its interval does.
+ * Encodes a session guarantee as logical intervals: an operation must precede another if its interval does.
  *
- * @param own - all that the process did, in its order.
- * @param answers - what of it is known to have been answered.
+ * @param own - the operations of one process, in program order.
+ * @param answers - the operations whose results are known.
  */
 const ownIntervals = (
   own: ReadonlyArray<RecordedOperation>,
@@ -152,7 +152,7 @@ const ownIntervals = (
   isQuestion: (recorded: RecordedOperation) => boolean,
   consistency: Consistency,
 ): ReadonlyMap<RecordedOperation, Interval> => {
-  /** The time, and that of the last change which the later questions of the process must see. */
+  /** The logical time, and the time of the last update that the process's later queries must see. */
   let [now, seen] = [0, 0]
   return new Map(own.map((recorded): [RecordedOperation, Interval] => {
     const asks = isQuestion(recorded)
@@ -163,7 +163,7 @@ const ownIntervals = (
     }
     if (asks) return [recorded, [seen, now]]
     now++
-    // Of what was not answered nobody knows when it takes effect, but it was not before he asked for it.
+    // An update without a result may take effect at any time after its invocation.
     if (!answers.has(recorded)) return [recorded, [now, Infinity]]
     seen = now + 1
     return [recorded, [now, now++]]
@@ -196,12 +196,14 @@ export const criterionOf = (
     found.set(process, intervals)
     return intervals
   }
-  /** When the last change was answered. */
+  /** The completion time of the last update. */
   const quiet = (consistency === "convergent" ? operations : []).reduce((last, recorded) => {
     return isQuestion(recorded) || recorded.outcome._tag !== "Ok" ? last : Math.max(last, recorded.outcome.at)
   }, -Infinity)
 
-  /** The thread of an operation, itself if it has none, and how the search sees it; nothing if it does not. */
+  /**
+   * An operation's thread key and search entry, or undefined to omit it. An operation on its own thread is its own key.
+   */
   const seen = (
     recorded: RecordedOperation,
     answers: ReadonlySet<RecordedOperation>,
@@ -211,7 +213,7 @@ export const criterionOf = (
     const answer = answers.has(recorded) && outcome._tag === "Ok" ? { result: outcome.result } : undefined
     const own = (): Interval => intervalsOf(recorded.process, answers).get(recorded) ?? EVER
     const asks = isQuestion(recorded)
-    // Whether somebody asked, and was told nothing, is all the same.
+    // A query without a result constrains nothing.
     if (asks && answer === undefined) return undefined
     const entry = (answer: Entry["answer"], [from, to]: Interval): Entry => ({
       operation,
@@ -222,7 +224,7 @@ export const criterionOf = (
     })
     switch (consistency) {
       case "linearizable":
-        // What nobody knows of may take effect at any time, as if somebody else had asked for it.
+        // An indeterminate operation may take effect at any later time, so it gets its own thread.
         if (answer === undefined) return [recorded, entry(answer, [invoked, Infinity])]
         return asks && staleFor > 0
           ? [recorded, entry(answer, [invoked - staleFor, overAt(recorded)])]

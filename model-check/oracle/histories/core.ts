@@ -23,7 +23,7 @@ export interface Core<Operation, Result> {
   readonly isMinimal: boolean
 }
 
-/** Steps that each trial of a smaller core may take, and all of them together. */
+/** The step limits for one shrinking attempt, and for all attempts together. */
 const TRIAL = 20_000
 const EXPLAINING = 1_000_000
 
@@ -48,7 +48,7 @@ export const coreOf = <Operation, Result>(
   if (impossible !== undefined) {
     return { operations: [all.recorded[impossible] as RecordedOperation<Operation, Result>], isMinimal: true }
   }
-  /** Whether these answers are wrong by themselves; `undefined` if that would take too long to know. */
+  /** Whether these results alone are inconsistent; `undefined` if the step limit is reached. */
   const isWrong = (answers: Some, among: Some): boolean | undefined => {
     if (left <= 0) return undefined
     const threads = criterion.threadsOf(among, new Set(answers), process)
@@ -64,7 +64,9 @@ export const coreOf = <Operation, Result>(
   const answered = (isWrong(known, operations) === true ? known : blamable).toSorted((one, other) =>
     overAt(one) - overAt(other)
   )
-  /** The first so many that were answered, and all that may have had to do with it: in real time, those that had been invoked by then. */
+  /**
+   * The first `count` results, and the operations that can affect them: under real-time order, those invoked by then.
+   */
   const until = (count: number) => {
     const last = criterion.isRealTime ? overAt(answered[count - 1] as RecordedOperation) : Infinity
     return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
@@ -77,7 +79,7 @@ export const coreOf = <Operation, Result>(
     else right = middle
   }
   const { among, answers } = until(wrong)
-  /** Of these nobody knows whether they are enough. */
+  /** Candidate cores whose check hit the step limit. */
   const open: Array<Some> = []
   const trials = shortened(answers, (kept) => {
     const isEnough = isWrong(kept, among)

@@ -8,10 +8,10 @@ import type { HistoryVerdict } from "./history-verdict.ts"
 import { answerText, recordedText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
-/** More than this is not read. */
+/** The maximum number of operations in a truncated list. */
 const MOST = 12
 
-/** Operations, one on each line, and how many there are besides. */
+/** Formats up to `limit` operations, one per line, followed by the number omitted. */
 const lines = (
   recorded: ReadonlyArray<RecordedOperation>,
   text: (recorded: RecordedOperation, index: number) => string,

@@ -20,7 +20,7 @@ export interface Held<Operation, Result> {
   readonly milliseconds?: number
 }
 
-/** Steps in which all orders of a few operations are tried. */
+/** The step limit, which suffices to try all orders of a small core. */
 const ENOUGH = 20_000
 
 /**

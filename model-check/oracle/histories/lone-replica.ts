@@ -15,7 +15,7 @@ export interface Standing {
   readonly state: number
 }
 
-/** Of so many operations it looks whether it is too late for their answers. */
+/** The number of upcoming operations that are checked for results that have become unreachable. */
 const NEXT = 16
 
 /** The replica of one process, in isolation. */
@@ -23,9 +23,9 @@ export class LoneReplica {
   readonly #transitions: Transitions
   readonly #process: number
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
-  /** After so many of its own entries, all its answers are explained. */
+  /** The number of the process's entries up to and including its last completed one. */
   readonly #answered: number
-  /** Whether the rest can be explained from there on, as far as is known. */
+  /** The memo table: whether the remaining results can be explained from a position. */
   readonly #known = new Map<string, boolean>()
   readonly #overwritingFor = new Map<number, ReadonlyArray<{ readonly process: number; readonly index: number }>>()
 
@@ -74,7 +74,7 @@ export class LoneReplica {
     const entry = this.#threads[this.#process]?.[own] as Entry
     const answered = this.#after(state, entry)
     for (const state of answered) yield { from, own: own + 1, state }
-    // Nothing depends on what only asks.
+    // A matching query is taken greedily, because nothing depends on it.
     if (answered.length > 0 && this.#asks(entry)) return
     if (entry.answer === undefined) yield { from, own: own + 1, state }
     for (const [process, thread] of this.#threads.entries()) {
@@ -86,13 +86,13 @@ export class LoneReplica {
         for (const after of this.#after(state, { operation: change.operation, answer: undefined })) {
           yield { from: later, own, state: after }
         }
-        // Without an answer it need not have been made.
+        // Only an indeterminate update may be skipped.
         if (change.answer !== undefined) break
       }
     }
   }
 
-  /** Whether it is too late for one of its next answers, and nothing is left that would overwrite the state. */
+  /** Whether an upcoming result is unreachable from this state, and no remaining overwrite can make it reachable. */
   #isTooLate({ from, own, state }: Standing): boolean {
     const next = this.#threads[this.#process]?.slice(own, own + NEXT) ?? []
     return next.some((entry, at) =>
@@ -103,7 +103,7 @@ export class LoneReplica {
     )
   }
 
-  /** After which changes it would not be too late for an answer, whatever the state was. */
+  /** The overwriting updates after which an entry's result is reachable, whatever the previous state. */
   #overwriting(entry: Entry): ReadonlyArray<{ readonly process: number; readonly index: number }> {
     const transitions = this.#transitions
     const kind = transitions.kindOf(entry)

@@ -56,21 +56,21 @@ interface State {
   readonly key: string
 }
 
-/** What is known of the answer to a change that took effect before it was answered: the answer, or from which state it led to which. */
+/** Describes an update that was linearized before its response: its assumed result, or its state transition. */
 interface Mark {
   readonly key: string
   readonly step?: readonly [before: State, after: State]
 }
 
-/** Nobody will ever know the answer. */
+/** The mark of an indeterminate update, whose result will never be known. */
 const LOST: Mark = { key: "" }
 
-/** A way in which the operations may have taken effect. */
+/** A configuration: one possible outcome of linearizing the operations so far. */
 interface Way {
   readonly state: State
-  /** Changes that took effect before they were answered. */
+  /** The pending updates that have already been linearized. */
   readonly early: ReadonlyMap<number, Mark>
-  /** For each question that is open, what it may have been answered since it was asked. */
+  /** For each pending query, the results that were possible at some point since its invocation. */
   readonly seen: ReadonlyMap<number, ReadonlyMap<string, State>>
 }
 
@@ -78,17 +78,17 @@ interface Open {
   readonly id: number
   readonly operation: unknown
   readonly asks: boolean
-  /** Whether nobody will ever know the answer. */
+  /** Whether its outcome is indeterminate. */
   readonly isLost?: boolean
 }
 
-/** What is known at some time. */
+/** The possible configurations and the pending operations at one point of the history. */
 interface Known {
   readonly ways: ReadonlyMap<string, Way>
   readonly open: ReadonlyMap<number, Open>
 }
 
-/** Something that happened to an operation, and what was known before. */
+/** An event, with the snapshot from before it. */
 interface Moment extends Known {
   readonly happened: Happened
 }
@@ -110,22 +110,22 @@ const without = <Value>(map: ReadonlyMap<number, Value>, id: number): ReadonlyMa
   map.has(id) ? new Map([...map].filter(([other]) => other !== id)) : map
 
 /**
- * A part of the object, of which the history is judged by itself.
+ * The possible configurations of one partition, which is checked independently.
  *
- * What an operation leads to may depend on its answer, as with a lock that gives tokens. If others have to take it into account before it is
- * answered, nothing is supposed of the answer but what follows from all. Once that is known, and something else follows, all since its invocation is
- * judged again.
+ * An operation's effect may depend on its result, as with a lock that issues tokens. If it must be linearized before
+ * its response, only the effects common to all results are assumed. If the actual result implies a different state, all
+ * events since its invocation are replayed.
  */
 class Frontier {
   readonly #object: JudgedObject
-  /** So many ways are kept at most. */
+  /** The maximum number of configurations. */
   readonly #most: number
   #known: Known
-  /** What has happened since the first of those that are open was invoked, where it may have to be judged again. */
+  /** The events since the invocation of the oldest pending update, retained for replay. */
   #moments: Array<Moment> = []
-  /** How many ways there are in them. */
+  /** The total number of configurations in the journal. */
   #kept = 0
-  /** While something is judged again: the answers that came later. */
+  /** During a replay, the results that are now known in advance. */
   readonly #later = new Map<number, Answer<unknown>>()
 
   constructor(object: JudgedObject, most: number) {
@@ -139,7 +139,7 @@ class Frontier {
     this.#known = { ways: new Map([[keyOf(way), way]]), open: new Map() }
   }
 
-  /** @returns whether there is still a way after what has happened; `undefined` if there are too many to know. */
+  /** @returns whether any configuration survives the event; `undefined` if there are too many configurations. */
   take(happened: Happened): boolean | undefined {
     let isRight: boolean | undefined = true
     const left = [happened]
@@ -156,7 +156,7 @@ class Frontier {
     return isRight
   }
 
-  /** Goes back to when an operation was invoked, and tells all that has happened since. */
+  /** Rewinds to an operation's invocation, and returns the events to replay. */
   #since(id: number, error: AnswerTooLate): ReadonlyArray<Happened> {
     const invoked = this.#moments.findIndex(({ happened: { _tag, operation } }) =>
       _tag === "Invoked" && operation.id === id
@@ -197,7 +197,7 @@ class Frontier {
     return true
   }
 
-  /** Nobody will ever be told: a change may still take effect, and whether a question did is all the same. */
+  /** Handles an indeterminate outcome: an update may still take effect, and a query can be dropped. */
   #lost(operation: Open): boolean {
     const { asks, id } = operation
     if (asks) this.#forget(id)
@@ -208,7 +208,7 @@ class Frontier {
     return true
   }
 
-  /** Now it is known that an operation never took effect. */
+  /** Discards the configurations in which a failed operation took effect. */
   #failed({ id }: Open): boolean {
     this.#known = { ...this.#known, ways: new Map([...this.#known.ways].filter(([, { early }]) => !early.has(id))) }
     this.#forget(id)
@@ -239,7 +239,7 @@ class Frontier {
           found.set(keyOf(next), next)
         }
       }
-      // Or one of the others took effect before.
+      // Alternatively, linearize another pending update first.
       for (const other of open.values()) {
         if (other.asks || other.id === id || way.early.has(other.id)) continue
         for (const state of this.#after(way.state, other.operation, this.#later.get(other.id))) {
@@ -254,7 +254,7 @@ class Frontier {
     return found.size > 0
   }
 
-  /** Keeps only what may have to be judged again, if there is room for it. */
+  /** Drops the events that no replay can need, or all events if the journal exceeds the limit. */
   #forgetMoments(): void {
     if (this.#moments.length === 0) return
     const { open } = this.#known
@@ -278,7 +278,7 @@ class Frontier {
     this.#known = { ...this.#known, ways: new Map(ways) }
   }
 
-  /** A way in which the state has changed: open questions may have seen that. */
+  /** Moves a configuration to a new state, which the pending queries may observe. */
   #moved(way: Way, state: State): Way {
     const seen = Array.from(
       way.seen,
@@ -287,7 +287,7 @@ class Frontier {
     return { ...way, state, seen: new Map(seen) }
   }
 
-  /** What a question may be answered in a state: one that stands for all with that answer. */
+  /** Maps a query's result in a state to that state, which represents all states with the same result. */
   #answer(state: State, { operation }: Open): ReadonlyMap<string, State> {
     const key = "apply" in this.#object ? encode(this.#object.apply(state.value, operation)[1]) : state.key
     return new Map([[key, state]])

@@ -9,7 +9,7 @@ import type { RecordedOperation } from "./recorded-operation.ts"
 const isTagged = (value: unknown): value is { readonly _tag: string } =>
   typeof value === "object" && value !== null && "_tag" in value && typeof value._tag === "string"
 
-/** What a value says besides its tag. */
+/** Formats the fields of a value, except its tag. */
 const fieldsOf = (value: object): string =>
   Object.entries(value).filter(([name]) => name !== "_tag").map(([, field]) => show(field)).join(" ")
 

@@ -15,7 +15,7 @@ import { quickVerdict } from "./quick-verdict.ts"
 import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
 
-/** Steps between two looks at the clock: few at first, since most parts of most histories need few. */
+/** The steps between deadline checks. Slices start small, because most partitions need few steps. */
 const FIRST_SLICE = 256
 const LAST_SLICE = 8_192
 /** The steps before the first check for a result that no operation can explain. The interval then doubles. */
@@ -23,11 +23,11 @@ const PATIENCE = 4_096
 /** The most operations that an explanation can list and stay readable. */
 const READ = 12
 
-/** Equal ones once. */
+/** Removes structurally equal duplicates. */
 const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> =>
   values.length < 2 ? values : [...new Map(values.map((value) => [encode(value), value])).values()]
 
-/** What the object would answer an operation after others, if that is one thing. */
+/** The result that the specification expects for an operation after `before`, if it is unique. */
 const expectedAfter = <Operation, Result>(
   object: JudgedObject<Operation, Result>,
   before: ReadonlyArray<RecordedOperation<Operation, Result>>,
@@ -48,7 +48,7 @@ const expectedAfter = <Operation, Result>(
   return possible.length === 1 ? possible[0] as Result : undefined
 }
 
-/** What the object does not understand of a history. */
+/** Finds an operation or result that the object's schemas reject. */
 const slipOf = <Operation, Result>(words: Words, operations: ReadonlyArray<RecordedOperation<Operation, Result>>) => {
   const found = slipIn(
     words,
@@ -59,7 +59,7 @@ const slipOf = <Operation, Result>(words: Words, operations: ReadonlyArray<Recor
 
 type Search = ReturnType<Criterion["search"]>
 
-/** When the first operation was answered that is not in an order of some of them. Up to then the order explains all. */
+/** The earliest response of an operation missing from `order`. The order explains the history up to that time. */
 const explainedUntil = (recorded: ReadonlyArray<RecordedOperation>, order: ReadonlyArray<number>): number => {
   const explained = new Set(order)
   return recorded.reduce(
@@ -68,7 +68,10 @@ const explainedUntil = (recorded: ReadonlyArray<RecordedOperation>, order: Reado
   )
 }
 
-/** Parts in turn. One that explains least so far is mostly the first to be refuted: it has as many turns as all others together. */
+/**
+ * Schedules one round. The partition with the least progress is usually refuted first, so it gets as many extra turns
+ * as there are partitions.
+ */
 const inTurn = <Part extends { readonly search: Search | undefined }>(
   parts: ReadonlyArray<Part>,
 ): ReadonlyArray<Part> => {
@@ -126,7 +129,7 @@ export const searchPartitions = <Operation, Result>(
       until: -Infinity,
     }
   })
-  /** How far the search of a part has come, in real time. */
+  /** The time up to which a partition has a witness. */
   const untilOf = ({ order, search, threads: { recorded }, until }: typeof searches[number]): number =>
     order !== undefined
       ? Infinity
@@ -134,17 +137,17 @@ export const searchPartitions = <Operation, Result>(
       ? until
       : Math.max(until, explainedUntil(recorded, search.order), explainedUntil(recorded, search.longest))
   const undecided = (reached: "time" | "memory"): UndecidedHistory => atLimit(reached, minimum(searches.map(untilOf)))
-  /** They share the memory. */
+  /** Starts the searches, dividing the memory equally. */
   const begin = (parts: typeof searches): typeof searches => {
     for (const part of parts) {
       part.search = criterion.search(part.asked.transitions, part.threads, bytes / parts.length)
     }
     return parts
   }
-  /** Those for which their share was not enough. Then each has all of it, one after the other. */
+  /** The partitions that exhausted their share of memory. They are retried sequentially, each with all the memory. */
   let poor: typeof searches | undefined
   const unsolved = searches.filter(({ order }) => order === undefined)
-  // In turn, since one part may take forever, and another one be wrong.
+  // Interleave the searches: one partition may be intractable while another has a violation.
   let open = begin(unsolved)
   for (let slice = FIRST_SLICE; open.length > 0; slice = Math.min(2 * slice, LAST_SLICE)) {
     for (const part of inTurn(open)) {
@@ -159,7 +162,7 @@ export const searchPartitions = <Operation, Result>(
       }
       let suspects = wrong
       if (suspects === undefined && search.ending === undefined && search.steps >= patience) {
-        // What nothing could have brought about need not be looked for in all orders.
+        // A result that no operation can produce refutes the history without trying all orders.
         const impossible = asked.transitions.impossible(threads.flat(), search.steps)
         if (impossible !== undefined) suspects = [impossible]
         else if (patience === PATIENCE) {
@@ -170,11 +173,11 @@ export const searchPartitions = <Operation, Result>(
       }
       const isOver = search.ending === "none"
       if (!isOver && suspects === undefined) continue
-      // What was tried of many orders tells little, and replicas need not have any in common.
+      // The longest order is informative only after a complete search, and causal replicas need not share an order.
       const isTold = isOver && !criterion.isCausal
       const longest = isTold ? named(recorded, search.longest) : []
       let found: Core<Operation, Result> | undefined
-      // Most of the work, and who judges many histories wants to know it of few.
+      // Computed lazily: shrinking dominates the cost, and callers that check many histories rarely need it.
       const core = () => {
         const two = asked.operations.length > READ ? part.two ??= twoHolders(criterion, asked.operations) : undefined
         return found ??= two !== undefined

@@ -14,10 +14,10 @@ import type { Criterion, Threads } from "./consistency.ts"
 import { keepsProgramOrder, withoutTies } from "./program-order.ts"
 import { overAt, type RecordedOperation } from "./recorded-operation.ts"
 
-/** Steps in which an order is looked for that also respects the times, where it need not. */
+/** The base step limit for trying real-time order when the consistency model does not require it. */
 const HOPE = 20_000
 
-/** An order that explains the answers even by the times of the history: most systems are better than they promise. */
+/** Tries to find a linearization first, since most systems behave better than they guarantee. */
 const orderInTime = (transitions: Transitions, { recorded, threads }: Threads): ZoneVerdict | undefined => {
   let at = 0
   const inTime = threads.map((thread) =>
@@ -31,7 +31,7 @@ const orderInTime = (transitions: Transitions, { recorded, threads }: Threads): 
   return search.ending === "found" ? { order: search.order } : undefined
 }
 
-/** Entries that come after the one before them although their times do not say so: what a process did in one go, as who empties a queue. */
+/** The entries that have the same interval as their predecessor in program order: batches, such as a queue drain. */
 const followingIn = (threads: Threads["threads"]): ReadonlySet<number> => {
   const following = new Set<number>()
   let entry = 0
@@ -60,7 +60,7 @@ export const quickVerdict = (
     if (found !== undefined) return found
   }
   if (isInTurn) return orderInTime(transitions, threads)
-  // Where parts can be judged by themselves, the order of two operations depends on their times alone.
+  // The remaining fast paths order operations by time alone, which suits only criteria that are checked per partition.
   if (!byPart) return undefined
   const entries = threads.threads.flat()
   const following = followingIn(threads.threads)

@@ -43,7 +43,7 @@ import {
   WriteOk,
 } from "../../../src/history/sequential-object.ts"
 
-/** Schemas by the `_tag` of what they describe. */
+/** Schemas by `_tag`. */
 type Cases = { readonly [tag: string]: Schema.Codec<unknown, unknown> }
 
 /**

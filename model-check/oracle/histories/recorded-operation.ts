@@ -187,7 +187,7 @@ export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(re
 export class HistoryRecorder<Operation = unknown, Result = unknown> {
   readonly #clock: (() => number) | undefined
   readonly #operations: Array<RecordedOperation<Operation, Result>> = []
-  /** For each process, the place of the operation. */
+  /** The index of each process's pending operation. */
   readonly #open = new OpenOperations<number>()
 
   /**
@@ -213,7 +213,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
     const { process } = event
     const { at } = this.#open
     const time = event.milliseconds ?? this.#clock?.()
-    // Others may have noted anything under this name.
+    // Histories from other tools may use this field for something else.
     const isTimed = typeof time === "number"
     if (event._tag === "Invoked") {
       const place = this.#operations.length
@@ -343,7 +343,7 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
     const before = last.get(operation.process)
     const isContinued = operation.isContinued === true && before?.invoked === operation.invoked &&
       overAt(before) === overAt(operation)
-    // Of what is unknown its process may have known that it is over.
+    // A process may invoke another operation after an indeterminate one.
     if (
       before !== undefined && before.outcome._tag !== "Unknown" && overAt(before) > operation.invoked && !isContinued
     ) {

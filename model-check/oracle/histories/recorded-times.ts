@@ -13,7 +13,7 @@ const MILLISECONDS: { readonly [unit in TimeUnit]: number } = {
   nanoseconds: 1e-6,
 }
 
-/** What the clock showed when an operation was invoked, and when it was over; `undefined` if it does not say so. */
+/** The clock readings at an operation's invocation and completion, if they were recorded. */
 const shown = (recorded: RecordedOperation, unit: TimeUnit | undefined): During | undefined => {
   const { invoked, milliseconds, outcome } = recorded
   const until = outcome._tag === "Unknown" ? Infinity : milliseconds?.at

@@ -11,20 +11,20 @@ import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"
 import { overAt, type RecordedOperation } from "./recorded-operation.ts"
 
-/** More operations than this are no picture. */
+/** The maximum number of operations to draw, besides the core. */
 const MOST = 250
-/** Longer words are cut; whoever points at an operation sees them all. */
+/** Longer labels are truncated; the tooltip has the full text. */
 const LONGEST = 36
 
 const [CHARACTER, GAP, LANE, BAR, TOP] = [7.25, 16, 40, 26, 30]
 
 const cut = (text: string, most: number): string => text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
-/** What is to be said of operations in the picture. */
+/** The annotations of operations in the diagram. */
 interface Marks {
   readonly core: ReadonlySet<RecordedOperation>
   readonly stuck: ReadonlySet<RecordedOperation>
-  /** The place in the order that was found. */
+  /** Each operation's position in the order that was found. */
   readonly order: ReadonlyMap<RecordedOperation, number>
 }
 
@@ -41,7 +41,7 @@ const marksOf = (verdict: HistoryVerdict<any, any>): Marks => {
   }
 }
 
-/** Those to be shown: of many, the core and what happened around it, of the part of the object that is wrong. */
+/** Selects the operations to draw: the core, and a window around its last operation. */
 const shownOf = (
   operations: ReadonlyArray<RecordedOperation>,
   { core }: Marks,
@@ -110,7 +110,8 @@ export const timeLine = <Operation, Result>(
   const x = new Map<number, number>()
   let at = left + 4
   for (const time of times) {
-    // An operation that took no time is given some: what is later is on the right of it.
+    // Stretch the axis to fit the labels. Instantaneous operations get a width too, so that later ones lie to their
+    // right.
     for (const one of ending.get(time) ?? []) {
       if (one.invoked < time) at = Math.max(at, (x.get(one.invoked) ?? 0) + width(one))
     }

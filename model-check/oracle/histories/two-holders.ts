@@ -10,15 +10,15 @@ import { Transitions } from "../../../src/history/transitions.ts"
 import type { Criterion } from "./consistency.ts"
 import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
 
-/** An operation by which somebody has got the lock, and the lock as it was then. */
+/** A successful acquisition, and the state of the lock after it. */
 interface Taken {
   readonly recorded: RecordedOperation<any, any>
   readonly held: unknown
 }
 
-/** Among so many who had the lock one after the other it is looked for what says when the last ones have got it. */
+/** The maximum number of consecutive acquisitions that are examined together to bound when a lease started. */
 const NEIGHBOURS = 6
-/** Steps in which these are put in order. */
+/** The step limit for ordering those acquisitions. */
 const ENOUGH = 500
 
 /**
@@ -46,11 +46,11 @@ export const twoHolders = (
 
   const byTaking = new Set(taken.map(({ recorded }) => recorded))
   const others = operations.filter((one) => !byTaking.has(one)).toSorted((one, other) => one.invoked - other.invoked)
-  /** The time when the last of them was over, up to each. */
+  /** The prefix maxima of the completion times in `others`. */
   const over: Array<number> = []
   for (const one of others) over.push(Math.max(over.at(-1) ?? -Infinity, isAnswered(one) ? overAt(one) : -Infinity))
   const open = others.filter((one) => !isAnswered(one))
-  /** What else was done between two times. (Who gets the lock does not help another one to get it.) */
+  /** The operations that overlap an interval, except acquisitions: one acquisition never enables another. */
   const between = (from: number, until: number): ReadonlyArray<RecordedOperation<any, any>> => {
     let [low, high] = [0, others.length]
     while (low < high) {
@@ -65,9 +65,9 @@ export const twoHolders = (
     }
     return found
   }
-  /** Whether somebody may have released the lock that one had before another one got it. */
+  /** Whether an operation may have released the lock between two acquisitions. */
   const isReleased = ({ held, recorded: first }: Taken, { recorded: second }: Taken): boolean => {
-    // At the very moment at which he has got it, nobody loses a lock by itself.
+    // Evaluate at the instant of acquisition, so that lease expiry is not mistaken for a release.
     const from = during.get(first)?.from
     const then = from === undefined ? undefined : { from, until: from }
     return between(first.invoked, overAt(second)).some(({ operation, outcome }) =>
@@ -79,7 +79,7 @@ export const twoHolders = (
     overAt(other.recorded) >= one.recorded.invoked &&
     (after(one.held, other.recorded).length > 0 || isReleased(one, other))
   const places = new Map(operations.map((one, place) => [one, place]))
-  /** Whether no order explains these answers, whatever the others were that were given meanwhile. */
+  /** Whether no order explains these results, whatever the concurrent operations returned. */
   const isWrong = (answers: ReadonlyArray<RecordedOperation<any, any>>): boolean => {
     const meanwhile = between(Math.min(...answers.map(({ invoked }) => invoked)), Math.max(...answers.map(overAt)))
     // Program order is taken from the order of the list.
@@ -95,7 +95,7 @@ export const twoHolders = (
     const both = [first.recorded, second.recorded]
     if (!mayFollow(first, second) && !mayFollow(second, first)) return both
     if (timed === undefined || isReleased(first, second)) continue
-    // The first one may have lost the lock by itself, unless it got it too late for that: those before it say so.
+    // The first lease may have expired, unless the preceding acquisitions show that it started too late for that.
     for (let count = 3; count <= NEIGHBOURS && count <= index + 1; count *= 2) {
       const answers = taken.slice(index + 1 - count, index + 1).map(({ recorded }) => recorded)
       if (!isWrong(answers)) continue

@@ -53,12 +53,12 @@ export const unfairness = (
     })
   }
   const sum = Object.values(weights).reduce((sum, weight) => sum + weight, 0)
-  // All is multiplied by the sum, so that nothing is rounded.
+  // Scale by the sum of the weights to avoid rounding.
   const total = sum === 0 ? 1 : sum
   let worst: Unfairness = { backend: Object.keys(weights)[0] ?? "", excess: 0, from: 0, to: 0 }
   for (const backend of new Set([...Object.keys(weights), ...choices])) {
     const weight = Object.hasOwn(weights, backend) ? weights[backend] as number : 0
-    // Beyond its share since the first request; between two moments, it is the difference.
+    // The cumulative excess. The excess in a window is the difference between its ends.
     let excess = 0
     let [most, least] = [{ excess: 0, at: 0 }, { excess: 0, at: 0 }]
     choices.forEach((choice, at) => {

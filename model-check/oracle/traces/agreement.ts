@@ -24,7 +24,7 @@ export class Variant {
 
 export const json = (value: unknown): unknown => asJson.values({ value })["value"]
 
-/** Whether two values are the same, or one is the JSON of the other. Texts, which most are, are their own JSON. */
+/** Whether a logged value equals a value or its JSON form. Strings, the common case, need no encoding. */
 const isSame = (value: unknown, logged: unknown): boolean =>
   value === logged || (typeof value !== "string" && (
     encode(value) === encode(logged) || encode(json(value)) === encode(logged) ||

@@ -12,17 +12,17 @@ import { inferSymmetry, SAMPLED } from "../../engine/reduce/symmetry-inference.t
 import type { PermutationBudget } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
-/** A proof that takes longer is none for who waits for a verdict. */
+/** The budget for verifying symmetry exhaustively. A larger one would delay the verdict too long. */
 const ALL = { most: 10_000, isExhaustive: true }
 
 type Lists = ReadonlyArray<ReadonlyArray<string>>
 
-/** What is known about symmetric names, accumulated across traces. */
+/** Tracks the declared, inferred and refuted symmetries across traces. */
 export class AlikeNames {
   readonly #compiled: CompiledModel
   readonly #declared: Lists
   #guessed: Lists = []
-  /** Names that have turned out to differ from others. */
+  /** Names that proved to be asymmetric. */
   readonly #different = new Set<string>()
   #proving: SymmetricModel | undefined
   #guessing: SymmetricModel | undefined

@@ -9,12 +9,12 @@
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
-/** In place of a name in an event: any of a list, known by its first. It mentions none of them. */
+/** Matches any name of a symmetry group. The group is identified by an index, so the wildcard mentions no name. */
 interface Anybody {
   readonly anyLike: number
 }
 
-/** Those who are meant. A log may say what looks the same, and is no such thing. */
+/** The names that each wildcard matches. Keyed by identity, because a logged value may have the same shape. */
 const meant = new WeakMap<object, ReadonlySet<unknown>>()
 
 export const isAnybody = (logged: unknown): logged is Anybody =>
@@ -27,17 +27,17 @@ export const isOneOf = (value: unknown, anybody: Anybody): boolean => meant.get(
 export const leavesOpen = (logged: unknown): boolean =>
   isAnybody(logged) || (typeof logged === "object" && logged !== null && Object.values(logged).some(leavesOpen))
 
-/** An event that leaves open who it was. */
+/** An event with wildcards in place of process names. */
 interface Open {
   readonly event: TraceEvent
-  /** The actions that it may be about, if that is left open, too. */
+  /** The actions that it matches, if its action name mentions a replaced name. */
   readonly actions: ReadonlySet<string> | undefined
 }
 
 /**
  * Replaces the symmetric names in an event with wildcards, and drops the logged state that mentions them.
  *
- * @param told - the names to keep.
+ * @param fixed - the names to keep.
  * @returns undefined if the event mentions no other name.
  */
 export const ofAnybody = (event: TraceEvent, names: SymmetricNames, told: ReadonlySet<number>): Open | undefined => {

@@ -16,12 +16,12 @@ import type { LoggedClocks } from "../../../src/model/logged-clocks.ts"
 import type { Expected } from "./expected-event.ts"
 import { InvalidOrder } from "./log-order.ts"
 
-/** What happens while a clock shows something is over before it shows the next. Times are multiples of this, as long as they are less than 2³³. */
+/** The epsilon for strict inequalities: an event precedes its clock's next tick. Multiples are exact below 2³³. */
 const MOMENT = 2 ** -20
 
-/** Points in time, by number, and how far they are apart. */
+/** A system of difference constraints over numbered points in time. */
 class Times {
-  /** The least time of each. */
+  /** The least solution: the earliest time of each point. */
   readonly #least: Array<number> = []
   readonly #later: Array<Array<readonly [point: number, by: number]>> = []
 
@@ -35,7 +35,10 @@ class Times {
     return this.#least[point] as number
   }
 
-  /** One point is later than another by so much at least, which may be less than 0. Says whether that can be. */
+  /**
+   * Adds the constraint `point ≥ than + by`, where `by` may be negative. Returns whether the system is still
+   * satisfiable.
+   */
   isLater(than: number, point: number, by: number): boolean {
     this.#later[than]?.push([point, by])
     const raised = [than]
@@ -52,20 +55,20 @@ class Times {
   }
 }
 
-/** Per process, how often it has begun or restarted. */
+/** The incarnation of each process: the number of times that it has started. */
 type Starts = { readonly [process: string]: number }
 
-/** What is known where an event has happened. */
+/** The causal context of an event. */
 interface Known {
-  /** Its place in its log. */
+  /** Its index in its log. */
   readonly event: number
-  /** The process whose event it is, if the event tells. */
+  /** Its process, if the event identifies one. */
   readonly process: string | undefined
   readonly time: number
   starts: Starts
 }
 
-/** What a clock shows, and between which points in time. */
+/** A clock reading, and the points in time between which the clock has that value. */
 interface Shown {
   readonly ticks: number
   readonly since: number
@@ -83,17 +86,17 @@ const both = (one: Starts, other: Starts): Starts => {
 export class ClockReadings {
   readonly #clocks: LoggedClocks
   readonly #times = new Times()
-  /** Whether all clocks show the time itself, as far as their skew allows. */
+  /** Whether the clocks are drift-free, and so equal real time up to their skew. */
   readonly #isSet: boolean
-  /** When the clocks showed what was logged first, where they show the time. */
+  /** For drift-free clocks, the point in time that corresponds to the first logged reading. */
   readonly #origin = this.#times.add()
   #first: number | undefined
   /** Per log, its last event. */
   readonly #last = new Map<number, Known>()
   readonly #sent = new Map<string, Known>()
-  /** Per process, where it has begun or restarted last. */
+  /** The latest start or restart of each process. */
   readonly #started = new Map<string, Known>()
-  /** Per process, what its clock has shown last. */
+  /** The latest clock reading of each process. */
   readonly #shown = new Map<string, Shown>()
   #isRefuted = false
 
@@ -138,7 +141,7 @@ export class ClockReadings {
       : `a message to ${process} exceeded the maximum delay: ${this.#rules}`
   }
 
-  /** What is known where an event comes after the one before in its log, and after what it receives was sent. */
+  /** Orders an event after its predecessor in the log and after the sends of its messages, and returns its context. */
   #follows(before: Known | undefined, senders: ReadonlyArray<Known>, process: string | undefined): Known {
     const time = this.#times.add()
     if (before !== undefined) this.#times.isLater(before.time, time, 0)
@@ -151,13 +154,18 @@ export class ClockReadings {
     }
   }
 
-  /** So many ticks of time, or one more or less where it is not known when they begin. */
+  /**
+   * Converts ticks to a duration. With drifting clocks the tick boundaries are unknown, so it allows one tick of slack.
+   */
   #ticks(count: number, rounding: -1 | 1): number {
     const { rate } = this.#clocks
     return this.#isSet ? count : Math.max(0, count + rounding) * rate.min * rate.max
   }
 
-  /** Whether a message comes no later than it may. Who was not there when it was sent is sent it again. */
+  /**
+   * Whether a message meets the maximum delay. One sent before the receiver started is exempt, because it is
+   * retransmitted.
+   */
   #isInTime(process: string, sender: Known, receiver: Known): boolean {
     const { delay, isTimely, mayHoldUp, skew } = this.#clocks
     if (delay === undefined) return true
@@ -168,7 +176,7 @@ export class ClockReadings {
     return !wasThere || this.#times.isLater(receiver.time, sender.time, -this.#ticks(delay.max, 1))
   }
 
-  /** Whether the clock of a process may show so many ticks at a time. */
+  /** Whether a process's clock can read `ticks` at a point in time. */
   #mayShow(process: string, ticks: number, time: number): boolean {
     const { skew } = this.#clocks
     if (!this.#isSet) {
@@ -180,7 +188,7 @@ export class ClockReadings {
     return this.#times.isLater(this.#origin, time, at - skew) && this.#times.isLater(time, this.#origin, -at - skew)
   }
 
-  /** When a clock shows so many ticks; nothing where it would have to go back or too fast. */
+  /** The interval in which a clock reads `ticks`; undefined if it would have to run backwards or too fast. */
   #goesOn(process: string, ticks: number): Shown | undefined {
     const { rate } = this.#clocks
     const last = this.#shown.get(process)

@@ -73,8 +73,8 @@ const refuse = (
 }
 
 /**
- * @param remedy - what to do where it is no slip, in brackets.
- * @throws {@link InvalidEvent} where a domain never has what was logged.
+ * @param remedy - advice in parentheses, in case the value is intended.
+ * @throws {@link InvalidEvent} if the logged value is outside the domain.
  */
 const refuseImpossible = (
   domain: Domain,
@@ -88,7 +88,7 @@ const refuseImpossible = (
   throw new InvalidEvent({ path, reason: `${showValue(logged)} is not ${isNo}; ${instead}${remedy}` })
 }
 
-/** What to do where a system has other values than the few that a model tries. */
+/** Advice for a system that uses values beyond the few that its model enumerates. */
 const valuesOfTrace = (parameter: string): string =>
   ` (if the value is intended, build the model with the values of the trace, or declare ${parameter} with sampled(…))`
 
@@ -96,7 +96,7 @@ const partsOf = (
   { variables }: Model<any>,
   logged: Values,
 ): ReadonlyArray<Part> => {
-  /** @param called - the path without the keys of records, of which all have the same domain. */
+  /** @param label - the path without record keys, since all entries of a record have the same domain. */
   const look = (
     variable: Variable,
     logged: unknown,
@@ -158,9 +158,9 @@ const partsOf = (
 }
 
 /**
- * An argument that was logged, where the model has only samples of what it can be; nothing where it is a part of one of them.
+ * Decodes a logged argument of a `sampled` parameter. Returns `None` for a partial value that matches a sample.
  *
- * @throws {@link InvalidEvent} where it is neither.
+ * @throws {@link InvalidEvent} if the value is partial and matches no sample.
  */
 const sampledArgument = (
   schema: Schema.Schema<unknown>,
@@ -176,7 +176,7 @@ const sampledArgument = (
   throw new InvalidEvent({ path, reason })
 }
 
-/** What an argument of an action can be; nothing where that depends on the others. */
+/** The domain of an action's parameter; undefined if it depends on other arguments. */
 const argumentDomain = ({ variables }: Model<any>, parameter: unknown): Domain | undefined => {
   if (!isParameter(parameter)) return undefined
   if (!isEach(parameter)) return parameter as Domain
@@ -193,7 +193,7 @@ const isClock = (value: unknown): boolean =>
     ? Object.values(value).every((events) => typeof events === "number" && events >= 0)
     : typeof value === "bigint" || Number.isFinite(value)
 
-/** Refuses what is no event. A field that is misspelt would be as if it were not there. */
+/** Validates the shape of an event. A misspelt field would otherwise be ignored silently. */
 const refuseUnlikeEvent = (event: unknown): void => {
   if (!isPlain(event)) {
     throw new InvalidEvent({
@@ -237,7 +237,7 @@ export const atAnyTime = ({ actions }: Model<any>, { ticks, ...event }: TraceEve
     ? { state: {}, ...event.sends && { sends: event.sends } }
     : event
 
-/** @throws {@link InvalidEvent} where it is not known whose clock it was, or nobody reads one. */
+/** @throws {@link InvalidEvent} if the reading's process is unknown, or the model takes no clock readings. */
 const readingOf = (model: Model<any>, { action, parameters = {}, ticks }: TraceEvent): Reading | undefined => {
   if (ticks === undefined) return undefined
   const { clocks } = model
@@ -258,7 +258,7 @@ export class Expected {
   readonly sampled: Values
   /** Why the event is impossible in every state, if it is. */
   refusal: string | undefined
-  /** The actions that it may be about, where the event leaves that open. */
+  /** The actions that the event matches, if its action has a wildcard. */
   readonly #actions: ReadonlySet<string> | undefined
   /** The logged parts of the state. */
   readonly parts: ReadonlyArray<Part>

@@ -46,7 +46,7 @@ export const stepsOf = (
   const isAction = (action: string, parameters: CompiledStep["parameters"]) => expected.isAction(action, parameters)
   const steps = (enabled ?? compiled.enabled(state, isAction))
     .filter(({ action, parameters, state }) => isAction(action, parameters) && isSo(state))
-  // What changes nothing, such as a message that is received again, is seldom what was logged.
+  // Stuttering steps, such as a duplicate delivery, come last: they are rarely the logged step.
   return Array.from(Map.groupBy(steps, (step) => isEqual(state, step.state)))
     .toSorted(([one], [other]) => Number(one) - Number(other))
     .flatMap(([, steps]) =>

@@ -26,17 +26,17 @@ type Values = { readonly [name: string]: unknown }
 const ACTION = "mbt::actionTaken"
 const CHOSEN = "mbt::nondetPicks"
 
-/** Whether a value is one of a sum type, as Quint and Apalache write it. */
+/** Whether a value is a variant of a sum type, in the encoding of Quint and Apalache. */
 const isVariant = (value: Values): value is { readonly tag: string; readonly value: unknown } =>
   typeof value["tag"] === "string" && "value" in value && Object.keys(value).length === 2
 
-/** Whether nothing belongs to a tag: an empty tuple does, for which Apalache has a value of its own. */
+/** Whether a variant's payload is the unit value: an empty tuple, or Apalache's `UNIT`. */
 const isNothing = (value: unknown): boolean => {
   const { "#tup": tuple = value, tag } = Object(value) as Values
   return tag === "UNIT" || (Array.isArray(tuple) && tuple.length === 0)
 }
 
-/** Reads a part of a text as plain data: sets as such, and functions on names as objects. */
+/** Creates a decoder from ITF values to plain data. Sets become `Set`s, and maps with primitive keys become objects. */
 const reading = (json: JsonText) => {
   const items = (value: unknown, path: JsonPath): ReadonlyArray<unknown> =>
     Array.isArray(value)
@@ -75,7 +75,7 @@ const reading = (json: JsonText) => {
   return plain
 }
 
-/** What was chosen for an action, of all that is ever chosen. */
+/** Selects an action's arguments from Quint's nondeterministic picks, which cover all actions. */
 const chosenFor = (parameters: object, chosen: unknown, plain: (value: unknown, name: string) => unknown): Values =>
   Object.fromEntries(
     Object.entries(chosen ?? {}).flatMap(([name, choice]: readonly [string, any]) =>
@@ -108,12 +108,12 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
     for (const [whole, value] of Object.entries(state)) {
       if (whole === "#meta" || whole.startsWith("mbt::") || isConstant(whole)) continue
       const path = ["states", index, whole]
-      // Quint names the modules in which a variable is.
+      // Quint qualifies variable names with their modules.
       const name = whole.split("::").at(-1) as string
       if (variables.has(name)) json.refuse(path, `two modules have a variable ${name}; rename one`)
       variables.set(name, plain(value, path))
     }
-    // The first state is an initial one, whatever Quint calls the way to it.
+    // The first state is initial, so ignore the action that Quint reports for it.
     const action = index > 0 && typeof taken === "string" ? taken : null
     return {
       action,

@@ -19,34 +19,34 @@ import { readField, whereRead } from "./logged-state.ts"
 /** All fields. */
 const ALL = -1
 
-/** What the events of a log have to do with the state. */
+/** The read and write sets of a log's events. */
 interface Footprint {
-  /** The event after the last that was looked at. */
+  /** The index of the event after the last one examined. */
   until: number
   /** Fields that were read. */
   readonly reads: Set<number>
   /** Fields that were written. */
   readonly writes: Set<number>
-  /** Members of sets that were taken out by the steps that are about them, such as a message that is received. */
+  /** Set members removed by steps that take them as arguments, such as a received message. */
   readonly takes: Set<number>
 }
 
-/** The logs that go on from a state, and what has come of it. */
+/** A frame of the depth-first search. */
 interface Node {
   readonly explanation: Explanation
   readonly key: string
-  /** Per log, how it can go on. */
+  /** Per log, the steps that match its next event. */
   readonly steps: ReadonlyArray<ReadonlyArray<Explanation>>
-  /** Per log, what its next event has to do with this state; nobody asks before something has gone wrong. */
+  /** Per log, the footprint of its next event in this state. Computed only on backtracking. */
   own: ReadonlyArray<Footprint> | undefined
-  /** Per log, what all that came later has to do with it. */
+  /** Per log, the accumulated footprint of the subtree. */
   readonly all: ReadonlyArray<Footprint>
-  /** The logs that go on, one after the other. */
+  /** The backtrack set: the logs to advance from this state, in order. */
   readonly logs: Array<number>
-  /** Which of these does, and how many of its steps have been looked at. */
+  /** The current index in `logs`, and the number of that log's steps examined. */
   log: number
   step: number
-  /** Its steps that have been tried, and what came after them. */
+  /** The current log's explored successors, with the footprints of their subtrees. */
   tried: Array<readonly [state: CompiledState, later: ReadonlyArray<Footprint>]>
 }
 
@@ -64,9 +64,9 @@ export class LogInterleaving {
   readonly #compiled: CompiledModel
   readonly #events: LoggedEvents
   readonly #path: Array<Node> = []
-  /** Per state that was left, and number of explained events: what came after it. */
+  /** The subtree footprints of exhausted nodes, by state and log positions. */
   readonly #left = new Map<string, ReadonlyArray<Footprint>>()
-  /** Per member of a set, the instances of actions that are about it. */
+  /** Per set member, the action instances that take it as an argument. */
   readonly #about = new Map<number, Array<Instance>>()
   #bound = 0
   readonly #starts: Array<Explanation>
@@ -126,7 +126,7 @@ export class LogInterleaving {
     }
     this.#remember(explanation)
     const events = this.#events.next(done)
-    // Where a clock goes on before an event, it is asked about another state than the others.
+    // A clock reading changes the state before its event, so the events cannot share one list of enabled steps.
     const enabled = events.some(({ expected }) => expected.reading !== undefined)
       ? undefined
       : this.#compiled.enabled(
@@ -138,7 +138,8 @@ export class LogInterleaving {
       const further = { done: done.with(log, (done[log] as number) + 1), left: 0, before: explanation }
       steps[log] = stepsOf(this.#compiled, state, expected, enabled).map((step) => ({ ...further, ...step }))
     }
-    // The log that leaves the least open goes on, and of those the one whose clock is behind: causes have the smaller numbers.
+    // Advance the log with the fewest matching steps. Break ties by the lowest Lamport clock, so that causes come
+    // first.
     const clockOf = (log: number): number => {
       const clock = this.#events.after(log, done[log] as number)?.event.clock
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
@@ -161,7 +162,7 @@ export class LogInterleaving {
     return undefined
   }
 
-  /** What the next events have to do with the state of a node, which is taken up there. */
+  /** The footprints of a node's next events. The first call adds them to its accumulated footprints. */
   #ownOf(node: Node): ReadonlyArray<Footprint> {
     if (node.own === undefined) {
       node.own = this.#look(node.explanation)
@@ -178,7 +179,7 @@ export class LogInterleaving {
     this.#takeUp(explanation.state, all)
   }
 
-  /** Takes up what came after a step. */
+  /** Propagates the footprints of an explored subtree to its parent. */
   #takeUp(state: CompiledState, later: ReadonlyArray<Footprint>): void {
     const node = this.#path.at(-1)
     if (node === undefined) return
@@ -186,7 +187,7 @@ export class LogInterleaving {
     later.forEach((footprint, log) => add(node.all[log] as Footprint, footprint))
   }
 
-  /** Lets other logs go on in the place of one that has, if they may come to something else. */
+  /** Extends the backtrack set with the logs whose later events depend on the one just explored. */
   #reconsider(node: Node): void {
     const { all, explanation: { done, state }, log, logs, steps } = node
     const own = this.#ownOf(node)
@@ -196,12 +197,12 @@ export class LogInterleaving {
       other !== taken && !logs.includes(other) &&
       this.#isDependent(state, done, [taken, own[taken] as Footprint], [other, all[other] as Footprint])
     )
-    // Who cannot go on now may do so after any of the others.
+    // If a dependent log is blocked here, any enabled log may unblock it, so try them all.
     const further = others.every(isOpen) ? others : [...steps.keys()].filter(isOpen)
     for (const other of further) if (!logs.includes(other)) logs.push(other)
   }
 
-  /** Whether it may matter that the next event of a log comes before what another log does later. */
+  /** Whether the next event of one log may fail to commute with later events of another. */
   #isDependent(
     state: CompiledState,
     done: ReadonlyArray<number>,
@@ -215,7 +216,7 @@ export class LogInterleaving {
     const event = this.#events.after(log, done[log] as number) as Expected
     const written = now.writes.union(now.takes)
     const writtenLater = later.writes.union(later.takes)
-    // What is not there yet could not have been taken before, unless another one had put it there.
+    // An absent member cannot be removed earlier, unless another step adds it first.
     const isThere = (field: number) => (state[field] ?? 0) !== 0
     return now.reads.intersection(later.writes).size > 0 ||
       now.reads.intersection(later.takes).values().some(isThere) ||
@@ -227,7 +228,7 @@ export class LogInterleaving {
       writtenLater.values().some((field) => this.#isAbout(field, event))
   }
 
-  /** Whether what came after one state has looked at something in which another one differs. */
+  /** Whether the subtree of one state accessed a field in which the other state differs. */
   #isSeen(
     one: CompiledState,
     other: CompiledState,
@@ -245,7 +246,7 @@ export class LogInterleaving {
     return false
   }
 
-  /** Whether some events of a log may be about a member of a set. */
+  /** Whether any event in a range of a log may take a set member as an argument. */
   #isAwaited(field: number, log: number, from: number, until: number): boolean {
     for (let at = from; at <= until; at++) {
       const event = this.#events.after(log, at)
@@ -268,7 +269,7 @@ export class LogInterleaving {
       true
   }
 
-  /** Per log, what its next event has to do with a state. */
+  /** Per log, the footprint of its next event in a state. */
   #look({ done, state }: Explanation): ReadonlyArray<Footprint> {
     const { layout } = this.#compiled
     const own = done.map((count) => footprint(count))
@@ -278,7 +279,7 @@ export class LogInterleaving {
         layout.slots.forEach((slot, number) => {
           if (path.some((key, at) => at < slot.path.length && key !== String(slot.path[at]))) return
           const field = layout.valueField[number] as number
-          // A set may have members that nobody knows of yet.
+          // A set may have undiscovered members, so reading it counts as reading all fields.
           own[log]?.reads.add(field < 0 ? ALL : field)
         })
       }
@@ -291,14 +292,14 @@ export class LogInterleaving {
     ) {
       this.#lookAt(read, concerned, own)
     }
-    // No other log is asked what this clock shows; where one has events of the same process, the order matters.
+    // A reading writes its process's clock, so it conflicts only with other logs that have events of that process.
     for (const { expected: { reading }, log } of events) {
       if (reading !== undefined) own[log]?.writes.add(readField(this.#compiled, reading))
     }
     return own
   }
 
-  /** Adds what some events have to do with a state. */
+  /** Adds the footprints of some events in a state. */
   #lookAt(state: CompiledState, events: ReadonlyArray<NextEvent>, own: ReadonlyArray<Footprint>): void {
     const { layout, transitions } = this.#compiled
     const { instances, words } = this.#compiled.look(state)
@@ -313,7 +314,7 @@ export class LogInterleaving {
         return layout.get(words, 0, field)
       }
       const mark = (): void => void reads.add(ALL)
-      // Where answers are not kept, nobody knows what a function reads.
+      // The read set of an unmemoised call is unknown.
       if (transitions.questions.trees.retrace(tree, { read, mark }) !== outcome) reads.add(ALL)
       const written = transitions.outcomes[outcome] as Written
       for (let at = 0; at < written.length; at += 2) {

@@ -28,13 +28,13 @@ export class InvalidOrder extends Data.TaggedError("InvalidOrder")<{
   }
 }
 
-/** So many events of a log. */
+/** The first `count` events of a log. */
 interface Prefix {
   readonly log: number
   readonly count: number
 }
 
-/** Whether all that the one clock knows of is known to the other one. */
+/** Whether `one ≤ other`, componentwise for vector clocks. */
 const isWithin = (one: LogicalClock, other: LogicalClock): boolean =>
   typeof one !== "object" || typeof other !== "object"
     ? one <= other
@@ -47,7 +47,7 @@ const isBefore = (one: LogicalClock, other: LogicalClock): boolean => isWithin(o
 type Logs = ReadonlyArray<ReadonlyArray<TraceEvent>>
 
 /**
- * Per log and event, what its clock says that comes before it in other logs, where that is more than for the event before.
+ * For each event, the prefixes of other logs that its vector clock covers, unless an earlier event already covers them.
  *
  * @throws {@link InvalidOrder}
  */
@@ -74,7 +74,7 @@ const clockOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<Prefi
     })
   })
   return logs.map((events, log) => {
-    /** Per log, how many of its events that have a clock come before those that have been looked at. */
+    /** Per log, the number of its timestamped events that precede the events processed so far. */
     const known = logs.map(() => 0)
     return events.map(({ clock }) =>
       typeof clock !== "object" ? [] : clocked.flatMap((others, other) => {
@@ -89,14 +89,17 @@ const clockOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<Prefi
   })
 }
 
-/** The greatest number of Lamport's clocks that a machine has heard of, and the message and the event by which it has. */
+/** The highest Lamport timestamp that a machine has observed, with the message and event that brought it. */
 interface Heard {
   readonly clock: number | bigint
   readonly message?: string
   readonly event: number
 }
 
-/** Takes the events in an order in which they can have happened, and refuses a clock that is behind what its machine has heard of. */
+/**
+ * Creates a validator for events in causal order. It rejects a Lamport timestamp below one that the machine has
+ * observed.
+ */
 const lamportOrder = (logs: Logs) => {
   const heard = logs.map((): Heard => ({ clock: -Infinity, event: 0 }))
   const sent = new Map<string, Heard>()
@@ -145,7 +148,7 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
       ...(byClock[log]?.[event] ?? []),
       ...receives.flatMap((message) => {
         const from = sent.get(message)
-        // Of what was received and never sent, the log of the sender is missing.
+        // A message without a logged send comes from a machine whose log is missing.
         if (from === undefined) return []
         const then = logs[from.log]?.[from.count - 1]?.clock
         if (clock !== undefined && then !== undefined && !isBefore(then, clock)) {
@@ -165,7 +168,7 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
   for (let log = logs.findIndex((_, log) => isNext(log)); log >= 0; log = logs.findIndex((_, log) => isNext(log))) {
     for (; isNext(log); (done[log] as number)++) hear(log, done[log] as number)
   }
-  // Clocks alone do not contradict each other: where there is no order, one of those that wait does so for a message.
+  // Clocks alone cannot form a cycle, so if the logs are stuck, one of them is waiting for a message.
   for (const [log, events] of logs.entries()) {
     const event = done[log] as number
     const message = events[event]?.receives?.find((message) => {

@@ -14,14 +14,14 @@ import { isAnybody } from "./anybody.ts"
 /** The domain of a variable, of a set's members or of an argument: a Schema, or an array of values. */
 export type Domain = Schema.Top | ReadonlyArray<unknown>
 
-/** So many values are told. */
+/** The maximum number of values to list in an error message. */
 const FEW = 12
-/** Of a domain with more values it is only looked at what they are made of. */
+/** Larger domains are checked structurally, without enumerating them. */
 const LISTED = 1_024
 
 interface Known {
   readonly values: ReadonlyArray<unknown> | undefined
-  /** Texts and numbers of which it is known that they are possible. */
+  /** A cache of the primitives known to be in the domain. */
   readonly possible: Set<unknown>
 }
 
@@ -38,7 +38,7 @@ const knownOf = (domain: Domain): Known => {
   return found
 }
 
-/** Whether a value that a Schema describes may be as it was logged, as far as its parts tell. */
+/** Whether a logged value is structurally compatible with a Schema. */
 const mayBe = (ast: SchemaAST.AST, logged: unknown): boolean => {
   if (logged instanceof Variant || isAnybody(logged)) return true
   switch (ast._tag) {
@@ -73,7 +73,7 @@ const mayBe = (ast: SchemaAST.AST, logged: unknown): boolean => {
   }
 }
 
-/** All texts that the values of a Schema may consist of: names of fields, tags and other literals. */
+/** The field names, tags and other literals of a Schema. */
 const textsOf = (ast: SchemaAST.AST): ReadonlyArray<string> =>
   ast._tag === "Literal"
     ? [String(ast.literal)]
@@ -83,7 +83,7 @@ const textsOf = (ast: SchemaAST.AST): ReadonlyArray<string> =>
     ? ast.propertySignatures.flatMap(({ name, type }) => [String(name), ...textsOf(type)])
     : []
 
-/** All texts in what was logged. */
+/** The strings and field names in a logged value. */
 const textsIn = (logged: unknown): ReadonlyArray<string> =>
   typeof logged === "string"
     ? [logged]

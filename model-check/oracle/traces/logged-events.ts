@@ -38,12 +38,12 @@ export class LoggedEvents {
     this.#logs[log]?.push(event)
   }
 
-  /** The same events with wildcards for all symmetric names except `told`; undefined if that changes nothing. */
+  /** The same events with wildcards for all symmetric names except `fixed`; undefined if that changes nothing. */
   ofAnybody(model: Model<any>, names: SymmetricNames, told: ReadonlySet<number>): LoggedEvents | undefined {
     let isOther = false
     const open = this.#logs.map((events) =>
       events.map((expected) => {
-        // An argument that is no sample must be whole.
+        // An argument of a `sampled` parameter must be complete, so it cannot have wildcards.
         const open = Object.keys(expected.sampled).length > 0 ? undefined : ofAnybody(expected.event, names, told)
         isOther ||= open !== undefined
         return open === undefined ? expected : new Expected(model, open.event, open.actions)

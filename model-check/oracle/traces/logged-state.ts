@@ -43,7 +43,7 @@ export const whereRead = (
   return compiled.written(state, [field, compiled.layout.number(field, reading.ticks)])
 }
 
-/** A test of one part of a state, which remembers its answers. */
+/** A memoised predicate on one part of a state. */
 const partTest = ({ layout }: CompiledModel, slot: number, isSo: (value: unknown) => boolean): Test => {
   const answers = new Map<number | string, boolean>()
   const remembered = (what: number | string, value: () => unknown): boolean => {

@@ -43,13 +43,10 @@ export const nearestExplanation = (
   }
 }
 
-/** So many ways in which an event could have been are told of. */
+/** The maximum number of action instances to explain. */
 const FEW = 3
 
-/**
- * Why a step is not possible that was logged: for each way in which it could have been, what its action has read. Where there are many ways, a few of
- * them are told.
- */
+/** Explains why a logged step is disabled: for the first few matching instances, the values that the action read. */
 const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expected): ReadonlyArray<string> => {
   const { model, transitions } = compiled
   const plain = compiled.plain(state)
@@ -70,7 +67,7 @@ const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expe
     return [showAction(name, parameters), read]
   })
   for (const [name, parameter] of Object.entries(model.actions[String(action)]?.parameters ?? {})) {
-    // Nothing like it has ever been there.
+    // The set has never had a matching member.
     if (ways.length === 0 && isEach(parameter)) since.push(["", `${parameter.variable} has no such ${name}`])
   }
   const isOne = new Set(since.map(([, read]) => read)).size === 1
@@ -80,8 +77,8 @@ const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expe
 }
 
 /**
- * What would have been in place of an event: steps of the same action with another result or, if there are none, any others, and why that action is not
- * possible.
+ * The alternatives to an event: steps of the same action that lead to a different state or, if it is disabled, the
+ * other enabled steps and the reason.
  */
 const whyNot = (
   compiled: CompiledModel,

@@ -26,7 +26,7 @@ import type { TraceEvent } from "./trace-event.ts"
 import { TraceSearch } from "./trace-search.ts"
 import { type OracleOptions, type TraceVerdict, validate } from "./trace-verdict.ts"
 
-/** Whether an event, if it is one, tells what a clock has shown. */
+/** Whether an event has a clock reading. */
 const tellsClock = (event: TraceEvent | undefined): boolean => event?.ticks !== undefined
 
 const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks && new ClockReadings(clocks)
@@ -68,13 +68,13 @@ export class Oracle {
   readonly #coverage: TraceCoverage
   #compiled: CompiledModel
   #alike: AlikeNames
-  /** The search for an explanation of the trace that is being judged. */
+  /** The search for an explanation of the current trace. */
   #search: TraceSearch
-  /** What clocks have shown in it, where it tells that. */
+  /** The clock readings of the current trace, if the model takes them. */
   #readings: ReturnType<typeof readingsOf>
-  /** Judges the traces that tell what clocks have shown. */
+  /** The delegate for traces with clock readings. */
   #clocked: Oracle | undefined
-  /** Whether that is the trace that is being judged; not known before its first event. */
+  /** Whether the current trace has clock readings; undefined before its first event. */
   #isClocked: boolean | undefined
 
   /**
@@ -152,7 +152,7 @@ export class Oracle {
     return this.#search.judge()
   }
 
-  /** Whether time may pass without being logged. Where nobody reads a clock, it does not matter then what one has shown. */
+  /** Whether clock readings can be ignored: ticks may be unlogged, and no process reads its clock. */
   get #leavesTimeOpen(): boolean {
     const { unlogged = 0, unloggedActions = [] } = this.#options
     return unlogged > 0 && unloggedActions.includes("tick") &&
@@ -164,12 +164,12 @@ export class Oracle {
     return isOpen ? events.map((event) => atAnyTime(this.#model, event)) : events
   }
 
-  /** The oracle for traces that tell what clocks have shown, if the model has one for them. */
+  /** The oracle for traces with clock readings, if the model has a variant for them. */
   get #forClocks(): Oracle | undefined {
     const model = clockedModel(this.#model)
     if (model === undefined || this.#leavesTimeOpen) return undefined
     const { unloggedActions, ...options } = this.#options
-    // Time does not pass by itself there.
+    // That variant has no `tick` action: only readings advance time.
     const known = unloggedActions?.filter((action) => Object.hasOwn(model.actions, action))
     return this.#clocked ??= new Oracle(model, known === undefined ? options : { ...options, unloggedActions: known })
   }
@@ -182,7 +182,7 @@ export class Oracle {
     const { state } = this.#coverage
     this.#coverage.go(this.#search.way)
     const { unseen } = this.#coverage
-    // Other events may lead back, and on another way.
+    // Restore the state, because later events may make the search backtrack.
     this.#coverage.state = state
     if (this.#clocked === undefined) return unseen
     const { actions, milestones } = this.#clocked.unseen
@@ -204,7 +204,7 @@ export class Oracle {
     this.#readings = readingsOf(this.#model)
   }
 
-  /** A log has other values than the few that the model tries. */
+  /** Registers logged arguments that are not among the model's samples. */
   #admit({ event, sampled }: Expected): void {
     if (typeof event.action === "string") this.#alike.admit(event.action, sampled)
   }

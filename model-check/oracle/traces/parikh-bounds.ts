@@ -20,43 +20,46 @@ import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
 import { StepKinds } from "./step-kinds.ts"
 
-/** A number of steps, by action. Actions that are called after a name have one number for all names. */
+/** A Parikh vector: step counts by action. Actions that differ only in a symmetric name share an entry. */
 type Counts = ReadonlyMap<number, number>
 
-/** What a name can do by itself. */
+/** The Parikh vectors of the runs that one participant can take alone. */
 interface Runs {
   readonly counts: ReadonlyArray<Counts>
-  /** The actions of which this is not known, since others may have to do with them, or since there is no end to them. */
+  /** The actions that cannot be bounded, because they may involve other participants or repeat indefinitely. */
   readonly open: ReadonlySet<number>
 }
 
-/** A step that can be taken now, or that may be taken once others have done something. */
+/** A step that is enabled now, or that other participants may enable. */
 interface Step {
   readonly action: number
   readonly isOpen: boolean
   readonly writes: Written
 }
 
-/** The steps by all actions are open. */
+/** In `open`: no action can be bounded. */
 const ALL = -1
 const UNKNOWN: Runs = { counts: [], open: new Set([ALL]) }
-/** More runs of a name than this, or more sums, are not told apart. */
+/** Pruning is abandoned beyond these numbers of runs per participant, and of sums. */
 const MOST_RUNS = 200
 const MOST_SUMS = 2 ** 18
 
-/** Numbers that stand for counts, one for each action, as digits do: sums of them never carry over. */
+/**
+ * Encodes Parikh vectors as mixed-radix numbers, one digit per action. The bases are large enough that sums never
+ * carry.
+ */
 class Digits {
   /** One more than the greatest number. */
   size = 1
   readonly #places = new Map<number, { readonly unit: number; readonly base: number }>()
 
-  /** Adds an action that is counted up to a number. */
+  /** Adds a digit for an action whose count is at most `max`. */
   add(action: number, most: number): void {
     this.#places.set(action, { unit: this.size, base: most + 1 })
     this.size *= most + 1
   }
 
-  /** The number of some counts; nothing if an action is taken more often than it can be. */
+  /** Encodes a vector; undefined if a count exceeds its maximum. */
   of(counts: Counts): number | undefined {
     let sum = 0
     for (const [action, count] of counts) {
@@ -75,7 +78,7 @@ export class ParikhBounds {
   readonly #kinds: StepKinds
   /** The actions that events have needed so far. */
   readonly #needed = new Set<number>()
-  /** Per name and what is said of it, and of nobody. */
+  /** Memoised runs, keyed by participant, its local state and the shared state. */
   readonly #runs = new Map<string, Runs>()
 
   constructor({ compiled, facts, names }: SymmetricModel) {
@@ -88,7 +91,7 @@ export class ParikhBounds {
   allow(state: CompiledState, needed: ReadonlyArray<Expected>): boolean {
     const common = new Map<number, number>()
     const own = new Map<number, Map<number, number>>()
-    // It may be what somebody can do, too.
+    // A new kind of step may extend the participants' runs, so it invalidates the cache.
     if (needed.filter((expected) => this.#kinds.add(expected)).length > 0) this.#forget()
     for (const expected of needed) {
       const { kind, owner } = this.#kinds.ofEvent(expected)
@@ -119,7 +122,7 @@ export class ParikhBounds {
     this.#runs.clear()
   }
 
-  /** Per name, 64 bits for what is said of it alone; and the same for what is said of nobody. */
+  /** A 64-bit hash per participant of the facts that mention only it, then one of the facts that mention none. */
   #keys(state: CompiledState): ReadonlyArray<string> {
     const { keyBase, keyHi, keyLo } = this.#compiled.layout
     const nobody = this.#facts.names.names.length
@@ -136,10 +139,10 @@ export class ParikhBounds {
   }
 
   /**
-   * The steps out of a state, and those that are open.
+   * The enabled steps of a state, and the steps that cannot be bounded (`isOpen`).
    *
-   * @param isWanted - which actions are looked at.
-   * @param of - only steps that have to do with this name.
+   * @param isWanted - selects the actions to examine.
+   * @param of - restricts the result to steps that involve this participant.
    */
   #steps(state: CompiledState, isWanted: (action: number) => boolean, of?: number): ReadonlyArray<Step> {
     const { layout, transitions } = this.#compiled
@@ -164,9 +167,9 @@ export class ParikhBounds {
         take(this.#facts.namesInFact(field, value))
         return value
       }
-      // Who searches a set may find there what nobody knows of yet.
+      // A scan of a set may depend on members that are not discovered yet.
       const mark = (): void => void (isOpen = true)
-      // Where answers are not kept, nobody knows what a function reads.
+      // The read set of an unmemoised call is unknown.
       if (transitions.questions.trees.retrace(instance.question.tree, { read, mark }) !== outcome) {
         return [{ action: ALL, isOpen: true, writes }]
       }
@@ -180,19 +183,19 @@ export class ParikhBounds {
         }
       }
       if (of !== undefined && !names.has(of)) continue
-      // What changes nothing can be done again and again.
+      // A stuttering step can repeat indefinitely.
       isOpen ||= names.size > 1 || (outcome !== DISABLED && !changes)
       if (isOpen || outcome !== DISABLED) steps.push({ action, isOpen, writes })
     }
     return steps
   }
 
-  /** What a name can do from a state on while the others do nothing. If nothing of it is open, they can do what they want. */
+  /** The runs of a participant while the others are idle. If no action is open, the others cannot affect them. */
   #runsOf(state: CompiledState, name: number, keys: ReadonlyArray<string>): Runs {
     const key = `${name}|${keys[name]}|${keys.at(-1)}`
     const known = this.#runs.get(key)
     if (known !== undefined) return known
-    // Of those who come back here on a longer way, it stays unknown.
+    // A placeholder, so that a cycle back to this state yields no bound.
     this.#runs.set(key, UNKNOWN)
     const open = new Set<number>()
     const counts = new Map<string, Counts>([["", new Map()]])
@@ -215,15 +218,15 @@ export class ParikhBounds {
   }
 }
 
-/** Names that are as good as one another: what each can do, and what they must do together by actions that are called after them. */
+/** Participants with the same requirements: the runs of each, and the required counts of the steps that name them. */
 interface Crowd {
   readonly counts: ReadonlyArray<ReadonlyArray<Counts>>
   readonly own: Counts
 }
 
-/** Whether there is one run for each name so that all together take each action as often as is needed. */
+/** Subset sum: whether one run per participant can be chosen so that the counts add up to the required ones. */
 const isSum = (crowds: ReadonlyArray<Crowd>, common: Counts): boolean => {
-  /** How often some names can take an action at most. */
+  /** The maximum total count of an action over some participants. */
   const most = (names: ReadonlyArray<ReadonlyArray<Counts>>, action: number): number =>
     names.reduce((sum, runs) => sum + maximum(runs.map((run) => run.get(action) ?? 0)), 0)
   const everybody = crowds.flatMap(({ counts }) => counts)

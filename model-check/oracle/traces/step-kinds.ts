@@ -24,7 +24,7 @@ export interface StepKind {
   readonly owner: number | undefined
 }
 
-/** What an event says of its step. */
+/** An event as a pattern for steps, and the kind of those steps. */
 interface Pattern {
   readonly expected: Expected
   readonly kind: StepKind
@@ -35,11 +35,11 @@ export class StepKinds {
   readonly #compiled: CompiledModel
   readonly #names: SymmetricNames
   readonly #numbers = new Map<string, number>()
-  /** Per action: what events say of its steps. */
+  /** The distinct event patterns of each action. */
   readonly #patterns = new Map<string, Map<string, Pattern>>()
-  /** The actions of which all steps are of one kind; called as they are of whomever. */
+  /** The actions whose steps all form one kind, identified up to symmetric names. */
   readonly #coarse = new Set<number>()
-  /** Per instance, its kind; -1 if no event has asked for it. */
+  /** The kind of each instance; -1 if no event matches it. */
   #known: Array<StepKind | -1 | undefined> = []
 
   constructor(compiled: CompiledModel, names: SymmetricNames) {
@@ -57,7 +57,7 @@ export class StepKinds {
     patterns.set(text, { expected, kind: this.#kindOf([action, parameters]) })
     const whole = this.#kindOf(action)
     const isNamedByAction = whole.owner !== undefined || Object.keys(parameters).length === 0
-    // Actions that are called after somebody are of one kind for all, and each counts for its owner.
+    // Actions named after a participant share one kind, and each counts towards its own participant.
     if (isNamedByAction || this.#names.occurringIn([action, parameters]).length > 1) {
       this.#coarse.add(whole.kind)
     }
@@ -99,7 +99,7 @@ export class StepKinds {
     const text = this.#names.signature(NOBODY, said, "")
     const kind = this.#numbers.get(text) ?? this.#numbers.size
     this.#numbers.set(text, kind)
-    // Whoever it cannot be is not meant.
+    // A pattern with a wildcard has no owner.
     const [owner] = leavesOpen(said) ? [] : this.#names.occurringIn(said)
     return { kind, owner }
   }

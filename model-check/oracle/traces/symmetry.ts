@@ -24,7 +24,7 @@ const logged: Instances = (instance) =>
     ? { of: "a variant", plain: { ...instance }, revive: () => instance }
     : knownInstances(instance)
 
-/** What an event says of a step, and of the state. */
+/** The parts of an event that constrain the step and the state. */
 const said = ({ event: { action, parameters, state }, leavesActionOpen }: Expected): unknown => [
   leavesActionOpen ? null : action,
   parameters,
@@ -38,20 +38,20 @@ export const toldIn = (names: SymmetricNames, expected: Expected): ReadonlyArray
 /** Tracks which names are interchangeable after each prefix of the events. */
 export class Symmetry {
   readonly #model: SymmetricModel
-  /** Per name, the first that it can be exchanged for where no event tells them apart. */
+  /** Per name, the first name that it is interchangeable with, unless an event distinguishes them. */
   readonly #first: ReadonlyArray<number>
   /** Per name: how many events of a log must be explained before none mentions it any more. */
   readonly #until: ReadonlyArray<ReadonlyArray<readonly [log: number, count: number]>>
-  /** Per name: the logs that are its own, since they mention no other, and say of it what others say of theirs. */
+  /** Per name, the logs that it owns: they mention no other name, and equal a symmetric name's logs up to renaming. */
   readonly #own: ReadonlyArray<ReadonlyArray<number>>
-  /** The other logs; those that are the same are together. */
+  /** The remaining logs, grouped by equal content. */
   readonly #others: ReadonlyArray<ReadonlyArray<number>>
 
   /** @param unlogged - the actions that may happen without an event. */
   constructor(model: SymmetricModel, logs: Logs, unlogged: ReadonlyArray<string>) {
     this.#model = model
     const { group, names } = model.names
-    // In which order several logs are depends on all that they say.
+    // With several logs, messages and clocks determine the order, so they must be compared too.
     const whole = logs.map((log) => log.map(logs.length === 1 ? said : ({ event }) => ({ ...event, time: undefined })))
     const mentions = whole.map((log) => log.map((event) => model.names.occurringIn(event, logged)))
     const owners = mentions.map((log) => {
@@ -63,7 +63,7 @@ export class Symmetry {
         owner === name ? [{ log, said: model.names.signature(name, whole[log], "", logged) }] : []
       ).toSorted((one, other) => one.said < other.said ? -1 : one.said > other.said ? 1 : 0)
     )
-    // A log like no other tells its name apart, as one does that is about several.
+    // A log without a symmetric counterpart distinguishes its name, as does a log that mentions several names.
     const texts = names.map((_, name) => encode(owned[name]?.map(({ said }) => said)))
     const isOwner = names.map((_, name) =>
       owned[name]?.length !== 0 && group[name]?.some((other) => other !== name && texts[other] === texts[name]) === true
@@ -100,7 +100,7 @@ export class Symmetry {
     )
     const others = this.#others.map((logs) => logs.map((log) => done[log] as number).toSorted((a, b) => a - b))
     if (this.#own.every(({ length }) => length === 0)) return `${this.#model.orbit(state, apart)}|${others.join(";")}`
-    // Who is exchanged takes his own logs along.
+    // Permuting names also permutes the logs that they own.
     const own = this.#own.map((logs, name) => `${apart[name]}:${logs.map((log) => done[log]).join()}`)
     const sorted = own.toSorted()
     return `${this.#model.orbit(state, Int32Array.from(own, (one) => sorted.indexOf(one)))}|${others.join(";")}|${

@@ -10,7 +10,7 @@ import { modelOf } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { type Instead, STEPS, type TraceVerdict } from "./trace-verdict.ts"
 
-/** More than this is not read. */
+/** The maximum number of alternative steps to list. */
 const MOST = 8
 
 /** Formats an event. */

@@ -76,14 +76,14 @@ export const traceLineJsonSchema = (): object => jsonSchemaOf(TraceLine)
 
 const line = validator(TraceLine, "ignore")
 const FIELDS = Object.keys(TraceLine.fields)
-/** What only a trace of processes with clocks has. In others, a logger may call something else so. */
+/** The fields that are reserved only if the model has clocks. Otherwise a logger may use these names freely. */
 const CLOCKED: ReadonlySet<string> = new Set(["ticks", "waited"])
 
 type Values = { readonly [name: string]: unknown }
 
 const isClockLong = (event: unknown): event is Values => typeof (event as Values | null)?.["clock"] === "bigint"
 
-/** A clock in nanoseconds is greater than what a number holds, whether it is written as a number or as a text. */
+/** Parses a clock given as digits. Nanosecond values exceed the safe integers, and become bigints. */
 const exactClock = (clock: unknown): unknown =>
   typeof clock === "string" && !Number.isSafeInteger(Number(clock))
     ? BigInt(clock)
@@ -91,7 +91,7 @@ const exactClock = (clock: unknown): unknown =>
     ? Number(clock)
     : clock
 
-/** A file of this format is one value. */
+/** The length limit for ITF, where the whole file is one value. */
 const LONGEST_ITF = 2 ** 28
 
 /**
@@ -188,14 +188,14 @@ export class TraceReader {
     return [this.#known(json, typeof ticks === "number" ? { ...event, ticks } : event, [])]
   }
 
-  /** What is compared with the schema of a line. */
+  /** Prepares a line for schema validation: drops unreserved clock fields, and masks a bigint clock. */
   #compared(value: unknown): unknown {
     if (!isPlain(value)) return value
     const known = Object.entries(value).filter(([name]) => this.#fields.includes(name) || !CLOCKED.has(name))
     return { ...Object.fromEntries(known), ...isClockLong(value) && { clock: 0 } }
   }
 
-  /** Loggers add fields of their own, which are passed over; but not what was meant for the judge. */
+  /** Rejects misplaced arguments and variables, and unknown objects. Other fields that loggers add are ignored. */
   #refuseMisplaced(json: JsonText, event: Values): void {
     const { parameters = {} } = this.#model.actions[String(event["action"])] ?? {}
     for (const [name, value] of Object.entries(event)) {
@@ -208,7 +208,7 @@ export class TraceReader {
     }
   }
 
-  /** An event for which the model has words. */
+  /** Validates an event against the model, and records its line. */
   #known(json: JsonText, event: TraceEvent, within: ReadonlyArray<string | number>): TraceEvent {
     try {
       this.#lines.push(json.lineOf(within))
@@ -216,7 +216,7 @@ export class TraceReader {
       return new Expected(model, model.clocks === undefined ? atAnyTime(model, event) : event).event
     } catch (error) {
       if (!(error instanceof InvalidEvent)) throw error
-      // In a state of its own, a variable has no other name before it.
+      // An ITF state holds its variables directly, without a `state` field.
       return json.refuse([...within, ...error.path.slice(within.length === 0 ? 0 : 1)], error.reason)
     }
   }

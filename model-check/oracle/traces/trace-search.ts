@@ -24,19 +24,19 @@ import { Symmetry, toldIn } from "./symmetry.ts"
 import type { TraceCoverage } from "./trace-coverage.ts"
 import { type OracleOptions, STEPS, type TraceVerdict } from "./trace-verdict.ts"
 
-/** So many of the nearest explanations are kept. */
+/** The maximum number of longest partial explanations to retain. */
 const NEAREST = 3
-/** What an explanation takes besides its state, with what is remembered of it, in bytes. */
+/** The estimated size of an explanation and its visited-set entry, excluding the state. */
 const EXPLANATION = 500
-/** While logs are merged, the clock is looked at whenever so many steps have been taken. */
+/** The number of steps between deadline checks while merging logs. */
 const LOOK_EVERY = 64
-/** So many states may lead to nothing while logs are merged, before names are looked for that may stand for one another. */
+/** The number of exhausted states after which merging falls back to the search with symmetry reduction. */
 const MERGED = 5_000
-/** What such a state takes, in bytes. */
+/** The estimated size of a node of the merge. */
 const NODE = 4_000
-/** Whom events may leave open, one after the other. */
+/** The sets of names to replace with wildcards, in the order in which they are tried. */
 const OPENINGS = ["everybody", "others"] as const
-/** Symmetric names are of no use where events tell them apart more often than this. */
+/** Symmetry reduction is abandoned once events have broken the symmetry more often than this. */
 const MOST_TOLD_APART = 16
 
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((sum, number) => sum + number, 0)
@@ -52,7 +52,7 @@ export interface Judging {
 
 /** Searches for an explanation of one trace. */
 export class TraceSearch {
-  /** The model, and as it is asked now: that may be the one in which names are alike. */
+  /** The original compilation, and the one in use, which may be compiled for symmetry. */
   readonly #model: CompiledModel
   #compiled: CompiledModel
   readonly #alike: AlikeNames
@@ -62,42 +62,42 @@ export class TraceSearch {
   readonly #milliseconds: number
   readonly #bytes: number
   #events: LoggedEvents
-  /** The only explanation of the events before. */
+  /** The unique explanation of the settled prefix of the trace. */
   #base: Explanation | undefined
-  /** The explanation that is being followed; nothing where none is left. */
+  /** The explanation being extended; undefined once the search is exhausted. */
   #current: Explanation | undefined
-  /** Those that have not been followed; the last is the next. */
+  /** The stack of unexplored alternatives. */
   #others: Array<Explanation> = []
-  /** Per state and number of explained events: how many unlogged steps could still be taken. */
+  /** The visited set: the largest remaining budget of unlogged steps, by state and log positions. */
   readonly #tried = new Map<string, number>()
-  /** Explanations of as many events as any. */
+  /** The longest partial explanations so far. */
   #nearest: Array<Explanation> = []
   #verdict: TraceVerdict | undefined
 
-  /** Which names can be exchanged, once that has been looked at. */
+  /** The symmetry reduction, if it is on. */
   #symmetry: Symmetry | undefined
-  /** What the names can still do; only known where every step was logged, and in one log. The more events others explain, the more states are given up. */
+  /** Pruning by counting, for a single log without unlogged steps. It tightens as the longest explanation grows. */
   #bounds: ParikhBounds | undefined
-  /** Whether an explanation was left out for another one that is as good. */
+  /** Whether an explanation was pruned under symmetry reduction. */
   #hasLeftOut = false
-  /** Whether it is proved that these names are alike. Else they only guide the search. */
+  /** Whether symmetry is verified exhaustively. Otherwise it is only a heuristic, and cannot justify a rejection. */
   #isProof = true
-  /** How often events have told apart what was interchangeable. */
+  /** The number of times that new events have broken the symmetry. */
   #toldApart = 0
-  /** So many states are tried before it is looked what would help. */
+  /** The number of visited states at which the search next tries to enable reductions. */
   #patience = STATES
-  /** Whether that has been done. */
+  /** Whether it has tried since the last settled event. */
   #hasLooked = false
-  /** Events of a single log that wait until those before them are explained. */
+  /** Events of a single log that are deferred until the earlier ones are explained. */
   #later: ReadonlyArray<Expected> = []
-  /** What was logged, while it is judged with less: with anybody in place of the names that are interchangeable. */
+  /** The original events, while the search runs on events weakened with wildcards. */
   #logged: LoggedEvents | undefined
-  /** How many events can be explained at most, since no more can with anybody in place of names. */
+  /** An upper bound on the number of explainable events, from refuting the weakened events. */
   #most = Infinity
-  /** Whom it is worth a try to leave open: everybody, or else all but those of the event that is hard to explain. */
+  /** The weakenings left to try: wildcards for all names, then for all but those of the hard event. */
   #worthOpening: ReadonlyArray<"everybody" | "others"> = OPENINGS
 
-  /** The time that the search took, and the memory that is entered for explanations. */
+  /** The elapsed search time, and the memory charged for explanations. */
   #spent = 0
   #held = 0
 
@@ -112,7 +112,7 @@ export class TraceSearch {
     this.#milliseconds = milliseconds
     this.#bytes = bytes
     this.#events = events
-    // Where a trace begins, there is room for.
+    // The initial states are exempt from the memory limit.
     const { memory } = compiled.layout
     memory.lift()
     this.#restart()
@@ -136,14 +136,14 @@ export class TraceSearch {
     return (!this.#events.isSingle && this.#unlogged === 0 ? this.#merge() : undefined) ?? this.#search()
   }
 
-  /** How many events can be explained, as far as is known. */
+  /** The number of events in the longest explanation so far. */
   get #explained(): number {
     return sum(this.#nearest[0]?.done ?? [])
   }
 
   readonly #mayBeUnlogged = (action: string): boolean => this.#unloggedActions?.includes(action) !== false
 
-  /** Takes further events of a single log. */
+  /** Appends events to a single log, and restarts if they break the symmetry. */
   #take(expected: ReadonlyArray<Expected>): void {
     if (expected.length > 0) {
       this.#worthOpening = OPENINGS
@@ -154,17 +154,17 @@ export class TraceSearch {
     const names = this.#names
     const isToldApart = expected.some((event) => names === undefined || toldIn(names.names, event).length > 0)
     if (!isToldApart && names?.compiled === this.#compiled) return
-    // To begin anew so often would take longer than to try what is as good.
+    // Count the restarts: too many cost more than symmetry reduction saves.
     this.#toldApart++
     const [explained, compiled] = [this.#current, this.#compiled]
     this.#tellApart()
     if (explained === undefined || explained === this.#current || compiled !== this.#compiled) return
-    // What explains the events before is still likely to go on.
+    // The previous explanation is still the most likely to extend, so try it first.
     if (this.#current !== undefined) this.#others.push(this.#current)
     this.#current = explained
   }
 
-  /** Begins anew after the events that have but one explanation. */
+  /** Restarts the search after the settled prefix. */
   #restart(): void {
     this.forget()
     this.#nearest = []
@@ -182,14 +182,16 @@ export class TraceSearch {
     }))
   }
 
-  /** Forgets which states were tried, and gives back their memory. */
+  /** Clears the visited set, and releases its memory. */
   forget(): void {
     this.#tried.clear()
     this.#compiled.layout.memory.give(this.#held)
     this.#held = 0
   }
 
-  /** Looks for an order of several logs. Where that takes long, it may help that names are interchangeable: then nothing is known yet. */
+  /**
+   * Merges several logs by partial-order reduction. Returns undefined if that is slow, so that symmetry can be tried.
+   */
   #merge(): TraceVerdict | undefined {
     const { memory } = this.#compiled.layout
     const began = performance.now()
@@ -217,7 +219,7 @@ export class TraceSearch {
     return undefined
   }
 
-  /** Searches, and begins anew where names turn out to differ. */
+  /** Searches, and restarts whenever names prove to be asymmetric. */
   #search(): TraceVerdict {
     const began = performance.now() - this.#spent
     try {
@@ -259,7 +261,7 @@ export class TraceSearch {
         this.#later = []
         if (later.length === 0) return { verdict: "consistent", unlogged: this.#unlogged }
         this.#take(later)
-        // Another event may be hard to explain now.
+        // A different event may be the hard one now.
         this.#patience = this.#tried.size + STATES
       } else if (performance.now() - began > this.#milliseconds) {
         return this.#unknown("time")
@@ -267,7 +269,7 @@ export class TraceSearch {
     }
   }
 
-  /** No explanation was found, but that rests on a guess: what it has left out is looked at, too. */
+  /** Repeats a failed search without symmetry reduction, because the symmetry was not verified. */
   #doWithoutNames(): void {
     this.#toldApart = Infinity
     this.#events = this.#logged ?? this.#events
@@ -276,7 +278,7 @@ export class TraceSearch {
   }
 
   #unknown(reached: "time" | "memory"): TraceVerdict {
-    // It explains some of the events only, and perhaps under other names.
+    // Keep it out of the coverage: it is partial, and its names may be permuted.
     this.#current = undefined
     const { refusal } = this.#alike
     return this.#verdict = {
@@ -289,12 +291,12 @@ export class TraceSearch {
 
   #follow(explanation: Explanation): void {
     this.#remember(explanation)
-    // The more events have been explained by others, the less can be expected of a state; so each is looked at when it is its turn.
+    // The Parikh bounds tighten over time, so test states when they are popped rather than pushed.
     const isLate = this.#bounds !== undefined
     for (const next of this.#next(explanation).toReversed()) if (isLate || this.#isNew(next)) this.#others.push(next)
     const next = isLate ? this.#nextNew() : this.#others.pop()
     this.#current = next
-    // Several logs are there as a whole, so nothing is gained by forgetting some of their events.
+    // Only a single log is streamed. Multiple logs are held in memory anyway, so settling them gains nothing.
     const isOnly = this.#others.length === 0 && !this.#hasLeftOut && this.#events.isSingle &&
       this.#logged === undefined
     if (isOnly && next !== undefined && sum(next.done) > this.#explained) this.#settle(next)
@@ -315,7 +317,7 @@ export class TraceSearch {
     if (more >= 0 && this.#nearest.length < NEAREST) this.#nearest.push(explanation)
   }
 
-  /** How an explanation may go on, the likeliest way first. */
+  /** The extensions of an explanation, most likely first. */
   #next(explanation: Explanation): ReadonlyArray<Explanation> {
     const { done, left, state } = explanation
     const explained = this.#events.next(done).flatMap(({ expected, log }): ReadonlyArray<Explanation> => {
@@ -331,16 +333,16 @@ export class TraceSearch {
     ]
   }
 
-  /** Whether some next event can explain what comes after a state, as far as the state tells: no more may happen before it. */
+  /** Whether some next event may match in a state, if no further unlogged step is allowed. */
   #mayGoOn(done: ReadonlyArray<number>, state: CompiledState): boolean {
     return this.#events.next(done).some(({ expected }) =>
       expected.isStep || isAsLogged(this.#compiled, expected, state)
     )
   }
 
-  /** Whether nothing as good has been tried. */
+  /** Marks an explanation as visited. Returns false if an equivalent one was visited, or the bounds prune it. */
   #isNew({ done, left, state }: Explanation): boolean {
-    // Events are dropped while this is remembered, so those that are explained are counted from the first that there ever was.
+    // The plain key uses absolute log positions, which stay valid when events are dropped.
     const key = this.#symmetry?.key(state, this.#events.since(done)) ??
       `${this.#compiled.fingerprint(state)}|${done.join()}`
     const isNew = (this.#tried.get(key) ?? -1) < left
@@ -359,11 +361,11 @@ export class TraceSearch {
     this.#tried.set(key, left)
   }
 
-  /** There is but one explanation: what was before it is needed no more. */
+  /** Commits to a unique explanation, and discards the search state before it. */
   #settle(explanation: Explanation): void {
     this.#coverage.go(wayOf(explanation, this.#base))
     this.#base = explanation
-    // To drop each event by itself would take, each time, as long as the log is.
+    // Drop events in batches, because each drop takes time linear in the length of the log.
     const { done } = explanation
     if (2 * sum(this.#events.since(done)) >= sum(this.#events.kept.map(({ length }) => length))) this.#events.drop(done)
     this.forget()
@@ -376,7 +378,7 @@ export class TraceSearch {
     if (last !== undefined) last.before = undefined
   }
 
-  /** Looks for interchangeable names in a few of the states that were met, and puts off what comes after the event that is hard to explain. */
+  /** Speeds up a slow search: infers symmetry from a few visited states, and defers the events after the hard one. */
   #look(): void {
     const isFirst = !this.#hasLooked
     this.#hasLooked = true
@@ -394,7 +396,9 @@ export class TraceSearch {
     if (this.#names !== undefined && !this.#leaveOpen() && (isFirst || isEarly)) this.#tellApart()
   }
 
-  /** Judges with anybody in place of names that are interchangeable, as long as that takes no longer than it has taken with them. */
+  /**
+   * Switches to events with wildcards for symmetric names, at most until the next escalation. Returns whether it did.
+   */
   #leaveOpen(): boolean {
     const [whom] = this.#worthOpening
     if (whom === undefined || !this.#events.isSingle || this.#most < Infinity) return false
@@ -412,9 +416,9 @@ export class TraceSearch {
   }
 
   /**
-   * Goes on with what was logged.
+   * Returns to the original events.
    *
-   * @param isExplained - whether that was too little to be wrong. Then somewhat less may be left open first.
+   * @param isExplained - whether the weakened events were consistent. If so, a milder weakening is tried first.
    */
   #nameAgain(logged: LoggedEvents, isExplained = false): void {
     this.#logged = undefined
@@ -422,17 +426,17 @@ export class TraceSearch {
     if (!isExplained || !this.#leaveOpen()) this.#tellApart(true)
   }
 
-  /** The model in which some names are alike; nothing if there are none, or events tell them apart again and again. */
+  /** The model compiled for symmetry; undefined if no names are symmetric, or events break the symmetry too often. */
   get #names(): SymmetricModel | undefined {
-    // Each event that tells what a clock showed says whose it was.
+    // Every clock reading names its process, so symmetry would not help.
     return this.#toldApart > MOST_TOLD_APART || this.#model.model.clocks !== undefined
       ? undefined
       : this.#alike.model(this.#isProof)
   }
 
-  /** Tells those names apart that an event does, or that have turned out to differ. All that was left out may matter then. */
+  /** Recomputes the symmetry and restarts, since pruned states may matter once names are distinguished. */
   #tellApart(isAnew = false): void {
-    // What was explained matters no more.
+    // Settled events no longer constrain the symmetry.
     this.#events.drop(this.#base?.done ?? this.#events.first)
     const names = this.#names
     if (names === undefined && this.#symmetry === undefined && !isAnew) return
@@ -440,7 +444,7 @@ export class TraceSearch {
     this.#restart()
   }
 
-  /** From now on these names are taken for one another; none unless given. */
+  /** Switches symmetry reduction on for this model, or off if none is given. */
   #assume(names?: SymmetricModel): void {
     const compiled = names?.compiled ?? this.#model
     if (compiled !== this.#compiled) this.#base &&= inModel(compiled, this.#compiled, this.#base)
@@ -453,7 +457,7 @@ export class TraceSearch {
 
   #inconsistent(): TraceVerdict {
     const { memory } = this.#compiled.layout
-    // Whatever was needed to find out, there is room to say it.
+    // The report is exempt from the memory limit.
     memory.lift()
     const nearest = this.#nearest.map((explanation) =>
       nearestExplanation(this.#model, this.#events, explanation, this.#compiled)

@@ -7,7 +7,7 @@ import type { Anomaly, AnomalyName, CyclePhenomenon } from "./anomaly.ts"
 import type { Dependency } from "./dependency-graph.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
-/** How Adya, and Kingsbury and Alvaro, call it. */
+/** Classifies a cycle in the terms of Adya, and of Kingsbury and Alvaro. */
 const phenomenonOf = (cycle: ReadonlyArray<Dependency>): CyclePhenomenon => {
   const overwritten = cycle.map(({ kind }) => kind === "read-write")
   const count = overwritten.filter(Boolean).length
@@ -35,7 +35,7 @@ const nameOf = (cycle: ReadonlyArray<Dependency>, phenomenon: CyclePhenomenon): 
   }
 }
 
-/** @param isReason - whether it is part of a reason; reasons for reasons would be longer than anybody reads. */
+/** @param isReason - whether the text is part of a justification. Nested justifications are omitted for brevity. */
 const inWords = ({ after, before, from, kind, succession, to }: Dependency, isReason: boolean): string => {
   const version = before ?? after
   const { isList = false, name } = version?.key ?? {}
@@ -63,7 +63,7 @@ const inWords = ({ after, before, from, kind, succession, to }: Dependency, isRe
   }
 }
 
-/** A cycle without its junctions: what came before one comes before what is behind it. */
+/** Contracts the junctions of a cycle into direct dependencies. */
 const direct = (cycle: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => {
   const merged: Array<Dependency> = []
   for (const dependency of cycle) {

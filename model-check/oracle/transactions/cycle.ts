@@ -8,9 +8,9 @@
 export interface Digraph {
   /** For each node its first arc, and at the end the number of arcs. */
   readonly first: Int32Array
-  /** Where each arc leads to. */
+  /** The target of each arc. */
   readonly head: Int32Array
-  /** What each arc stands for. */
+  /** The label of each arc. */
   readonly label: Int32Array
 }
 
@@ -92,7 +92,7 @@ export const components = (
   return { count, of }
 }
 
-/** After so many arcs the cycles that were found will do, if there is one in each component. */
+/** After scanning this many arcs, only one cycle is sought in each remaining component. */
 const PATIENCE = 20_000_000
 
 /**
@@ -113,14 +113,16 @@ export const shortCycles = (
     Array.from(of.keys()).filter((node) => (size[of[node] as number] as number) > 1 && !isJunction(node)),
     (node) => of[node] as number,
   )
-  /** From which start each node was reached last: how far it is, by which arc, and whose. */
+  /**
+   * Breadth-first search state per node: the last start that reached it, its distance, its parent arc and its parent.
+   */
   const reached = new Int32Array(nodes).fill(-1)
   const distance = new Int32Array(nodes)
   const arcTo = new Int32Array(nodes)
   const tailOf = new Int32Array(nodes)
   let left = PATIENCE
 
-  /** The arcs of a shortest cycle through a node of a component, and the nodes that they leave. */
+  /** The arcs of a shortest cycle through `start`, and their source nodes. */
   const through = (start: number) => {
     reached[start] = start
     distance[start] = 0

@@ -49,7 +49,7 @@ export interface DependencyGraph {
   readonly dependencies: ReadonlyArray<Dependency>
 }
 
-/** If one version comes after another one, its writer depends on who wrote that, and on those who have read it. */
+/** The writer of a later version depends on the writer and the readers of the earlier one. */
 function* overwriting(
   before: Version,
   to: number,

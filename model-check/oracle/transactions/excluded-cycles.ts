@@ -7,7 +7,7 @@ import { components, type Digraph, digraph, shortCycles } from "./cycle.ts"
 import type { Dependency, DependencyGraph, DependencyKind } from "./dependency-graph.ts"
 import type { IsolationLevel } from "./isolation-level.ts"
 
-/** What these cycles consist of. */
+/** The kinds of dependencies that each level considers. */
 const kinds: { readonly [level in IsolationLevel]: ReadonlySet<DependencyKind> } = {
   "read-uncommitted": new Set(["write-write", "junction"]),
   "read-committed": new Set(["write-write", "write-read", "junction"]),
@@ -26,8 +26,8 @@ export const isExcluded = (level: IsolationLevel, cycle: ReadonlyArray<Dependenc
   level !== "snapshot-isolation" || !hasAdjacentAntiDependencies(cycle)
 
 /**
- * How many nodes of the graph in which cycles are looked for stand for one of the dependency graph. For snapshot isolation there are two: one
- * for being reached by an anti-dependency, when no other one may follow, and one for being reached otherwise.
+ * The number of copies of each node in the graph that is searched for cycles. Snapshot isolation needs two: one that is
+ * entered by an anti-dependency and cannot be left by another, and one for all other edges.
  */
 const copies = (level: IsolationLevel): number => level === "snapshot-isolation" ? 2 : 1
 

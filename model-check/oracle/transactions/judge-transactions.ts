@@ -24,7 +24,7 @@ import { type RecordedTransaction, validateTransactions } from "./recorded-trans
 import { type VersionOrder, versionOrder } from "./version-order.ts"
 import { type Version, versionedKeys } from "./version.ts"
 
-/** The transactions by when they ended; of those of which it is not known, by when they began. */
+/** The transactions in reverse order of commit time, or of invocation time if no commit was acknowledged. */
 const latestFirst = (transactions: ReadonlyArray<RecordedTransaction>): ReadonlyArray<number> => {
   const ends = transactions.map(({ invoked, outcome }) => outcome._tag === "Ok" ? outcome.at : invoked)
   return Array.from(ends.keys()).toSorted((one, other) => (ends[other] as number) - (ends[one] as number))
@@ -53,10 +53,7 @@ export type IsolationVerdict =
   /** The time limit was reached. */
   | { readonly verdict: "unknown"; readonly reached: "time" }
 
-/**
- * Whether it must be known in which order versions of a key were written. In a serial order, transactions whose writes nobody has read may be
- * where they want.
- */
+/** Whether a key's version order must be searched for. For serializability, unread writes may be in any order. */
 const needsOrder = (level: IsolationLevel, { others }: VersionOrder): boolean => {
   const isRead = (first: Version): boolean => {
     for (let version: Version | undefined = first; version !== undefined; version = version.after) {
@@ -68,7 +65,7 @@ const needsOrder = (level: IsolationLevel, { others }: VersionOrder): boolean =>
     (level === "snapshot-isolation" || others.some(isRead))
 }
 
-/** One anomaly of each name, and none that only shows in another way what was told of the same transactions. */
+/** One anomaly of each name, skipping cycles that share a transaction with an earlier one. */
 const told = (
   transactions: ReadonlyArray<RecordedTransaction>,
   cycles: Iterable<ReadonlyArray<Dependency>>,
@@ -95,7 +92,7 @@ const verdictOn = (
   validateTransactions(transactions)
   const keys = versionedKeys(transactions)
   const { anomalies, committed } = observe(transactions, keys, level)
-  // What should not have been seen says nothing of the order in which the rest was written.
+  // The version order cannot be inferred from anomalous reads.
   if (anomalies.length > 0) return { verdict: "inconsistent", anomalies }
   const orders = keys.map((key) => versionOrder(key, committed, level))
   const data = dependencyGraph(transactions.length, orders)

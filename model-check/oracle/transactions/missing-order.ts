@@ -23,9 +23,7 @@ type Cycle = ReadonlyArray<Dependency>
 const isSupposed = ({ succession }: Dependency): boolean =>
   succession !== undefined && succession.otherwise === undefined
 
-/**
- * A cycle in other words: if it was supposed that A comes before B, and B before C, all that matters is that A comes before C.
- */
+/** Shortens a cycle by transitivity: the hypotheses A before B and B before C become A before C. */
 const summed = (cycle: Cycle): Cycle => {
   const start = cycle.findIndex(({ kind }) => kind !== "write-write")
   const left = start < 0 ? [...cycle] : [...cycle.slice(start), ...cycle.slice(0, start)]
@@ -44,14 +42,14 @@ const summed = (cycle: Cycle): Cycle => {
   return sums
 }
 
-/** The opposite of something that was supposed, since there would be a cycle otherwise. */
+/** The negation of a hypothesis that leads to the cycle `otherwise`. */
 const opposite = ({ first, last }: Succession, otherwise: Cycle): Succession => ({
   last: lastOf(first),
   first: firstOf(last),
   otherwise,
 })
 
-/** What must be so since there would be a cycle otherwise, if only one thing is supposed in it. */
+/** If a cycle rests on exactly one hypothesis, the negation of that hypothesis. */
 const refutation = (level: IsolationLevel, cycle: Cycle): ReadonlyArray<Succession> => {
   const sums = summed(cycle)
   const otherwise = isExcluded(level, sums) ? sums : cycle
@@ -64,7 +62,7 @@ const refutation = (level: IsolationLevel, cycle: Cycle): ReadonlyArray<Successi
  * assumption is retracted with its consequences, and nothing else.
  *
  * @param latestFirst - the transactions, in reverse order of completion.
- * @param isOver - whether time has run out.
+ * @param isTimedOut - whether time has run out.
  * @returns an unavoidable cycle; an empty one if an acyclic order exists; undefined if time ran out.
  */
 export const cycleInAnyOrder = (
@@ -74,7 +72,7 @@ export const cycleInAnyOrder = (
   latestFirst: ReadonlyArray<number>,
   isOver: () => boolean,
 ): Cycle | undefined => {
-  /** What was concluded or taken for true, in this order, with that of what was taken for true on which it rests. */
+  /** The derived and assumed orderings, oldest first, each with the assumptions that it rests on. */
   const known = new Map<Succession, ReadonlySet<Succession>>()
   const restingOn = (cycle: Cycle): ReadonlySet<Succession> =>
     new Set(cycle.flatMap(({ succession }) => succession === undefined ? [] : [...known.get(succession) ?? []]))
@@ -82,7 +80,9 @@ export const cycleInAnyOrder = (
     ...graph,
     dependencies: [...graph.dependencies, ...Array.from(successions, succeeding).flat()],
   })
-  /** Gives up what has led to a cycle, and says whether there was anything. */
+  /**
+   * Replaces the latest assumption behind a cycle with its negation. Returns false if the cycle rests on no assumption.
+   */
   const giveUp = (cycle: Cycle): boolean => {
     const reasons = restingOn(cycle)
     const wrong = [...known.keys()].findLast((succession) => reasons.has(succession))
@@ -95,7 +95,7 @@ export const cycleInAnyOrder = (
     const places = placesOf(level, withAll(known.keys()), latestFirst)
     if (places === undefined) {
       for (const cycle of excludedCycles(level, withAll(known.keys()))) {
-        // What was given up because of another one may have been a part of this one.
+        // An earlier retraction may already have broken this cycle.
         const isKnown = cycle.every(({ succession }) => succession === undefined || known.has(succession))
         if (isKnown && !giveUp(cycle)) return cycle
       }

@@ -30,13 +30,13 @@ const phenomena: { readonly [name in AnomalyName]?: Phenomenon } = {
 
 const show = (value: unknown): string => JSON.stringify(value)
 
-/** A list around one of its places: it may be long. */
+/** Formats the few values of a list that end at an index, since the list may be long. */
 const excerpt = (values: ReadonlyArray<TransactionValue>, place: number): string => {
   const around = values.slice(Math.max(0, place - 2), place + 1).map(show)
   return `[${[...place > 2 ? ["…"] : [], ...around, ...place + 1 < values.length ? ["…"] : []].join(", ")}]`
 }
 
-/** What a read returned, as its client has seen it. */
+/** Formats the result of a read. */
 const seen = ({ values, version: { key } }: VersionRead): string =>
   key.isList ? excerpt(values, values.length - 1) : show(values[0] ?? null)
 
@@ -63,7 +63,7 @@ export const observe = (
     })
   }
 
-  /** Whether somebody has written the value, and may have been seen to. */
+  /** Resolves a value to its version, and reports garbage reads and aborted reads. */
   const look = (key: VersionedKey, read: VersionRead, value: TransactionValue): Version | undefined => {
     const version = key.versions.get(value)
     const { reader } = read
@@ -86,10 +86,10 @@ export const observe = (
     return version
   }
 
-  /** Finds the order in which values were appended: that of the longest read, of which all others must be the beginning. */
+  /** Infers the order of appends from the longest read, of which all other reads must be prefixes. */
   const observeList = (key: VersionedKey): void => {
     if (!isClean) {
-      // What was read of others may have been rolled back. It says nothing of the order of those that were committed.
+      // Dirty reads may include values that were rolled back, which reveal nothing about the committed order.
       for (const read of key.reads) {
         read.values = read.values.filter((value) => committed[key.versions.get(value)?.writer ?? NOBODY] !== 0)
       }
@@ -162,7 +162,7 @@ export const observe = (
     }
   }
 
-  /** What a transaction has read after its own writes, and before them. */
+  /** Checks a read for internal inconsistency, and for intermediate and non-repeatable reads. */
   const observeReader = (read: VersionRead, previous: VersionRead | undefined): void => {
     const { own, reader, version } = read
     const { key, ownAfter, writer } = version
@@ -191,7 +191,9 @@ export const observe = (
     }
   }
 
-  /** What the writer of a version had read before. */
+  /**
+   * Checks a write against its transaction's earlier reads, for reads of its own future writes and for lost updates.
+   */
   const observeWriter = (version: Version, updates: Map<Version, Version>): void => {
     const { key, ownBefore, reads, value, writer } = version
     for (let at = reads - 1; key.reads[at]?.reader === writer; at--) {

@@ -9,14 +9,14 @@
 import type { Dependency, DependencyGraph } from "./dependency-graph.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
-/** Some transactions, by their numbers, and which of them were committed. */
+/** A subset of the transactions by index, and the commit flags of all. */
 interface Among {
   readonly transactions: ReadonlyArray<RecordedTransaction>
   readonly committed: Uint8Array
   readonly numbers: ReadonlyArray<number>
 }
 
-/** Adds the order of real time to what depends on whom, among some transactions that were committed. */
+/** Adds the real-time dependencies among the committed transactions of a subset. Returns the new number of nodes. */
 const addRealTime = (
   dependencies: Array<Dependency>,
   first: number,

@@ -82,7 +82,7 @@ export const transactionLine = (written: WrittenValue): TimedOperation => {
   json.must(shape)
   const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
   steps.forEach((_, index) => json.must(step, ["steps", index]))
-  // In Go, an empty list is written so.
+  // Go serialises a nil slice as null.
   const operation = steps.map((step) => step._tag === "ReadList" ? { ...step, values: step.values ?? [] } : step)
   return { process: String(process), operation, ...outcomeIn(json) }
 }

@@ -13,7 +13,7 @@ import type { HistoryEvent, RecordedOperation } from "../histories/recorded-oper
 import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 import { transactionLine } from "./transaction-lines.ts"
 
-/** What Elle calls what a transaction does: `[:append x 1]`, `[:r x [1]]`, `[:w x 1]`. */
+/** The names of Elle's micro-operations: `[:append x 1]`, `[:r x [1]]`, `[:w x 1]`. */
 const does: { readonly [name: string]: "Append" | "Write" | "Read" } = {
   append: "Append",
   w: "Write",
@@ -22,14 +22,14 @@ const does: { readonly [name: string]: "Append" | "Write" | "Read" } = {
   read: "Read",
 }
 
-/** A step of Elle's. Whether its key is a list is known only when all have been read: `[:r x nil]` may be of either. */
+/** An Elle micro-operation. `[:r x nil]` may read a list or a register, so a key's type is known only after parsing. */
 interface ElleStep {
   readonly does: "Append" | "Write" | "Read"
   readonly key: string
   readonly value: unknown
 }
 
-/** What an invocation and its completion must agree on: everything but the values that are read. */
+/** Formats the part of a step that its invocation and completion must share: everything but the values read. */
 const requestOf = ({ does, key, value }: ElleStep): string =>
   does === "Read" ? `read ${key}` : `${does.toLowerCase()} ${show(value)} to ${key}`
 
@@ -37,7 +37,7 @@ const isSameRequest = (one: ElleStep, other: ElleStep | undefined): boolean =>
   one.does === other?.does && one.key === other.key &&
   (one.does === "Read" || encode(one.value) === encode(other.value))
 
-/** Reads the steps of Elle's transactions, and finds out which keys are lists. */
+/** Parses the steps of Elle's transactions, and infers which keys are lists. */
 class ElleSteps {
   readonly #lists = new Set<string>()
   readonly #nameOf = naming()
@@ -122,7 +122,7 @@ class ElleSteps {
     })
   }
 
-  /** In our words. */
+  /** Converts a micro-operation to a {@link TransactionStep}. */
   step({ does, key, value }: ElleStep): TransactionStep {
     if (does !== "Read") return { _tag: does, key, value: this.#valueOf(value) }
     // A single value that is read from a list stays a read of a register, which the judge rejects by its key.

@@ -33,7 +33,7 @@ export const firstOf = (version: Version): Version => {
   return first
 }
 
-/** One version directly follows another one, unless something else is known of one of them. */
+/** Links two versions, unless `before` already has a successor or `after` a predecessor. */
 const follow = (before: Version, after: Version): void => {
   if (before.after !== undefined || after.before !== undefined) return
   before.after = after
@@ -43,23 +43,23 @@ const follow = (before: Version, after: Version): void => {
 /** Links the versions of a key into chains. */
 export const versionOrder = (key: VersionedKey, committed: Uint8Array, level: IsolationLevel): VersionOrder => {
   const versions = [...key.versions.values()].filter(({ writer }) => committed[writer] === 1)
-  // As they were seen in the list.
+  // The order observed in list reads.
   let before = key.initial
   for (const version of versions.filter(({ place }) => place >= 0).toSorted((one, other) => one.place - other.place)) {
     follow(before, version)
     before = version
   }
-  // As the database has numbered them, if all numbers are known.
+  // The order of the database's revisions, if all are known.
   if (versions.every(({ revision }) => revision !== undefined)) {
     for (const version of versions.toSorted((one, other) => (one.revision as number) - (other.revision as number))) {
       follow(before, version)
       before = version
     }
   }
-  // What a transaction writes to a key, it writes at once.
+  // A transaction's writes to a key are installed atomically, so they are adjacent.
   for (const version of versions) if (version.ownAfter !== undefined) follow(version, version.ownAfter)
   if (promises(level, "snapshot-isolation")) {
-    // Between the snapshot of a transaction and its commit nobody else has written to what it writes.
+    // First committer wins: no other write to the key lies between a transaction's snapshot and its commit.
     for (const version of versions) {
       const read = key.reads[version.reads - 1]
       if (version.ownBefore === undefined && read?.reader === version.writer) follow(read.version, version)

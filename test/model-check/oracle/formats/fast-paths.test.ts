@@ -21,7 +21,7 @@ const split = (notation: "json" | "edn", pieces: ReadonlyArray<string>): Readonl
   return found
 }
 
-it("splits a whole text like single characters, in which no value ends on the line", () => {
+it("splits a text the same way whole (fast path) and character by character", () => {
   const noise = fc.string({ unit: fc.constantFrom(..."{}[]()\"\"\\/;# ,\n\ra1é"), maxLength: 5 })
   const text = fc.array(fc.oneof(noise, noise.map((some) => `{${some}}`), noise.map((some) => `{"${some}"}`)))
   fc.assert(

@@ -26,7 +26,7 @@ const refusal = (...given: Parameters<typeof read>): string => refusalOf(() => r
 const asked = `{"process":"a","_tag":"Invoked","operation":{"_tag":"Read"}}`
 const told = `{"process":"a","_tag":"Ok","result":{"_tag":"ReadOk","value":1}}`
 
-describe("lines of JSON", () => {
+describe("JSON Lines histories", () => {
   const names: { readonly [subject: string]: RecordableName } = {
     register: "register",
     compareAndSetRegister: "compare-and-set-register",
@@ -43,7 +43,7 @@ describe("lines of JSON", () => {
     fencedLock: "fenced-lock",
   }
 
-  it.each(subjects.filter(({ name }) => Object.hasOwn(names, name)))("are what was recorded, of $name", (subject) => {
+  it.each(subjects.filter(({ name }) => Object.hasOwn(names, name)))("round-trip for $name", (subject) => {
     const accepts = Schema.is(SchemaRepresentation.fromJsonSchemaDocument({
       dialect: "draft-2020-12",
       schema: historyLineJsonSchema() as { readonly [keyword: string]: unknown },
@@ -65,11 +65,11 @@ describe("lines of JSON", () => {
     expect(readFileSync(published, "utf8")).toContain("Invoked")
   })
 
-  it("may be empty, begin with a byte order mark, and end as on Windows", () => {
+  it("may have blank lines, a byte order mark and CRLF line endings", () => {
     expect(read([`\uFEFF${asked}\r`, "", `${told}\r`])).toHaveLength(1)
   })
 
-  it("know on which line an operation was invoked", () => {
+  it("report the line of each invocation", () => {
     const reader = new HistoryReader("register")
     for (const line of ["", asked, told, "", asked]) reader.read(line)
     expect(reader.end()).toHaveLength(2)
@@ -108,11 +108,11 @@ describe("lines of JSON", () => {
       "line 2, column 1: a invokes an operation while another is pending; use a separate process for each",
     ],
     [[], "line 1, column 1: no operations found; is the file in another format?"],
-  ])("are refused where they are wrong: %#", (lines, message) => {
+  ])("are rejected with the position of the error: %#", (lines, message) => {
     expect(refusal(lines)).toBe(message)
   })
 
-  it("with times are refused where these go backwards, and beside lines without", () => {
+  it("are rejected if times go backwards, or timed operations are mixed with events", () => {
     const whole = (invoked: number, at: number) =>
       `{"process":"a","operation":{"_tag":"Read"},"invoked":${invoked},"outcome":{"_tag":"Failed","at":${at}}}`
     expect(refusal([whole(0, 1), whole(3, 2)])).toBe(
@@ -153,13 +153,13 @@ describe("Jepsen's histories", () => {
     expect(read(log, "register", { format: "jepsen-log" })).toEqual(operations)
   })
 
-  it("may say by nil that nothing was there, or that nobody knows", () => {
+  it("treat a nil read as absent or unknown, according to readNil", () => {
     const lines = [ednOf("invoke", "read", "nil"), ednOf("ok", "read", "nil")]
     expect(jepsen(lines)[0]?.outcome).toEqual({ _tag: "Ok", result: { _tag: "ReadOk", value: null }, at: 1 })
     expect(jepsen(lines, "register", { readNil: "unknown" })[0]?.outcome).toEqual({ _tag: "Unknown" })
   })
 
-  it("may say by a compare-and-set that failed that there was another value, or nothing", () => {
+  it("treat a failed compare-and-set as a no-op or a mismatch, according to failedCas", () => {
     const lines = [ednOf("invoke", "cas", "[1 2]"), ednOf("fail", "cas", "[1 2]")]
     const object = "compare-and-set-register"
     expect(jepsen(lines, object)[0]).toMatchObject({
@@ -171,14 +171,14 @@ describe("Jepsen's histories", () => {
     })
   })
 
-  it("of a store have a key of their own, or a value of a key and a value", () => {
+  it("take a store's key from :key or from a [key value] pair", () => {
     const get = { _tag: "Get", key: "x" }
     expect(jepsen([`{:process 0, :type :invoke, :f :get, :key "x", :value nil}`], "key-value-store")[0]?.operation)
       .toEqual(get)
     expect(jepsen([ednOf("invoke", "read", `["x" nil]`)], "key-value-store")[0]?.operation).toEqual(get)
   })
 
-  it("may be of several objects that have nothing to do with each other", () => {
+  it("may cover several independent objects", () => {
     const lines = [
       ednOf("invoke", "write", "[3 1]"),
       ednOf("ok", "write", "[3 1]"),
@@ -198,7 +198,7 @@ describe("Jepsen's histories", () => {
     expect(judge(one, operations).verdict).toBe("inconsistent")
   })
 
-  /** The words of Jepsen that have a meaning are those of the object: what comes out can be given to it. */
+  /** Every supported Jepsen function must translate to an operation that the object accepts. */
   it.each(
     [
       ["register", [["read", "nil", "1"], ["write", "1", "1"]]],
@@ -218,7 +218,7 @@ describe("Jepsen's histories", () => {
       ]]],
       ["mutex", [["acquire", "nil", "nil"], ["release", "nil", "nil"]]],
     ] as const,
-  )("of a %s are in its words", (object, functions) => {
+  )("translate to valid operations of a %s", (object, functions) => {
     const lines = functions.flatMap(([f, asked, told]) => [ednOf("invoke", f, asked), ednOf("ok", f, told)])
     const operations = jepsen(lines, object)
     expect(operations).toHaveLength(functions.length)
@@ -240,11 +240,11 @@ describe("Jepsen's histories", () => {
     [["{:process 0, :type}"], "line 1, column 1: this map has a key without a value"],
     [["{:process 0]}"], "line 1, column 12: unmatched ]"],
     [[ednOf("ok", "read", "nil")], "line 1, column 1: 0 gets the outcome Ok, but has no pending operation"],
-  ])("are refused where they are wrong: %#", (lines, message) => {
+  ])("are rejected with the position of the error: %#", (lines, message) => {
     expect(refusal(lines, "register", { format: "jepsen" })).toContain(message)
   })
 
-  it("are refused where a value is none that the object could have", () => {
+  it("are rejected if a value is invalid for the object", () => {
     const cas = ednOf("invoke", "cas", "3")
     expect(refusal([cas], "compare-and-set-register", { format: "jepsen" })).toContain("invalid value for :cas")
     expect(refusal([ednOf("invoke", "read", "nil")], "key-value-store", { format: "jepsen" })).toContain(
@@ -265,12 +265,12 @@ describe("Jepsen's histories", () => {
   })
 })
 
-describe("every object that can be named", () => {
-  it.each(Object.entries(recordableObjects))("%s refuses a setting that it has not", (_, object) => {
+describe("every built-in specification", () => {
+  it.each(Object.entries(recordableObjects))("%s rejects an unknown setting", (_, object) => {
     expect(() => object.make({ nonsense: 1 })).toThrow("unknown setting nonsense; expected one of: ")
   })
 
-  it("refuses a wrong value", () => {
+  it("rejects an invalid setting", () => {
     expect(() => recordableObjects.semaphore.make({})).toThrow(`Missing key at ["permits"]`)
     expect(() => recordableObjects.counter.make({ initial: "none" })).toThrow(`Expected number at ["initial"]`)
   })

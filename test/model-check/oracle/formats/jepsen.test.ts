@@ -27,7 +27,7 @@ const verdict = (text: string, as: RecordableName = "register", options: Reading
 
 const refusal = (...given: Parameters<typeof read>): string => refusalOf(() => read(...given))
 
-/** What is written, and then read by somebody. */
+/** A history of one write, followed by a read from another process. */
 const seen = (written: string, found: string) =>
   [
     `{:process 0, :type :invoke, :f :write, :value ${written}}`,
@@ -78,7 +78,7 @@ describe("Jepsen's operations", () => {
     expect(read(text)).toEqual([operation])
   })
 
-  it("are read wherever the text is cut", () => {
+  it("are parsed wherever the chunks are split", () => {
     const text = `#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value "a \\"b\\" {"} #inst "2024-01-01"`
       .slice(0, -19)
     const told = "\n{:process 0, :type :ok, :f :write, :value \\{}"
@@ -90,7 +90,7 @@ describe("Jepsen's operations", () => {
     }
   })
 
-  it("say on which line they are", () => {
+  it("report their line numbers", () => {
     const reader = readerOf(
       "[{:process 0, :type :invoke, :f :read}\n\n\n {:process 1,\n :type :invoke, :f :read}]",
       "register",
@@ -102,7 +102,7 @@ describe("Jepsen's operations", () => {
     expect(reader.lines).toEqual([1, 4])
   })
 
-  it("may have errors with anything that Clojure writes", () => {
+  it("may have arbitrary Clojure output in :error", () => {
     const error =
       `{:via [{:type java.net.SocketTimeoutException, :at [java.net.SocketInputStream <init> "S.java" -2]}], :cause #object[x.Y 0x1f "x"] :old #<Exception {(>}`
     expect(
@@ -112,7 +112,7 @@ describe("Jepsen's operations", () => {
   })
 })
 
-describe("values of EDN", () => {
+describe("EDN values", () => {
   it.each([
     ["#{1 2}", "#{2 1}"],
     ["{:a 1, [2] nil}", "{[2] nil :a 1}"],
@@ -144,7 +144,7 @@ describe("values of EDN", () => {
     ["{:a}", "this map has a key without a value"],
     ["[1 2", "unmatched }"],
     ["\"\\q\"", "unknown escape sequence \\q in an EDN string"],
-  ])("%s is refused", (value, reason) => {
+  ])("%s is rejected", (value, reason) => {
     expect(refusal(seen(value, "nil"))).toContain(reason)
   })
 })
@@ -153,7 +153,7 @@ describe("Jepsen's objects", () => {
   const event = (process: number, type: string, f: string, value = "nil") =>
     `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}`
 
-  it("have a mutex that anybody releases", () => {
+  it("let any process release a mutex", () => {
     const taken = [event(0, "invoke", "acquire"), event(0, "ok", "acquire")]
     const released = [event(1, "invoke", "release"), event(1, "ok", "release")]
     const again = [event(1, "invoke", "acquire"), event(1, "ok", "acquire")]
@@ -182,11 +182,11 @@ describe("Jepsen's objects", () => {
       ["counter", "add", "\"1\"", "nil", "line 1, column 38: invalid value for :add. Expected number"],
       ["bank", "transfer", "{:from 1, :to 2}", "nil", "invalid value for :transfer. "],
     ] as const,
-  )("give only answers that are some: %s, %s", (as, f, asked, told, reason) => {
+  )("reject ill-typed values: %s, %s", (as, f, asked, told, reason) => {
     expect(refusal(`${event(0, "invoke", f, asked)}\n${event(0, "ok", f, told)}`, as)).toContain(reason)
   })
 
-  it("have names for what is no text", () => {
+  it("map distinct EDN keys to distinct names", () => {
     const get = (key: string) =>
       `{:process 0, :type :invoke, :f :get, :key ${key}}\n{:process 0, :type :fail, :f :get, :key ${key}}\n`
     const keys = [":x", "\"x\"", "1", ":x", "{:a 1, :b 2}", "{:b 2, :a 1}"]
@@ -197,12 +197,12 @@ describe("Jepsen's objects", () => {
   })
 })
 
-describe("a queue that is drained", () => {
+describe("a drained queue", () => {
   const event = (process: number, type: string, f: string, value: unknown = null) =>
     JSON.stringify({ process, type, f, value })
   const put = (...values: ReadonlyArray<number>) =>
     values.flatMap((value) => [event(0, "invoke", "enqueue", value), event(0, "ok", "enqueue", value)])
-  /** Two empty it at once. */
+  /** Two concurrent drains. */
   const drained = (one: unknown, other: unknown) => [
     event(1, "invoke", "drain"),
     event(2, "invoke", "drain"),
@@ -224,23 +224,23 @@ describe("a queue that is drained", () => {
     expect(judged(...put(1, 2, 3, 4), ...drained(one, other))).toBe(expected)
   })
 
-  it("is judged by the order in which each has taken values out, whatever is in them", () => {
+  it("is checked against the order of values within each drain", () => {
     const both = (first: number, second: number) => [
       event(0, "invoke", "enqueue", first),
       event(3, "invoke", "enqueue", second),
       event(0, "ok", "enqueue", first),
       event(3, "ok", "enqueue", second),
     ]
-    // Of each two that were put in at once, either may be the first one; but all who take them out see the same.
+    // Concurrent enqueues may take effect in either order, but all drains must agree on it.
     expect(judged(...both(1, 2), ...both(3, 4), ...drained([2, 1, 4], [3]))).toBe("consistent")
     expect(judged(...both(1, 2), ...both(3, 4), ...drained([2, 3], [1, 4]))).toBe("consistent")
     expect(judged(...both(1, 2), ...both(3, 4), ...drained([3, 2], [1, 4]))).toBe("inconsistent")
-    // A value that is there twice needs a search.
+    // Duplicate values need the general search.
     expect(judged(...put(1, 2, 1), ...drained([1, 1], [2]))).toBe("consistent")
     expect(judged(...put(1, 2, 1, 3), ...drained([1, 3, 1], [2]))).toBe("inconsistent")
   })
 
-  it("is judged as by a search through all orders", () => {
+  it("gets the same verdict from the fast path and the general search", () => {
     const { queued: _, ...searched } = queue()
     let [yes, no] = [0, 0]
     const values = [1, 2, 3, 4, 5]
@@ -286,7 +286,7 @@ describe("a queue that is drained", () => {
     expect(Math.min(yes, no)).toBeGreaterThan(50)
   })
 
-  it("is refused if nobody knows what was taken out", () => {
+  it("is rejected if a drain's result is unknown or malformed", () => {
     const lines = [...put(1), event(1, "invoke", "drain"), event(1, "info", "drain")]
     expect(refusal(lines.join("\n"), "queue")).toContain(
       "line 3, column 1: the outcome of this :drain is unknown",
@@ -304,7 +304,7 @@ describe("Jepsen's log", () => {
     ["2024-05-02 10:00:00,000{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ", ""],
     ["", "\t[:key-does-not-exist \"it isn't"],
     ["INFO  jepsen.util - ", "\t:timed-out"],
-  ])("is read with %j before, and %j behind", (before, behind) => {
+  ])("is parsed with the prefix %j and the suffix %j", (before, behind) => {
     const lines = [
       "0\t:invoke\t:write\t3",
       `0\t:ok\t:write\t3${behind}`,

@@ -1,6 +1,6 @@
 /**
- * Histories as people, editors, spreadsheets and broken disks leave them: each is read as it was meant, or refused with the line, the column and the
- * cause.
+ * Histories mangled by hand-editing, spreadsheets or disk corruption. Each is either parsed as intended, or rejected
+ * with the line, the column and the cause.
  *
  * @module
  */
@@ -36,7 +36,7 @@ const read = (text: string, as: RecordableName = "register", format: HistoryForm
   return reader.end()
 }
 
-describe("lines of JSON", () => {
+describe("JSON Lines histories", () => {
   const meant = read(lines.join("\n"))
 
   it.each<[string, string]>([
@@ -59,7 +59,7 @@ describe("lines of JSON", () => {
     expect(read(text)).toEqual(meant)
   })
 
-  it("may have times in nanoseconds, as numbers and as texts", () => {
+  it("may have times in nanoseconds, as numbers or strings", () => {
     expect(read(timed.join("\n"))).toMatchObject([
       { invoked: 0, outcome: { at: 1 } },
       { invoked: 2, outcome: { at: 10 } },
@@ -68,7 +68,7 @@ describe("lines of JSON", () => {
     expect(() => read(near)).not.toThrow()
   })
 
-  it("may have numbers that are larger than those that are exact", () => {
+  it("may have values beyond the safe integers", () => {
     const value = (number: string) =>
       lines.join("\n").replace(`"x {[, // y"`, number).replace(`[1,{"a":null}]`, "12345678901234567890")
     const verdict = (text: string) => judge(recordableObjects.register.make({}), read(text)).verdict
@@ -110,12 +110,12 @@ describe("lines of JSON", () => {
       `{"a":${"1".repeat(2 ** 24)}`,
       "line 1, column 1: the value that starts here has more than 16,777,216 characters",
     ],
-  ])("are refused with %s", (_, text, message) => {
+  ])("are rejected given %s", (_, text, message) => {
     expect(() => read(text)).toThrow(message)
   })
 })
 
-/** A text of each format that is read, and what reads it. */
+/** A valid sample of each format, with a function that parses and checks it. */
 const samples: ReadonlyArray<readonly [text: string, judged: (text: string) => unknown]> = [
   ...[lines, timed].map((lines) =>
     [lines.join("\n"), (text: string) => judged(text, "register", "json-lines")] as const
@@ -153,13 +153,13 @@ const transactions = (text: string, format: HistoryFormat): string => {
   try {
     return judgeTransactions("serializable", reader.end(), { milliseconds: 100 }).verdict
   } catch (error) {
-    // A value that is written twice, say: it is said of a line, too.
+    // Semantic errors, such as a value written twice, must map to a line too.
     if (error instanceof InvalidHistory) return String(reader.lines[error.index]?.toFixed())
     throw error
   }
 }
 
-/** What may happen to a text: a part of it is lost, is there twice or elsewhere, or becomes something else. */
+/** A random corruption: part of the text is deleted, duplicated or replaced. */
 const accident = fc.record({
   at: fc.double({ min: 0, max: 1, noNaN: true }),
   length: fc.constantFrom(0, 1, 1, 2, 5, 30),
@@ -199,7 +199,7 @@ const accident = fc.record({
   ),
 })
 
-/** What comes of a text: a verdict, or that it is refused with its place and a cause. Anything else is thrown. */
+/** The verdict on a text, or `refused` for a parse error with a valid position and a reason. Other errors propagate. */
 const outcome = (text: string, judged: (text: string) => unknown): unknown => {
   try {
     return judged(text)
@@ -211,8 +211,8 @@ const outcome = (text: string, judged: (text: string) => unknown): unknown => {
   }
 }
 
-describe("a text that is nearly a history", () => {
-  it.each(samples)("is judged, or refused at its place: %#", (sample, judged) => {
+describe("a corrupted history", () => {
+  it.each(samples)("gets a verdict or a parse error with a position: %#", (sample, judged) => {
     expect(judged(sample)).toMatch(/^(in)?consistent$/)
     fc.assert(
       fc.property(fc.array(accident, { minLength: 1, maxLength: 4 }), (accidents) => {

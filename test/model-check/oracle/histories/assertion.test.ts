@@ -18,7 +18,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { register } from "../../../../src/index.ts"
 
-/** A store that reads from a copy which learns of writes when it is told to. */
+/** A store that reads from a replica, which catches up only when `copy` is called. */
 const replicated = () => {
   let [written, copied]: [unknown, unknown] = [0, 0]
   const store = recorded(register(0), {
@@ -48,7 +48,7 @@ The longest valid order found:
 None of these can come next:
   b  Read → 0, but expected 1`
 
-it("what a system did is recorded, and judged by the object that it is", async () => {
+it("records the calls to a system and checks them against its specification", async () => {
   const { copy, store } = replicated()
   expect(await store.call("a", { _tag: "Write", value: 1 })).toEqual({ _tag: "WriteOk" })
   copy()
@@ -60,7 +60,7 @@ it("what a system did is recorded, and judged by the object that it is", async (
   expect(store.operations).toBeConsistent(register(0), { consistency: "causal" })
 })
 
-it("what is wrong is explained, unless less is promised", async () => {
+it("explains a stale read, and accepts it under weaker consistency models", async () => {
   const { store } = replicated()
   await store.call("a", { _tag: "Write", value: 1 })
   await store.call("b", { _tag: "Read" })
@@ -81,14 +81,14 @@ it("what is wrong is explained, unless less is promised", async () => {
     .toThrow("Some order of the operations explains all results.")
 })
 
-it("of an operation that throws nobody knows whether it took effect", async () => {
+it("records an operation that throws as indeterminate", async () => {
   const { copy, store } = replicated()
   copy("lost")
   await expect(store.call("a", { _tag: "Read" })).rejects.toThrow("the connection is lost")
   expect(store.operations).toMatchObject([{ outcome: { _tag: "Unknown" } }])
 })
 
-it("where nobody knows, the test fails, whatever it expects", () => {
+it("fails on an unknown verdict, even if the matcher is negated", () => {
   const at = (invoked: number, operation: object, result: object) => ({
     process: `p${invoked}`,
     operation,
@@ -120,7 +120,7 @@ it("where nobody knows, the test fails, whatever it expects", () => {
   expect(() => expect(3).toBeLinearizable(register(0))).toThrow("expect(…) was not given a history")
 })
 
-describe("a history that shows nothing fails, whatever is expected of it", () => {
+describe("an inconclusive history fails, even if the matcher is negated", () => {
   const down = recorded(keyValueStore(), {
     Get: async () => {
       throw new Error("connect ECONNREFUSED")
@@ -200,7 +200,7 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
     ],
   ])("%s", (_, object, operation, result, said) => {
     const history = [{ process: "a", operation, invoked: 0, outcome: { _tag: "Ok", result, at: 1 } as const }]
-    // Who judges it is told the same, and may think that the system is wrong.
+    // `judge` gives the same hint, since its caller might otherwise blame the system.
     expect(explain(judge(object, history))).toContain(`The recording may be at fault, rather than the system:\n  a  `)
     expect(judge(object, history).verdict).toBe("inconsistent")
     expect(() => expect(history).toBeLinearizable(object)).toThrow(said)
@@ -222,7 +222,7 @@ describe("a history that shows nothing fails, whatever is expected of it", () =>
     expect(() => online.record({ process: "a", _tag: "Invoked", operation: { _tag: "read" } })).toThrow(
       "event 0: unknown tag read; did you mean Read?",
     )
-    // An object of one's own knows what it knows.
+    // A custom object has no schemas, so the error comes from the result of its `apply`.
     const own = {
       initial: 0,
       apply: (state: number, { _tag }: { readonly _tag: string }) =>

@@ -19,12 +19,12 @@ import {
 } from "../../../../src/balance/index.ts"
 import { models, replay } from "../../../replay.ts"
 
-/** What happens next: a client asks, is answered, a backend fails or is back, or the balancer hears of that. */
+/** Random events: a request, a response, a backend failing or recovering, or the balancer noticing that. */
 const steps = fc.array(fc.record({ what: fc.nat(9), who: fc.nat(2), dice: fc.nat(99) }), { maxLength: 40, size: "max" })
 
 /**
- * What clients see of a balancer. It chooses in the middle of each request, in an order that nobody records, and hears late of what has happened to the
- * backends; a request that finds its backend dead goes to another one.
+ * Simulates the history that a balancer's clients record. The balancer chooses at an unrecorded point during each
+ * request, learns of health changes late, and retries on another backend if it picked a dead one.
  */
 const logOf = (
   chosenBy: any,
@@ -72,7 +72,7 @@ const logOf = (
   return history.operations
 }
 
-/** A log of requests that came one after the other. */
+/** A history of sequential requests. */
 const inTurn = (chosen: string) => {
   const history = new HistoryRecorder<BalancedOperation, BalancedResult>()
   for (const backend of chosen) {
@@ -85,7 +85,7 @@ const inTurn = (chosen: string) => {
 describe("balanced", () => {
   const weights = { a: 3, b: 2, c: 1 }
   it.each([roundRobin, smoothWeightedRoundRobin, haproxyRoundRobin, weightedRandom])(
-    "accepts what a balancer does whose backends fail: $name",
+    "accepts the histories of a balancer with failing backends: $name",
     (balancer) => {
       fc.assert(
         fc.property(steps, (happenings) => {
@@ -97,7 +97,7 @@ describe("balanced", () => {
     },
   )
 
-  it("tells one order from another", () => {
+  it("distinguishes nginx's order from HAProxy's", () => {
     const verdict = (balancer: any, chosen: string) =>
       judge(balanced<any, any>(balancer, { a: 5, b: 1, c: 1 }), inTurn(chosen)).verdict
     const [nginx, haproxy] = ["aabacaaaabacaa", "aaabaacaaabaac"]
@@ -108,12 +108,12 @@ describe("balanced", () => {
     expect([nginx, haproxy].map((log) => verdict(haproxyRoundRobin, log))).toEqual(["inconsistent", "consistent"])
   })
 
-  it("says which backend it would have been", () => {
+  it("names the expected backend", () => {
     const found = judge(balanced(roundRobin, { a: 1, b: 1, c: 1 }), inTurn("abcac"))
     expect(explain(found)).toContain(`Choose → "c", but expected "b"`)
   })
 
-  it("blames a balancer that refuses requests, or is said to have chosen the dead", () => {
+  it("rejects choosing a dead backend, or none while all are healthy", () => {
     const object = balanced(roundRobin, { a: 1, b: 1 })
     const { initial, step } = object
     const chose = (backend: string | null) => ({ result: { _tag: "ChooseOk" as const, backend } })
@@ -121,16 +121,16 @@ describe("balanced", () => {
     const [down = initial] = step(initial, { _tag: "SetHealth", backend: "a", healthy: false }, undefined)
     expect(step(down, { _tag: "Choose" }, chose("a"))).toEqual([])
     expect(step(down, { _tag: "Choose" }, chose("b")).length).toBeGreaterThan(0)
-    // It has tried a, and given up.
+    // The balancer may have tried backend a and given up.
     expect(step(down, { _tag: "Choose" }, chose(null)).length).toBeGreaterThan(0)
     const [back = initial] = step(down, { _tag: "SetHealth", backend: "a", healthy: true }, undefined)
-    // It does not know yet that a is back; once it has chosen it, it does.
+    // The balancer may not know that backend a has recovered, until it chooses it.
     expect(step(back, { _tag: "Choose" }, chose("b")).length).toBeGreaterThan(0)
     const again = step(back, { _tag: "Choose" }, chose("a"))
     expect(again.flatMap((state) => step(state, { _tag: "Choose" }, chose("a")))).toEqual([])
   })
 
-  it("counts the requests that are not over, where the balancer does", () => {
+  it("tracks outstanding requests for least-connections balancing", () => {
     const { initial, step } = balanced<any, any>(leastConnections, { a: 1, b: 1 })
     const chose = (state: any, backend: string) =>
       step(state, { _tag: "Choose" }, { result: { _tag: "ChooseOk", backend } })

@@ -16,7 +16,7 @@ import type { SequentialObject } from "../../../../src/index.ts"
 import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 
-/** An object that is copied to each process, and what is drawn for it. */
+/** The replicated objects, and the operations to sample for each. */
 const subjects: ReadonlyArray<{
   readonly object: SequentialObject<any, any, any>
   readonly operations: ReadonlyArray<unknown>
@@ -41,7 +41,7 @@ const subjects: ReadonlyArray<{
 
 const step = fc.record({ process: fc.nat(3), what: fc.nat(), reaches: fc.array(fc.nat(3), { maxLength: 3 }) })
 
-it("what replicas answer that exchange their changes in causal order is causally consistent", () => {
+it("accepts histories of replicas that apply updates in causal order", () => {
   fc.assert(
     fc.property(fc.constantFrom(...subjects), fc.array(step, { maxLength: 14 }), ({ object, operations }, steps) => {
       const changes = [0, 1, 2, 3].map((): Array<
@@ -75,7 +75,7 @@ it("what replicas answer that exchange their changes in causal order is causally
   )
 }, 600_000)
 
-it("finds out how a queue was copied, though most of the orders lead nowhere", () => {
+it("finds an execution of a replicated queue although most orders are dead ends", () => {
   const put = (value: number) => [{ _tag: "Enqueue", value }, { _tag: "EnqueueOk" }] as const
   const took = (value: number) => [{ _tag: "Dequeue" }, { _tag: "DequeueOk", value }] as const
   const history = new HistoryRecorder<any, any>()
@@ -90,7 +90,7 @@ it("finds out how a queue was copied, though most of the orders lead nowhere", (
   expect(judged.verdict).toBe("consistent")
 })
 
-slow("takes up again what it would have taken long to know", () => {
+slow("retries nodes that were deferred for exceeding the pruning budget", () => {
   const entry = (operation: object, result: object): Entry => ({
     operation,
     answer: { result },

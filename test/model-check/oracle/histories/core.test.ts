@@ -15,7 +15,7 @@ import type { SequentialObject } from "../../../../src/index.ts"
 
 type Call = readonly [process: string, operation: object, result: object]
 
-/** Calls, one after the other. */
+/** A history of sequential calls. */
 const inTurn = (...calls: ReadonlyArray<Call>) =>
   operationsOf<any, any>(calls.flatMap(([process, operation, result]) => [
     { process, _tag: "Invoked", operation },
@@ -28,8 +28,8 @@ const isWrong = (object: JudgedObject, history: ReturnType<typeof inTurn>, optio
   return verdict
 }
 
-describe("the answers that cannot all be right", () => {
-  it("are so by themselves: whoever was not answered may have got the lock", () => {
+describe("the core of conflicting results", () => {
+  it("conflicts whatever the other operations returned", () => {
     const history = inTurn(
       ["b", { _tag: "Lock", owner: "b" }, { _tag: "LockOk" }],
       ["a", { _tag: "TryLock", owner: "a" }, { _tag: "TryLockOk", locked: false }],
@@ -38,7 +38,7 @@ describe("the answers that cannot all be right", () => {
     expect(isWrong(mutex(), history).core).toEqual(history.slice(1))
   })
 
-  it("are one if nothing can have brought it about, however many came at once", () => {
+  it("is a single impossible result, even under high concurrency", () => {
     const revisions: SequentialObject<number, unknown, number> = {
       initial: 0,
       apply: (revision) => [revision + 1, revision + 1],
@@ -53,7 +53,7 @@ describe("the answers that cannot all be right", () => {
     expect(isWrong(revisions, history)).toMatchObject({ core: history.slice(-1), isCoreMinimal: true })
   })
 
-  it("are said to be among others where it takes long to say which", () => {
+  it("is reported as non-minimal if shrinking hits its limit", () => {
     const members: SequentialObject<ReadonlyArray<number>, number, number> = {
       initial: [],
       apply: (members, member) => [[...members, member].toSorted(), members.length + 1],
@@ -70,7 +70,7 @@ describe("the answers that cannot all be right", () => {
     expect(explain(verdict)).toContain("The conflicting results are among these (shrinking hit its limit)")
   })
 
-  it("are told with the operation for which it is too late", () => {
+  it("is reported with the operation whose result became unreachable", () => {
     const append = (value: number) => ({ _tag: "Append", value })
     const history = operationsOf<any, any>([
       { process: "c", _tag: "Invoked", operation: append(1) },
@@ -86,7 +86,7 @@ describe("the answers that cannot all be right", () => {
   })
 })
 
-describe("of a queue", () => {
+describe("a queue history", () => {
   const put = (process: string, value: unknown, key: object = {}): Call => [
     process,
     { _tag: "Enqueue", value, ...key },
@@ -98,8 +98,8 @@ describe("of a queue", () => {
     { _tag: "DequeueOk", value },
   ]
 
-  it("a value that was never put in is found in one pass, and no order is told", () => {
-    // All at once, and each value twice: nobody has the time for all orders.
+  it("is refuted in one pass, without a longest order, if a value was never enqueued", () => {
+    // Fully concurrent and with duplicate values, so trying all orders is infeasible.
     const busy = Array.from({ length: 60 }, (_, index) => {
       const [process, operation, result] = index < 40 ? put(`p${index}`, index % 20) : take(`p${index}`, index % 20)
       return { process, operation, invoked: 0, outcome: { _tag: "Ok", result, at: 1 } as const }
@@ -113,13 +113,13 @@ describe("of a queue", () => {
     }
   })
 
-  it("replicas may each take out the same, and others not", () => {
+  it("may dequeue a value twice under causal but not sequential consistency", () => {
     const history = inTurn(put("a", 1), take("a", 1), take("b", 1))
     expect(judge(queue(), history, { consistency: "causal" }).verdict).toBe("consistent")
     expect(isWrong(queue(), history, { consistency: "sequential" }).core).toEqual(history.slice(1))
   })
 
-  it("what is in another one does not count", () => {
+  it("may not dequeue a value that was enqueued to another queue", () => {
     const history = inTurn(put("a", 1, { object: "x" }), take("a", 1, { object: "y" }))
     for (const consistency of ["linearizable", "sequential", "causal"]) {
       expect(isWrong(independentObjects(queue()), history, { consistency }).core).toEqual(history.slice(1))

@@ -47,13 +47,13 @@ const asked: ReadonlyArray<Asked> = [
 
 const historyOf = (subject: Subject) => fc.oneof(randomHistory(subject), staleHistory(subject), wildHistory(subject))
 
-describe.each(subjects)("of $name", (subject) => {
-  // Where nobody can ask without changing something, there is nothing to agree on.
+describe.each(subjects)("$name", (subject) => {
+  // Convergence is vacuous for an object without queries.
   const decidable = asked.filter(({ consistency }) =>
     consistency !== "convergent" || subject.object.isQuery !== undefined
   )
 
-  it("random histories are right as far as they are said to be explained, where memory ends", () => {
+  it("the prefix reported as explained at the memory limit is linearizable", () => {
     fc.assert(
       fc.property(historyOf(subject), fc.integer({ min: 1, max: 2_000 }), (history, bytes) => {
         const verdict = judge(subject.object, history, { bytes })
@@ -73,7 +73,7 @@ describe.each(subjects)("of $name", (subject) => {
     )
   })
 
-  it.each(slowRows(decidable))("random histories are judged as by trying all orders: %o", (asked) => {
+  it.each(slowRows(decidable))("agrees with brute force on random histories: %o", (asked) => {
     const { consistency, ...staleness } = asked
     let [yes, no] = [0, 0]
     fc.assert(
@@ -90,13 +90,13 @@ describe.each(subjects)("of $name", (subject) => {
   })
 
   it.each(consistencies.filter((one) => one !== "convergent"))(
-    "what is told of random histories is so: %s",
+    "reports valid witnesses and minimal cores for random histories: %s",
     (consistency) => {
       fc.assert(
         fc.property(historyOf(subject), (history) => {
           const verdict = judge(subject.object, history, { consistency })
           if (verdict.verdict === "unknown") throw new Error("there was no limit")
-          // In the order of the witness each operation takes no time at all.
+          // Replay the witness as a sequence of instantaneous operations.
           const isWhole = consistency === "linearizable" || consistency === "sequential"
           const inOrder = verdict.verdict === "inconsistent" || !isWhole ?
             [] :
@@ -112,7 +112,7 @@ describe.each(subjects)("of $name", (subject) => {
           for (const { expected, recorded: { outcome } } of stuck) {
             expect(outcome._tag === "Ok" && encode(outcome.result)).not.toBe(encode(expected))
           }
-          /** Nothing is known of the others. */
+          /** The history with all other results made unknown. */
           const reduced = (known: ReadonlyArray<unknown>) =>
             history.map((recorded) =>
               known.includes(recorded) || recorded.outcome._tag === "Failed"
@@ -140,12 +140,12 @@ const ok = (process: string, invoked: number, at: number, operation: RegisterOpe
 })
 
 describe("a history", () => {
-  it("in which nothing happens is explained by any object", () => {
+  it("is consistent if it is empty", () => {
     expect(judge(register(0), [])).toEqual({ verdict: "consistent", answered: 0, witnesses: [[]] })
     expect(judge(keyValueStore(), [])).toEqual({ verdict: "consistent", answered: 0, witnesses: [] })
   })
 
-  it("is told with what cannot come next, what was expected, and with the operations that cannot all be right", () => {
+  it("is rejected with the stuck operations, their expected results and the core", () => {
     const written = ok("a", 0, 1, write, { _tag: "WriteOk" })
     const seen = ok("b", 2, 3, read, { _tag: "ReadOk", value: 1 })
     const stale = ok("c", 4, 5, read, { _tag: "ReadOk", value: 0 })
@@ -162,7 +162,7 @@ describe("a history", () => {
     })
   })
 
-  it("is blamed on the answer that nothing could have brought about, however much there is besides", () => {
+  it("is shrunk to its one impossible result", () => {
     const writes = Array.from(
       { length: 40 },
       (_, n) => ok(`p${n}`, n, n + 20, { _tag: "Write", value: n }, { _tag: "WriteOk" }),
@@ -171,7 +171,7 @@ describe("a history", () => {
     expect(judge(register(0), [...writes, wrong])).toMatchObject({ verdict: "inconsistent", core: [wrong] })
   })
 
-  slow("may be wrong after thousands of answers that were right", () => {
+  slow("is rejected for a violation after thousands of correct results", () => {
     const reads = Array.from({ length: 6_000 }, () => [{ _tag: "Read" }, { _tag: "ReadOk", value: 0 }] as const)
     const inTurn = [...reads, [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const, ...reads.slice(0, 1)]
     const history = operationsOf<CounterOperation, CounterResult>([
@@ -185,7 +185,7 @@ describe("a history", () => {
     expect(judge(sharedCounter(), history)).toMatchObject({ verdict: "inconsistent", core: history.slice(-2) })
   })
 
-  it("converges if all who ask after the last change can agree, and nobody knows if nobody does", () => {
+  it("converges if the reads after the last update agree, and is undecided without such reads", () => {
     const changes = [
       ok("a", 0, 3, write, { _tag: "WriteOk" }),
       ok("b", 0, 3, { _tag: "Write", value: 2 }, { _tag: "WriteOk" }),
@@ -206,7 +206,7 @@ describe("a history", () => {
       .toBe("inconsistent")
   })
 
-  it("names the process that was answered wrongly, where each is judged by itself", () => {
+  it("is rejected with the process whose session guarantee is violated", () => {
     const history = [ok("a", 0, 1, write, { _tag: "WriteOk" }), ok("a", 2, 3, read, { _tag: "ReadOk", value: 0 })]
     const verdict = judge(register(0), history, { consistency: "read-your-writes" })
     expect(verdict).toMatchObject({ verdict: "inconsistent", process: "a", core: history })
@@ -214,7 +214,7 @@ describe("a history", () => {
     expect(judge(register(0), history, { consistency: "monotonic-reads" }).verdict).toBe("consistent")
   })
 
-  it("may have a change without an answer, which does not tell in which order its process asked", () => {
+  it("is not ordered by an indeterminate update under read-your-writes", () => {
     const history = [
       ok("b", 0, 1, write, { _tag: "WriteOk" }),
       ok("a", 0, 1, read, { _tag: "ReadOk", value: 1 }),
@@ -227,7 +227,7 @@ describe("a history", () => {
     expect(judged()).toBe("inconsistent")
   })
 
-  it("names the part of the object that is wrong", () => {
+  it("is rejected with the offending partition", () => {
     const events = ["x", "y"].flatMap((key): ReadonlyArray<HistoryEvent<KeyValueOperation, KeyValueResult>> => [
       { process: key, _tag: "Invoked", operation: { _tag: "Get", key } },
       { process: key, _tag: "Ok", result: { _tag: "GetOk", value: key === "x" ? null : "nobody put it" } },
@@ -235,25 +235,25 @@ describe("a history", () => {
     expect(judge(keyValueStore(), operationsOf(events))).toMatchObject({ verdict: "inconsistent", part: "y" })
   })
 
-  it("may have an operation at the time at which another one returned, and that may come after it", () => {
+  it("treats operations as concurrent if one is invoked exactly when the other returns", () => {
     const stale = ok("b", 1, 2, read, { _tag: "ReadOk", value: 0 })
     expect(judge(register(0), [ok("a", 0, 1, write, { _tag: "WriteOk" }), stale]).verdict).toBe("consistent")
   })
 
-  it("may have an answer that is as old as is allowed, and no older", () => {
+  it("may have reads that are stale up to the bound, but not beyond", () => {
     const history = [ok("a", 0, 1, write, { _tag: "WriteOk" }), ok("b", 4, 5, read, { _tag: "ReadOk", value: 0 })]
     const allowed = (time: number) => judge(register(0), history, { staleness: { time } }).verdict
     expect([2, 2.9, 3].map(allowed)).toEqual(["inconsistent", "inconsistent", "consistent"])
   })
 
-  it("knows that what failed never took effect, and that what is unknown may at any time", () => {
+  it("treats failed operations as no-ops, and lets indeterminate ones take effect at any later time", () => {
     const seen = ok("b", 9, 10, read, { _tag: "ReadOk", value: 1 })
     const asked = { process: "a", operation: write, invoked: 0 } as const
     expect(judge(register(0), [{ ...asked, outcome: { _tag: "Failed", at: 1 } }, seen]).verdict).toBe("inconsistent")
     expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, seen]).verdict).toBe("consistent")
     const before = ok("b", 4, 5, read, { _tag: "ReadOk", value: 0 })
     expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, before, seen]).verdict).toBe("consistent")
-    // Also after what the same process has done since.
+    // Even after later operations of the same process.
     const own = [before, seen].map((one) => ({ ...one, process: "a" }))
     expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, ...own]).verdict).toBe("consistent")
     const add = {
@@ -265,14 +265,14 @@ describe("a history", () => {
     expect(judge<any, any>(sharedCounter(), [add, ...own]).verdict).toBe("consistent")
   })
 
-  it("is judged unknown where a limit is reached, and never guessed", () => {
-    // All at once: so many orders that nobody has the time to try them.
+  it("gets the verdict unknown if a limit is reached", () => {
+    // Fully concurrent, so trying all orders is infeasible.
     const many = Array.from(
       { length: 40 },
       (_, n) => ok(`p${n}`, 0, 1, { _tag: "Write", value: n }, { _tag: "WriteOk" }),
     )
     const seen = [1, 2].map((value) => ok(`r${value}`, 2, 3, read, { _tag: "ReadOk", value }))
-    // Where nothing but reads and writes is asked it is known at once.
+    // With only reads and writes, a fast path decides it immediately.
     expect(judge(register(0), [...many, ...seen]).verdict).toBe("inconsistent")
     const compare = { _tag: "CompareAndSet", expected: "nobody wrote it", value: 0 } as const
     const different = { process: "c", operation: compare, invoked: 0 } as const
@@ -291,7 +291,7 @@ describe("a history", () => {
     })
   })
 
-  it("gives the memory to the parts that need it", () => {
+  it("gives the memory to the partitions that need it", () => {
     const done = (process: string, operation: unknown, result: unknown) => ({
       process,
       operation,
@@ -300,7 +300,7 @@ describe("a history", () => {
     })
     const add = (object: string, amount: number) =>
       done(`${object} ${amount}`, { _tag: "Add", amount, object }, { _tag: "AddOk" })
-    // Of eight that add at once, somebody has seen two.
+    // A read observes two of eight concurrent additions.
     const hard = [
       ...Array.from({ length: 8 }, (_, n) => add("hard", 2 ** n)),
       done("reader", { _tag: "Read", object: "hard" }, { _tag: "ReadOk", value: 128 + 64 }),
@@ -316,7 +316,7 @@ describe("a history", () => {
     })
   })
 
-  it("does not try all orders of what was appended at once, if somebody has read it later", () => {
+  it("uses a later read to avoid trying all orders of concurrent appends", () => {
     const append = (_: unknown, n: number): RecordedOperation<KeyValueOperation, KeyValueResult> => ({
       process: `p${n}`,
       operation: { _tag: "Append", key: "x", value: `${n};` },
@@ -337,7 +337,7 @@ describe("a history", () => {
   })
 })
 
-describe("is refused", () => {
+describe("judge rejects", () => {
   const refusal = (judged: () => unknown): string => {
     try {
       judged()
@@ -349,7 +349,7 @@ describe("is refused", () => {
   }
   const a = { process: "a" } as const
 
-  it("an answer that nobody waits for, and a second operation of one process", () => {
+  it("a response without an invocation, and overlapping operations of one process", () => {
     expect(refusal(() => operationsOf([{ ...a, _tag: "Ok", result: 1 }]))).toBe(
       "event 0: a gets the outcome Ok, but has no pending operation",
     )
@@ -367,7 +367,7 @@ describe("is refused", () => {
     )
   })
 
-  it("a time that is none, or goes backwards", () => {
+  it("a time that is NaN or goes backwards", () => {
     expect(refusal(() => judge(register(0), [ok("a", 3, 2, write, { _tag: "WriteOk" })])))
       .toBe("operation 0: a invoked it at 3, but it completed earlier, at 2")
     expect(refusal(() => judge(register(0), [ok("a", Number.NaN, 2, write, { _tag: "WriteOk" })])))
@@ -380,7 +380,7 @@ describe("is refused", () => {
     )
   })
 
-  it("a consistency, or an option, that does not exist: by whatever else was meant, nothing would be wrong", () => {
+  it("an unknown consistency model or option", () => {
     const history = [ok("a", 0, 1, read, { _tag: "ReadOk", value: 9 })]
     const told = (options: object) => () => judge(register(0), history, options)
     expect(told({ consistency: "linearisable" })).toThrow(
@@ -394,7 +394,7 @@ describe("is refused", () => {
     )
   })
 
-  it("an operation that should overwrite all, and does not", () => {
+  it("an operation that is declared to overwrite the state, but depends on it", () => {
     const wrong = { ...sharedCounter(), overwrites: () => true }
     const add = { process: "a", operation: { _tag: "Add", amount: 1 }, invoked: 0 } as const
     const history = [0, 2].map((invoked) => ({ ...add, invoked, outcome: { _tag: "Unknown" } as const }))

@@ -24,7 +24,7 @@ type History = ReadonlyArray<RecordedOperation<any, any>>
 const LEASE = 3
 const byTime = leased(mutex(), { milliseconds: LEASE, unit: "milliseconds" })
 
-/** An operation that was invoked and answered at these times, or ended answered. */
+/** An operation with these invocation and response times. Without `at`, it is indeterminate. */
 const asked = (owner: string, _tag: string, invoked: number, at = Infinity, said: object = {}, process = owner) => ({
   process,
   operation: { _tag, owner },
@@ -37,9 +37,10 @@ const asked = (owner: string, _tag: string, invoked: number, at = Infinity, said
 const verdict = (history: History, object: any = byTime) => judge(object, history).verdict
 
 /**
- * Tries all: at each tick of the clock something takes effect, or the lock ends, or time goes on.
+ * A brute-force checker: at each tick, an operation takes effect, the lease expires, or time advances.
  *
- * @param known - the operations that must take effect as they were answered; the others may, whatever they were answered.
+ * @param known - the operations that must take effect with their recorded results. The others are optional, with any
+ * result.
  */
 const isExplained = (history: History, known: ReadonlySet<unknown> = new Set(history)): boolean => {
   const overAt = ({ outcome }: RecordedOperation) => outcome._tag === "Ok" ? outcome.at : Infinity
@@ -91,7 +92,7 @@ const histories = fc.array(
   })
 )
 
-/** The same, recorded by events whose order says what came first, and that have been noted by a clock. */
+/** The same history with logical event times, and the clock readings in `milliseconds`. */
 const inOrder = (history: History): History => {
   const events = history.flatMap(({ invoked, outcome }, index) => [
     { index, time: invoked, isAnswer: false },
@@ -108,14 +109,14 @@ const inOrder = (history: History): History => {
   }))
 }
 
-/** Whether two owners are found that had the lock at once. */
+/** Whether `twoHolders` finds overlapping holders. */
 const hasTwoHolders = (history: History, object: any, times?: ReturnType<typeof timesOf>): boolean => {
   const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
   return twoHolders(criterionOf(object, inOrder, "linearizable", 0, times), inOrder) !== undefined
 }
 
 describe("leased", () => {
-  it("two owners at once are found only where there were two", () => {
+  it("reports overlapping holders only in inconsistent histories", () => {
     let [two, wrong] = [0, 0]
     fc.assert(
       fc.property(histories, (history) => {
@@ -134,7 +135,7 @@ describe("leased", () => {
     expect(two).toBeGreaterThan(wrong / 4)
   })
 
-  it("finds no two owners where one unlocked before it locked again", () => {
+  it("reports no overlap if an owner unlocked before locking again", () => {
     const history = [
       asked("a", "Lock", 2, 4),
       asked("b", "Lock", 2, 2),
@@ -145,7 +146,7 @@ describe("leased", () => {
     expect(hasTwoHolders(history, byTime, timesOf(history, "milliseconds"))).toBe(false)
   })
 
-  it("agrees with a judge that tries all moments", () => {
+  it("agrees with brute force over all points in time", () => {
     let [yes, no, ended] = [0, 0, 0]
     fc.assert(
       fc.property(histories, (history) => {
@@ -155,7 +156,7 @@ describe("leased", () => {
         else no++
         const others = history.filter(({ operation }) => operation._tag !== "Extend")
         if (expected && verdict(others, mutex()) === "inconsistent") ended++
-        // Whatever else was answered: these cannot be right.
+        // The core must conflict whatever the other results were.
         const core = new Set(found.verdict === "inconsistent" ? found.core : history)
         expect(isExplained(history, core)).toBe(expected)
         expect(found.verdict).toBe(expected ? "consistent" : "inconsistent")
@@ -174,7 +175,7 @@ describe("leased", () => {
     ).toBe("consistent")
   })
 
-  it("leaves the lock to its owner until another one takes it, and then no longer", () => {
+  it("lets an owner keep an expired lock until another owner takes it", () => {
     const late = [asked("a", "Lock", 0, 1), asked("a", "Unlock", 20, 21, { unlocked: true })]
     expect(verdict(late)).toBe("consistent")
     expect(verdict([...late, asked("b", "Lock", 10, 11)])).toBe("inconsistent")
@@ -183,16 +184,16 @@ describe("leased", () => {
     ) => [asked("a", "Lock", 0, 1), asked("b", "Lock", 10, 11), asked("a", "Unlock", 12, 13, said)]
     expect(verdict(told({ unlocked: false }))).toBe("consistent")
     expect(verdict(told({}))).toBe("consistent")
-    // He has deleted the lock of b.
+    // Owner a has deleted b's lock.
     expect(verdict([...told({}), asked("c", "Lock", 12, 12)])).toBe("inconsistent")
   })
 
-  it("lets the lock of an owner who was never answered end too", () => {
+  it("expires the lease of an indeterminate acquisition", () => {
     expect(verdict([asked("a", "Lock", 0), asked("b", "Lock", 0, 1), asked("c", "Lock", 0, 7)])).toBe("consistent")
     expect(verdict([asked("b", "Lock", 0, 1), asked("c", "Lock", 0, 2)])).toBe("inconsistent")
   })
 
-  it("takes times of any unit, and the order of events with the times of a clock", () => {
+  it("accepts times in any unit, and ordered events with clock readings", () => {
     const times = (unit: "seconds" | "nanoseconds", factor: number) =>
       [199, 200].map((at) =>
         verdict(
@@ -218,12 +219,12 @@ describe("leased", () => {
     expect(verdict(history.operations, leased(mutex(), { milliseconds: 2.5 }))).toBe("inconsistent")
   })
 
-  it("does not blame a process that was held up between its answer and its note", () => {
+  it("tolerates a delay between reading the clock and logging the event", () => {
     const note = (owner: string, invoked: number, at: number, milliseconds: { invoked: number; at: number }) => ({
       ...asked(owner, "Lock", invoked, at),
       milliseconds,
     })
-    // By the log, a was answered before b; by the clock, b has finished before a began.
+    // In log order a completes before b, but by the clock b completes before a starts.
     const history = [note("a", 0, 1, { invoked: 50, at: 51 }), note("b", 2, 3, { invoked: 5, at: 6 })]
     expect(verdict(history, leased(mutex(), { milliseconds: 1 }))).toBe("inconsistent")
     expect(
@@ -231,14 +232,14 @@ describe("leased", () => {
     ).toBe("consistent")
   })
 
-  it("gives tokens that grow, whoever has lost the lock", () => {
+  it("requires increasing fencing tokens after a lease expires", () => {
     const lease = leased(fencedLock(), { milliseconds: LEASE, unit: "milliseconds" })
     const tokens = (token: number) => [asked("a", "Lock", 0, 1, { token: 7 }), asked("b", "Lock", 4, 5, { token })]
     expect(verdict(tokens(8), lease)).toBe("consistent")
     expect(verdict(tokens(7), lease)).toBe("inconsistent")
   })
 
-  it("is one of many locks", () => {
+  it("composes with independentObjects", () => {
     const on = (object: string, one: ReturnType<typeof asked>) => ({ ...one, operation: { ...one.operation, object } })
     const locks = independentObjects(byTime)
     expect(verdict([on("x", asked("a", "Lock", 0, 1)), on("y", asked("b", "Lock", 0, 1))], locks)).toBe("consistent")
@@ -257,7 +258,7 @@ describe("leased", () => {
     expect(judge(system.object, system.operations).verdict).toBe("inconsistent")
   })
 
-  it("finds two owners in a long history, whatever they did before, also where both have waited for longer than a lease", () => {
+  it("finds overlapping holders in a long history, even if both waited a whole lease", () => {
     const turn = (owner: string, at: number) => [
       asked(owner, "Lock", at, at + 1),
       asked(owner, "Unlock", at + 2, at + 2),
@@ -279,7 +280,7 @@ describe("leased", () => {
     expect(alone).toMatchObject({ verdict: "inconsistent", core: two.slice(0, 2) })
   })
 
-  it("names who had the lock, by which operation, and for how long", () => {
+  it("reports the holder, its acquisition and how long it held the lock", () => {
     const others = [asked("c", "Lock", 20, 21), asked("c", "Unlock", 22, 23, { unlocked: true })]
     const history: History = [asked("a", "Lock", 0, 1), asked("b", "Lock", 1, 2), ...others]
     const said = explain(judge(byTime, history), ({ invoked }) => ` (at ${invoked})`)
@@ -287,12 +288,12 @@ describe("leased", () => {
     expect(explain(judge<any, any>(mutex(), history))).toContain(
       `b  Lock "b" → ok, but a held the lock: Lock "a" → ok\n`,
     )
-    // Nobody had it.
+    // The lock was free.
     const free = explain(judge<any, any>(mutex(), [asked("a", "TryLock", 0, 1, { locked: false })]))
     expect(free).not.toContain("held the lock")
   })
 
-  it("refuses what cannot be leased, and a history that does not say when it was", () => {
+  it("rejects invalid lease definitions, and histories without clock times", () => {
     expect(() => leased(consensus() as any, { milliseconds: 1 })).toThrow(
       "only an exclusive lock can be leased",
     )

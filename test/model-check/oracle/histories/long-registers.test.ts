@@ -105,7 +105,10 @@ const wildHistory = ({ read, write }: Subject, tick: number): fc.Arbitrary<Histo
     return history
   })
 
-/** What a user sees of a verdict, but for its witnesses. Shrinking a core takes seconds, so only the long tier does that. */
+/**
+ * The user-visible parts of a verdict, except witnesses. Shrinking a core takes seconds, so only the long tier does
+ * that.
+ */
 const summary = (verdict: HistoryVerdict<any, any> & { readonly answered: number }): ReadonlyArray<unknown> => [
   verdict.verdict,
   verdict.answered,
@@ -207,7 +210,7 @@ it("linearizes a process that invokes each operation at the time of its previous
   expect(registerWitnesses(register(0), inInvocationOrder(history)).get(undefined)).toBeDefined()
 })
 
-it("gives up when the time is over", () => {
+it("gives up when time runs out", () => {
   expect(registerWitnesses(register(0), readsAndWrites(50, 2, 2), () => false).get(undefined)).toBeUndefined()
 })
 

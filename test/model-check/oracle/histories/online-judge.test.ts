@@ -13,16 +13,16 @@ import { inFull, models, replay } from "../../../replay.ts"
 import { slow, slowRows } from "../../../slow.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
-/** What happened, in its order. */
+/** The events of a history, in real-time order. */
 const eventsOf = (history: ReadonlyArray<RecordedOperation>): ReadonlyArray<HistoryEvent> =>
   history.flatMap(({ invoked, operation, outcome, process }) => [
     { at: invoked, event: { process, _tag: "Invoked" as const, operation } },
-    // Its process gives up at once.
+    // An indeterminate outcome is reported immediately.
     { at: outcome._tag === "Unknown" ? invoked + 0.5 : outcome.at, event: { process, ...outcome } },
   ]).toSorted((one, other) => one.at - other.at).map(({ event }) => event)
 
-describe("judging while it happens", () => {
-  it.each(slowRows(subjects))("comes to the same verdict at each event as judging what there is: $name", (subject) => {
+describe("OnlineJudge", () => {
+  it.each(slowRows(subjects))("agrees with the offline check on every prefix: $name", (subject) => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(randomHistory(subject), (history) => {
@@ -55,7 +55,7 @@ describe("judging while it happens", () => {
     expect(online.record(told)).toMatchObject({ verdict: "inconsistent", process: "b", result: told.result })
   })
 
-  it("does not guess where there are more ways than it may keep", () => {
+  it("returns unknown if the number of configurations exceeds the limit", () => {
     const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { ways: 10 })
     for (let value = 0; value < 10; value++) {
       online.record({ process: `p${value}`, _tag: "Invoked", operation: { _tag: "Write", value } })
@@ -66,7 +66,7 @@ describe("judging while it happens", () => {
     })
   })
 
-  it("refuses an answer that nobody waits for", () => {
+  it("rejects a response without an invocation", () => {
     expect(() => new OnlineJudge(mutex()).record({ process: "a", _tag: "Ok", result: { _tag: "LockOk" } })).toThrow(
       "event 0: a gets the outcome Ok, but has no pending operation",
     )

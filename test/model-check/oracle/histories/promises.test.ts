@@ -29,7 +29,7 @@ type History = ReadonlyArray<RecordedOperation<any, any>>
 const booleans = [false, true]
 const participants = ["p", "q"]
 
-/** When an operation was over: never, if nobody knows. */
+/** The completion time of an operation; `Infinity` if it is indeterminate. */
 const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
 const answers = (history: History, tag: string): History =>
   history.filter(({ operation, outcome }) => operation._tag === tag && outcome._tag === "Ok")
@@ -38,7 +38,7 @@ const resultOf = ({ outcome }: RecordedOperation<any, any>) => outcome._tag === 
 interface Promised extends Subject {
   readonly recordedAs: RecordableName
   readonly settings?: { readonly [name: string]: unknown }
-  /** What is promised, as a formula over the history of one part. */
+  /** The guarantee, as a predicate on the history of one partition. */
   readonly definition?: (history: History) => boolean
 }
 
@@ -114,8 +114,8 @@ const promised: ReadonlyArray<Promised> = [
   },
 ]
 
-describe.each(promised)("what $name promises", (subject) => {
-  it("is judged as by trying all orders, and means what its definition says", () => {
+describe.each(promised)("the specification $name", (subject) => {
+  it("agrees with brute force and with its declarative definition", () => {
     let [kept, broken] = [0, 0]
     fc.assert(
       fc.property(randomHistory(subject), (history) => {
@@ -131,7 +131,7 @@ describe.each(promised)("what $name promises", (subject) => {
     expect(Math.min(kept, broken)).toBeGreaterThan(inFull(50))
   })
 
-  it("can be read from a file", () => {
+  it("checks histories that are read from a file", () => {
     const { make } = recordableObjects[subject.recordedAs]
     fc.assert(
       fc.property(randomHistory(subject).filter(({ length }) => length > 0), (history) => {
@@ -156,12 +156,12 @@ it.each<readonly [string, JudgedObject, operation: unknown, result: unknown]>([
   ["dequeue without an answer", queue(), { _tag: "Dequeue" }, undefined],
   ["dequeue that says more", queue(), { _tag: "Dequeue" }, { _tag: "Empty", value: 1 }],
   ["enqueue", queue(), { _tag: "Enqueue", value: 1 }, { _tag: "Empty" }],
-])("a %s is not answered by what is the answer to something else", (_, object, operation, result) => {
+])("rejects a mismatched result: %s", (_, object, operation, result) => {
   const history = operationsOf([{ process: "a", _tag: "Invoked", operation }, { process: "a", _tag: "Ok", result }])
   expect(judge(object, history).verdict).toBe("inconsistent")
 })
 
-it("a lock may be lost when its time is over, and not before", () => {
+it("models lease expiry as a pending unlock, which frees the lock only after its invocation", () => {
   const taken = (owner: string): ReadonlyArray<HistoryEvent<MutexOperation, MutexResult>> => [
     { process: owner, _tag: "Invoked", operation: { _tag: "Lock", owner } },
     { process: owner, _tag: "Ok", result: { _tag: "LockOk" } },
@@ -177,8 +177,8 @@ it("a lock may be lost when its time is over, and not before", () => {
   expect(verdict(...taken("a"), ...taken("b"), over)).toBe("inconsistent")
 })
 
-describe("fairness", () => {
-  it("is the excess of the worst window, of all that there are", () => {
+describe("unfairness", () => {
+  it("is the largest excess over all windows", () => {
     const weights = { a: 2, b: 1, c: 0 }
     const excesses = (choices: ReadonlyArray<string>) =>
       choices.flatMap((_, from) =>
@@ -206,14 +206,14 @@ describe("fairness", () => {
     )
   })
 
-  it("is not told of weights that are none", () => {
+  it("rejects negative and NaN weights", () => {
     expect(() => unfairness(["a", "a"], { a: NaN, b: 1 })).toThrow(
       "the weight of a is NaN; expected a non-negative number",
     )
     expect(() => unfairness(["a", "a"], { a: -1, b: 1 })).toThrow("the weight of a is -1")
   })
 
-  it("of who has no weight, any request is too much", () => {
+  it("gives a backend without a weight a share of zero", () => {
     expect(unfairness([], { a: 1 })).toEqual({ backend: "a", excess: 0, from: 0, to: 0 })
     expect(unfairness(["a", "constructor"], { a: 1 })).toEqual({ backend: "a", excess: -1, from: 0, to: 2 })
     expect(unfairness(["x"], {})).toEqual({ backend: "x", excess: 1, from: 0, to: 1 })

@@ -1,5 +1,5 @@
 /**
- * Random histories of each object, and a judge that tries all orders.
+ * Generators of random histories for each object, and a brute-force checker.
  *
  * @module
  */
@@ -34,7 +34,7 @@ interface Tagged {
   readonly [field: string]: unknown
 }
 
-/** An object, what it may be asked, and what may be said to have been its answer. */
+/** A specification, with the operations and results from which histories are generated. */
 export interface Subject {
   readonly name: string
   readonly object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
@@ -230,10 +230,10 @@ export const subjects: ReadonlyArray<Subject> = [
   })),
 ]
 
-/** The states of the parts of an object on which something was done; each begins as the object does. */
+/** The states of the partitions used so far. Each starts in the object's initial state. */
 type States = { readonly [part: string]: unknown }
 
-/** What an object may be after an operation that was answered so; or had any answer, if none is given. */
+/** The possible states after an operation with this result, or with any result if none is given. */
 const after = (
   { object }: Subject,
   states: States,
@@ -251,15 +251,15 @@ const fits = (operation: Tagged, result: Tagged): boolean =>
   result._tag === `${operation._tag}Ok` || (operation._tag === "Dequeue" && result._tag === "Empty")
 
 /**
- * Histories that the object has given, and some in which one or two answers are others, or answer something else. Several processes are at work; some operations are
- * without an answer, some have failed.
+ * Generates concurrent histories by running the object, then corrupts up to two results or operations. Some operations
+ * are indeterminate, and some fail.
  */
 export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<RecordedOperation<any, any>>> => {
   const choice = fc.nat(1_000)
   return fc.record({
     steps: fc.array(fc.record({ process: fc.nat(2), choice }), { maxLength: 18, size: "max" }),
     lies: fc.array(fc.record({ which: choice, result: choice }), { maxLength: 2, size: "max" }),
-    /** Whether each owner is a process, and so does one thing after the other. */
+    /** Whether each owner is tied to one process, so that its operations are sequential. */
     isOwn: fc.boolean(),
   }).map(({ isOwn, lies, steps }) => {
     type Open = { readonly at: number; readonly operation: Tagged; result?: unknown }
@@ -271,7 +271,7 @@ export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Reco
       const process = `p${number}`
       const own = open.get(process)
       if (own === undefined) {
-        // More of them, and trying all orders takes too long.
+        // Brute force is too slow for more operations.
         if (invoked++ === 5) return
         const own = subject.operations.filter((operation) => {
           const owner = operation["owner"] ?? operation["participant"]
@@ -324,7 +324,7 @@ export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Reco
   })
 }
 
-/** Histories of two processes, one operation after the other, in which questions are answered from states that are old. */
+/** Generates sequential histories of two processes, whose queries may read stale states. */
 export const staleHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<RecordedOperation<any, any>>> =>
   fc.array(fc.record({ process: fc.nat(1), choice: fc.nat(1_000), age: fc.nat(2) }), { maxLength: 5 }).map((steps) => {
     const states: Array<States> = [{}]
@@ -347,7 +347,7 @@ export const staleHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Recor
     })
   })
 
-/** Histories in which each answer is one that fits what was asked, and nothing else: most of them are wrong. */
+/** Generates histories with arbitrary results of the right type. Most are inconsistent. */
 export const wildHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<RecordedOperation<any, any>>> => {
   const choice = fc.nat(1_000)
   const step = fc.record({ process: fc.nat(2), choice, result: choice, lasts: fc.nat(4) })
@@ -371,22 +371,22 @@ export const wildHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Record
 
 const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
 
-/** What is asked of a history, with how old answers may be. */
+/** The consistency model and the staleness bounds to check. */
 export interface Asked {
   readonly consistency: Consistency
   readonly versions?: number
   readonly time?: number
-  /** Whose answers are judged, where each process is judged by itself; those of all, unless given. */
+  /** For session guarantees, the process whose results are checked; all by default. */
   readonly process?: string | undefined
 }
 
-/** Looks for an order of what must be in it and of some of what may be; the states are those that there were, the newest last. */
+/** Searches for a valid order of all the operations in `must` and any of those in `may`. */
 const hasOrder = (
   subject: Subject,
   must: ReadonlyArray<RecordedOperation<any, any>>,
   may: ReadonlyArray<RecordedOperation<any, any>>,
   options: {
-    /** Whether an operation cannot take effect any more once another one has. */
+    /** Whether `one` can no longer take effect once `other` has. */
     readonly precedes: (one: RecordedOperation, other: RecordedOperation) => boolean
     readonly isJudged?: (recorded: RecordedOperation) => boolean
     readonly versions?: number
@@ -394,7 +394,7 @@ const hasOrder = (
 ): boolean => {
   const { isJudged = () => true, precedes, versions = 1 } = options
   const partOf = (operation: unknown): string | undefined => subject.object.part?.(operation)
-  /** The states that there were, each with the part of the object that had changed. */
+  /** The states so far, oldest first, each with the partition that changed. */
   type Run = ReadonlyArray<{ readonly state: States; readonly part: string | undefined }>
   const search = (
     runs: ReadonlyArray<Run>,
@@ -424,10 +424,10 @@ const hasOrder = (
   return search([[{ state: {}, part: undefined }]], must, may)
 }
 
-/** What a replica has taken, in its order, up to the last operation of its own process. */
+/** The operations that a replica has applied, in order, up to the last of its own process. */
 type Taken = ReadonlyArray<RecordedOperation<any, any>>
 
-/** All orders in which a replica may have taken the operations of its process, and changes of others, such that it answered as it did. */
+/** All interleavings of a process's operations with remote updates that explain its results. */
 const replicasOf = (subject: Subject, history: Taken, process: string): ReadonlyArray<Taken> => {
   const found: Array<Taken> = []
   const search = (states: ReadonlyArray<States>, taken: Taken, own: Taken, others: Taken): void => {
@@ -456,7 +456,9 @@ const replicasOf = (subject: Subject, history: Taken, process: string): Readonly
   return found
 }
 
-/** Whether one replica has taken the changes of the process of another one only after all that this one had taken before. */
+/**
+ * Whether replica `one` applies each update of `process` only after the updates that precede it at its origin, `other`.
+ */
 const respects = (subject: Subject, one: Taken, other: Taken, process: string): boolean =>
   one.every((change, at) => {
     if (change.process !== process) return true
@@ -466,7 +468,7 @@ const respects = (subject: Subject, one: Taken, other: Taken, process: string): 
       other.slice(0, made).every((earlier) => isQuestion(subject, earlier) || before.has(earlier))
   })
 
-/** Whether one can be chosen for each process such that all respect each other. */
+/** Whether an interleaving can be chosen for each process so that all respect causality. */
 const agree = (
   subject: Subject,
   left: ReadonlyArray<readonly [string, ReadonlyArray<Taken>]>,
@@ -485,7 +487,9 @@ const agree = (
 const isQuestion = ({ object }: Subject, { operation }: RecordedOperation): boolean =>
   object.isQuery?.(operation) === true
 
-/** The judge: tries all orders, by the definitions of what is asked. `undefined` where there is nothing to judge. */
+/**
+ * Checks a history by trying all orders, straight from the definitions. Returns `undefined` if the check is vacuous.
+ */
 export const bruteForce = (
   subject: Subject,
   history: ReadonlyArray<RecordedOperation<any, any>>,
@@ -538,7 +542,7 @@ export const bruteForce = (
                 if (!inTurn(one, other)) return false
                 if (writes && !asks(one) && !asks(other)) return true
                 if (!isOwn(one)) return false
-                // Nobody sees what comes later.
+                // No query sees a later update of its own process.
                 if (asks(one)) return !asks(other) || consistency === "monotonic-reads"
                 return consistency === "read-your-writes" && one.outcome._tag === "Ok"
               },

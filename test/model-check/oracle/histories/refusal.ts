@@ -1,6 +1,6 @@
 import { UnreadableHistory } from "../../../../model-check/oracle/index.ts"
 
-/** Why a history is not read. */
+/** The message of the parse error that `read` must throw. */
 export const refusalOf = (read: () => unknown): string => {
   try {
     read()

@@ -15,7 +15,7 @@ import { randomHistory, subjects } from "./random-history.ts"
 
 const parser = new (new Window().DOMParser)()
 
-/** An operation in a picture. */
+/** An operation's bar in the timeline. */
 interface Bar {
   readonly kinds: { readonly contains: (kind: string) => boolean }
   readonly begin: number
@@ -33,15 +33,15 @@ const drawn = (svg: string): ReadonlyArray<Bar> => {
   })
 }
 
-describe("the picture", () => {
-  it.each(subjects)("of $name keeps the order in which things happened, and marks what is wrong", (subject) => {
+describe("the timeline", () => {
+  it.each(subjects)("of $name preserves real-time order and highlights the core", (subject) => {
     fc.assert(
       fc.property(randomHistory(subject), (history) => {
         const verdict = judge(subject.object, history)
         const bars = drawn(timeLine(history, verdict))
         const core = verdict.verdict === "inconsistent" ? verdict.core : []
         expect(bars.filter(({ kinds }) => kinds.contains("core"))).toHaveLength(core.length)
-        // Of an object with parts only the wrong one is shown.
+        // Only the offending partition is shown.
         const shown = verdict.verdict === "inconsistent" ? verdict.operations ?? [] : history
         const inOrder = shown.toSorted((one, other) => one.invoked - other.invoked)
         const over = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
@@ -75,7 +75,7 @@ describe("the picture", () => {
     )
   })
 
-  it("of a long history is of what happened around the mistake", () => {
+  it("of a long history shows a window around the violation", () => {
     const history = operationsOf(
       Array.from({ length: 5_000 }, (_, index) => [
         { process: "a", _tag: "Invoked", operation: { _tag: "Read" } } as const,
@@ -89,13 +89,13 @@ describe("the picture", () => {
     const page = timeLinePage("<b>", history, verdict)
     expect(page).toContain("<title>&lt;b&gt;</title>")
     expect(page).toContain("4,750 other operations are not shown")
-    // Nothing is loaded from anywhere.
+    // The page loads no external resources.
     expect(page.replaceAll("http://www.w3.org/2000/svg", "")).not.toMatch(/https?:|src=|@import/)
   })
 })
 
 describe("an explanation", () => {
-  it("says what happened before the end of a long order, and that others are stuck too", () => {
+  it("truncates a long order and a long list of stuck operations", () => {
     const reads = Array.from(
       { length: 20 },
       (_, n) => ({ process: `p${n}`, operation: { _tag: "Read" } as const, invoked: 100 }),
@@ -115,7 +115,7 @@ describe("an explanation", () => {
     expect(told).toContain("  and 8 others")
   })
 
-  it("says what nobody knows, and why", () => {
+  it("describes unknown and consistent verdicts", () => {
     expect(explain({ verdict: "unknown", reached: "time" })).toContain("the time limit was reached")
     expect(explain({ verdict: "consistent", witnesses: [] })).toBe("Some order of the operations explains all results.")
   })

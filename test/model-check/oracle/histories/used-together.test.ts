@@ -12,7 +12,7 @@ import {
   usedTogether,
 } from "../../../../model-check/oracle/index.ts"
 
-/** What clients did one after the other, each at its time in milliseconds. */
+/** A history of sequential calls, each with its time in milliseconds. */
 const recorded = (done: ReadonlyArray<readonly [at: number, process: string, operation: any, result: any]>) => {
   let now = 0
   const history = new HistoryRecorder<any, any>({ clock: () => now })
@@ -30,8 +30,8 @@ const lock = (owner: string, token?: number) =>
     { _tag: "LockOk", ...(token !== undefined && { token }) },
   ] as const
 
-/** The lease of ann ends while she is paused. Then she goes on with her work. */
-it("shows what a lease does not protect from, and a token does", () => {
+/** Ann's lease expires while she is paused. She then resumes and accesses the disk. */
+it("requires the resource to reject the token of an expired lease", () => {
   const access = (token: number, accepted: boolean) =>
     [{ _tag: "Access", token }, { _tag: "AccessOk", accepted }] as const
   const object = usedTogether({ lock: leased(fencedLock(), { milliseconds: 10 }), disk: fencedResource() })
@@ -51,7 +51,7 @@ it("shows what a lease does not protect from, and a token does", () => {
   expect(explain(found)).toContain("No order of the operations on disk explains the results.")
 })
 
-it("judges the lock and the work that it guards", () => {
+it("checks both a lock and the counter that it guards", () => {
   const read = (value: number) => [{ _tag: "Read" }, { _tag: "ReadOk", value }] as const
   const add = [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const
   const object = usedTogether({ lock: mutex(), counter: sharedCounter() })
@@ -62,7 +62,7 @@ it("judges the lock and the work that it guards", () => {
   expect(judge(object, recorded([[0, "ann", ...add], [1, "ann", ...read(0)]]))).toMatchObject({ part: "counter" })
 })
 
-it("keeps the parts of each, and refuses what cannot be told apart", () => {
+it("preserves each object's partitions, and rejects ambiguous operations", () => {
   const object = usedTogether({ lock: mutex(), store: keyValueStore() })
   expect(object.part?.({ _tag: "Get", key: "x" })).toBe("store x")
   expect(() => usedTogether({ a: mutex(), b: fencedLock() })).toThrow("a and b both have an operation Lock")

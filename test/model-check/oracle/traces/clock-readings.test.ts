@@ -11,12 +11,12 @@ import { namesOf, randomSystem, type SystemDescription, systemDescription } from
 import { models, replay } from "../../../replay.ts"
 import { choices, chooser } from "./naive-judge.ts"
 
-/** Beyond what any trace tells. */
+/** The time bound of the models, beyond the readings that are compared. */
 const HORIZON = 7
 
 type Clock = NonNullable<SystemDescription["clock"]>
 
-/** Systems with clocks, in which nothing goes wrong that a log does not tell, but that messages are lost and processes stop. */
+/** Random systems with clocks, whose only unlogged faults are message loss and crash-stop. */
 const clocked = (
   clock: fc.Arbitrary<Partial<Clock>>,
   of: (description: SystemDescription) => Partial<SystemDescription>,
@@ -47,7 +47,7 @@ const clocked = (
     ...of(description),
   }))
 
-/** To whom something happens, if to anybody. */
+/** The process that takes a step, if any. */
 const whose = (action: string, { envelope, process, timer }: any): string | undefined => {
   const kind = action.replace(/And(Crash|Stop)$/, "")
   return kind === "deliver"
@@ -61,7 +61,7 @@ const whose = (action: string, { envelope, process, timer }: any): string | unde
 
 const shown = (s: State, process: string): number => s["clock"] + s["offset"][process]
 
-/** A message on its way, with an identifier. */
+/** An in-flight message, with its ID. */
 interface Travelling {
   readonly id: string
   readonly envelope: string
@@ -69,14 +69,14 @@ interface Travelling {
   readonly at: number
 }
 
-/** What a process logs: as the runtime does, without the ages of messages, and without when timers are due. */
+/** The parameters as the runtime logs them: without message ages and timer deadlines. */
 const known = ({ envelope, timer, ...others }: any): NonNullable<TraceEvent["parameters"]> => ({
   ...others,
   ...(envelope !== undefined && { envelope: { from: envelope.from, to: envelope.to, message: envelope.message } }),
   ...(timer !== undefined && { timer: { process: timer.process, timer: timer.timer } }),
 })
 
-/** What each process logs of a walk. */
+/** The per-process logs of a random walk. */
 const logged = (
   model: Model<any>,
   names: ReadonlyArray<string>,
@@ -84,7 +84,7 @@ const logged = (
   length: number,
 ): ReadonlyArray<ReadonlyArray<TraceEvent>> => {
   let count = 0
-  /** The messages of a state: those that were there before, and others. */
+  /** The in-flight messages of a state. Those in `before` keep their IDs. */
   const messagesIn = (s: State, before: ReadonlyArray<Travelling>): ReadonlyArray<Travelling> => {
     const left = [...before]
     return (plain(s["network"]) as ReadonlyArray<any>).map(({ age = 0, ...rest }) => {
@@ -121,7 +121,7 @@ const logged = (
         action,
         parameters: known(parameters),
         state: { state: { [name]: plain(next.state[name]) as object } },
-        // A process that crashes does not look at its clock any more.
+        // A crash has no clock reading.
         ...(action !== "crash" && { ticks: shown(state, name) }),
         ...(received !== undefined && state["clock"] - received.at > (age ?? 0) && { waited: true }),
         receives: received === undefined ? [] : [received.id],
@@ -133,7 +133,7 @@ const logged = (
   return [...logs.values()]
 }
 
-/** Whether a behaviour of the model explains logs that begin when all clocks show 0, tried step by step, and tick by tick. */
+/** Brute-force trace validation with explicit ticks, for logs that start with all clocks at 0. */
 const isNaivelyExplained = (
   model: Model<any>,
   names: ReadonlyArray<string>,
@@ -167,14 +167,14 @@ const isNaivelyExplained = (
   return false
 }
 
-/** What is deferred is logged as what had to wait, so it is not known how long it took. */
+/** Replaces `defer` with `ignore`: a deferred message is logged as `waited`, which hides its delay. */
 const withoutWaiting = ({ behaviours }: SystemDescription): SystemDescription["behaviours"] =>
   JSON.parse(JSON.stringify(behaviours).replaceAll("\"defer\"", "\"ignore\"")).map(
     (behaviour: object) => ({ ...behaviour, unforced: undefined }),
   )
 
-describe("what clocks have shown", () => {
-  it("is right where a system behaves as its model, however its clocks run", () => {
+describe("clock readings", () => {
+  it("are accepted from a conforming system, under drift and skew", () => {
     const clocks = fc.constantFrom<Partial<Clock>>(
       { skew: 1 },
       { rate: { min: 1, max: 2 } },
@@ -193,7 +193,7 @@ describe("what clocks have shown", () => {
     )
   }, 7_200_000)
 
-  it("is judged as by the model itself, in which time passes tick by tick", () => {
+  it("get the same verdict as from the model with explicit ticks", () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
       fc.property(
@@ -209,10 +209,10 @@ describe("what clocks have shown", () => {
           expect(oracle.judge(...logs).verdict).toBe("consistent")
           for (let times = 0; times < 3; times++) {
             const log = choose.choose(logs.length)
-            // In the model all begin at once, which nothing real does.
+            // Spare the first event: the model starts all processes simultaneously, unlike a real system.
             const from = 1 + choose.choose((logs[log] as ReadonlyArray<TraceEvent>).length)
             const by = choose.one([-1, 1, 2])
-            // From one event on, or there alone, a clock is wrong.
+            // Shift one reading, or all readings from that event on.
             const until = choose.choose(2) === 0 ? from : Infinity
             const wrong = logs.with(
               log,
@@ -262,7 +262,7 @@ describe("what clocks have shown", () => {
     sends: [sends],
   })
   const serve = { action: "timeout", parameters: { timer: { process: "ann" } }, sends: ["1"] }
-  /** Ann serves at 105 by her clock, and the ball is back after so many ticks; Bob has it twice, with so many ticks in between. */
+  /** Ann serves at 105 on her clock. Each player then receives the ball twice, the given number of ticks apart. */
   const rally = (ann: number, bob: number) => [
     [begin("ann", 100), { ...serve, ticks: 105 }, hit("ann", 105, "2", "3"), hit("ann", 105 + ann, "4", "5")],
     [begin("bob", 700), hit("bob", 700, "1", "2"), hit("bob", 700 + bob, "3", "4")],
@@ -273,12 +273,12 @@ describe("what clocks have shown", () => {
   >([
     [{ rate: { min: 1, max: 2 } }, [10, 22], [10, 23]],
     [{ rate: { min: 9, max: 10 } }, [90, 102], [90, 103]],
-  ])("two clocks run apart as far as they may: %j", (clock, right, wrong) => {
+  ])("may drift apart up to the rate bounds: %j", (clock, right, wrong) => {
     expect(new Oracle(match(clock)).judge(...rally(...right)).verdict).toBe("consistent")
     expect(new Oracle(match(clock)).judge(...rally(...wrong)).verdict).toBe("inconsistent")
   })
 
-  it("clocks that are set differ by their skew at most, and may be set back", () => {
+  it("of synchronised clocks stay within the skew, and may go backwards", () => {
     const judge = (bob: number, again: number) =>
       new Oracle(match({ skew: 2 })).judge(
         [begin("ann", 100), { ...serve, ticks: 105 }, hit("ann", 105, "2", "3")],
@@ -292,7 +292,7 @@ describe("what clocks have shown", () => {
     ])
   })
 
-  it("may be told event by event", () => {
+  it("can be validated online", () => {
     const oracle = new Oracle(match({}, { min: 2, max: 3 }))
     const told = [
       begin("ann", 100),
@@ -313,7 +313,7 @@ describe("what clocks have shown", () => {
     expect(oracle.record(begin("ann", 7)).verdict).toBe("consistent")
   })
 
-  it("is refused where it says nothing", () => {
+  it("are rejected if they cannot be interpreted", () => {
     const judging = (model: Model<any>, ...events: ReadonlyArray<TraceEvent>) => () => new Oracle(model).judge(events)
     expect(judging(match({}), { ...serve, ticks: 3 })).toThrow("the start of ann is not logged; log it first")
     expect(judging(match({}), begin("ann", 1), { ...serve, parameters: {}, ticks: 6 })).toThrow(
@@ -327,7 +327,7 @@ describe("what clocks have shown", () => {
     expect(() => late.record({ ...serve, ticks: 6 })).toThrow("the earlier events have no ticks")
   })
 
-  it("is passed over by a model whose actions somebody has changed, since nothing is known of its clocks", () => {
+  it("are ignored if the model's actions were replaced", () => {
     const model = match({})
     const timeout = { ...model.actions["timeout"], run: () => false } as Model<any>["actions"][string]
     const broken = { ...model, actions: { ...model.actions, timeout } }
@@ -336,7 +336,7 @@ describe("what clocks have shown", () => {
     expect(new Oracle(broken).judge(trace)).toMatchObject({ verdict: "inconsistent", explained: 1 })
   })
 
-  it("is passed over in traces of models without clocks, whose loggers may call something else so", () => {
+  it("are ignored for models without clocks, whose logs may use these field names freely", () => {
     const line = { action: "rmPrepare", ticks: "many", waited: 3 }
     expect(new TraceReader(TwoPhase({ rms: 1 })).read(JSON.stringify(line))).toEqual([{ action: "rmPrepare" }])
     expect(() => new TraceReader(match({})).read(JSON.stringify({ ...serve, ticks: "many" }))).toThrow("ticks")

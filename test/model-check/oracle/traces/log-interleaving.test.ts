@@ -11,7 +11,7 @@ import { slow, slowRows } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
-/** Two-phase commit as it may be run. */
+/** Random configurations of two-phase commit. */
 const commitment = fc.record({
   participants: fc.constantFrom(2, 3),
   maxDecisionRequests: fc.nat(1),
@@ -46,7 +46,7 @@ describe("the logs of several machines", () => {
       },
     ]),
     { what: "two-phase commit", described: commitment, runs: 10, length: 6 },
-  ])("are merged as by a naive judge, who tries all orders: $what", ({ described, length, runs }) => {
+  ])("get the same verdict as from trying all interleavings: $what", ({ described, length, runs }) => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
       fc.property(described, choices, fc.integer({ min: 2, max: 4 }), (modelOf, choices, machines) => {
@@ -94,12 +94,12 @@ describe("the logs of several machines", () => {
   const of = (who: string, ...actions: ReadonlyArray<string>) =>
     actions.map((action) => ({ action, parameters: { who } }))
 
-  it("are merged so that whoever can make more of it takes what there is once", () => {
+  it("give a contended resource to the log that explains the most events with it", () => {
     const verdict = new Oracle(tickets).judge(of("a", "take"), of("b", "wait", "take", "show", "show"))
     expect(verdict).toMatchObject({ verdict: "inconsistent", explained: 4 })
   })
 
-  it("are merged so that an event may wait for what another log brings about", () => {
+  it("may delay an event until a step of another log enables it", () => {
     const second = { state: { has: { a: "y" } } }
     expect(new Oracle(tickets).judge([...of("a", "take"), second], [{ action: "print" }]).verdict).toBe("consistent")
     expect(new Oracle(tickets).judge([...of("a", "take"), second], of("b", "take"))).toMatchObject({ explained: 1 })
@@ -108,7 +108,7 @@ describe("the logs of several machines", () => {
   it.each([
     ["Lamport's clocks", (events: number, _machine: string) => events],
     ["vector clocks", (events: number, machine: string) => ({ [machine]: events })],
-  ])("are merged in any order that messages allow, whatever %s have counted before", (_, clock) => {
+  ])("are merged in any order that messages allow, whatever the local counts of %s", (_, clock) => {
     const { action, model } = variables({ value: [0, 1], seen: ["nothing", 0, 1] })
     const store = model({
       name: "store",
@@ -127,13 +127,13 @@ describe("the logs of several machines", () => {
     expect(verdicts).toEqual(["consistent", "consistent"])
   })
 
-  slow("of a coordinator and 16 participants are judged, right or wrong", () => {
+  slow("of a coordinator and 16 participants are accepted if correct, and rejected if not", () => {
     const participants = Array.from({ length: 16 }, (_, index) => `p${index + 1}`)
     const received = (from: string, to: string, _tag: string): TraceEvent => ({
       action: "deliver",
       parameters: { envelope: { from, to, message: { _tag } } },
     })
-    // What they vote is not in the logs.
+    // The logs omit the values of the votes.
     const logs = participants.map((name): ReadonlyArray<TraceEvent> => [
       received("coordinator", name, "Prepare"),
       { action: `${name}.vote` },
@@ -153,9 +153,9 @@ describe("the logs of several machines", () => {
     })
   })
 
-  it("are judged within the limits that are given", () => {
+  it("are validated within the time and memory limits", () => {
     const model = twoPhaseCommit({ participants: 9, maxDecisionRequests: 0, network: unordered() }).model()
-    // Who has received what is not said, and it is one message too many.
+    // The deliveries name neither receiver nor message, and there are too many of them.
     const logs = Array.from({ length: 9 }, () => Array.from({ length: 4 }, () => ({ action: "deliver" })))
     expect(new Oracle(model, { milliseconds: 20 }).judge(...logs)).toMatchObject({
       verdict: "unknown",

@@ -13,11 +13,11 @@ interface Happened {
   readonly receives: ReadonlyArray<string>
   readonly lamport: number
   readonly vector: { readonly [machine: string]: number }
-  /** All that came before it, through messages or on its own machine. */
+  /** The events that happened before it, by messages or program order. */
   readonly causes: ReadonlySet<Happened>
 }
 
-/** A run of machines that send each other messages, in the order in which it happened. */
+/** A random run of communicating machines, in real-time order. */
 const run = fc.array(fc.record({ log: fc.nat(2), heard: fc.option(fc.nat(20), { nil: undefined }) }), { maxLength: 12 })
   .map((steps) => {
     const all: Array<Happened> = []
@@ -49,11 +49,11 @@ const logsOf = (
   event: (happened: Happened) => TraceEvent,
 ): ReadonlyArray<ReadonlyArray<TraceEvent>> => MACHINES.map((_, log) => run.filter((one) => one.log === log).map(event))
 
-/** Whether one event comes before another one, by all that is known of the logs. */
+/** The transitive closure of the order that `logOrder` derives. */
 const precedes = (logs: ReadonlyArray<ReadonlyArray<TraceEvent>>) => {
   const order = logOrder(logs)
   const before = ({ event, log }: Pick<Happened, "log" | "event">): ReadonlyArray<number> => {
-    // How many of each log come before, step by step back.
+    // Follow the dependencies backwards to count the predecessors in each log.
     const counts = logs.map((_, other) => other === log ? event : 0)
     const look = (log: number, event: number): void => {
       for (const { count, log: other } of order[log]?.[event] ?? []) {
@@ -72,7 +72,7 @@ describe("the order of several logs", () => {
     ["messages", ({ receives, sends }: Happened): TraceEvent => ({ sends: [sends], receives })],
     ["vector clocks", ({ vector }: Happened): TraceEvent => ({ clock: vector })],
     ["both", ({ receives, sends, vector }: Happened): TraceEvent => ({ sends: [sends], receives, clock: vector })],
-  ])("is what caused what, by %s", (_, event) => {
+  ])("equals happens-before, given %s", (_, event) => {
     fc.assert(
       fc.property(run, (run) => {
         const isBefore = precedes(logsOf(run, event))
@@ -82,7 +82,7 @@ describe("the order of several logs", () => {
     )
   })
 
-  it("is not that of Lamport's clocks, which count what a machine has done", () => {
+  it("is not constrained by Lamport clocks", () => {
     fc.assert(
       fc.property(run, (run) => {
         const isBefore = precedes(logsOf(run, ({ lamport }) => ({ clock: lamport })))
@@ -124,7 +124,7 @@ describe("the order of several logs", () => {
       [[{ receives: ["m"] }, { clock: 1 }], [{ clock: 2 }, { sends: ["m"] }]],
       "m is received before it can have been sent",
     ],
-  ])("is none with clocks %s", (_, logs, reason) => {
+  ])("is contradictory with clocks %s", (_, logs, reason) => {
     expect(() => logOrder(logs)).toThrow(reason)
   })
 })

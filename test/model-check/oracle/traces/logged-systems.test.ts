@@ -31,7 +31,7 @@ const worker = workers.process({
 })
 const processes = [named("boss", boss), named("worker", worker)]
 
-/** What a process logs. */
+/** Constructors for the events that a process logs. */
 const logging = (network: Parameters<typeof loggedAction>[0], name: string) => ({
   input: (input: string) => loggedAction(network, name, { _tag: "Input", input, args: {} }),
   message: (_tag: string, from: string) => loggedAction(network, name, { _tag: "Message", message: { _tag } }, from),
@@ -39,8 +39,8 @@ const logging = (network: Parameters<typeof loggedAction>[0], name: string) => (
     loggedAction(network, name, event),
 })
 
-describe("a log of what the runtime does not offer is judged", () => {
-  it("where a process is told that a connection is closed", () => {
+describe("validates logs of features that the runtime lacks", () => {
+  it("notifications of closed connections", () => {
     const network = connections({ disconnects: 1 })
     const model = system({ name: "office", processes, network, faults: { crashRecovery: 1 } }).model()
     const [boss, worker] = [logging(network, "boss"), logging(network, "worker")]
@@ -49,16 +49,16 @@ describe("a log of what the runtime does not offer is judged", () => {
     const judge = (...logs: ReadonlyArray<ReadonlyArray<TraceEvent>>) => new Oracle(model).judge(...logs).verdict
     expect(judge([boss.input("order"), closed], [worker.message("Task", "boss"), crash])).toBe("consistent")
     expect(judge([boss.input("order"), closed], [worker.message("Task", "boss")])).toBe("inconsistent")
-    // What was on its way is gone with the connection.
+    // In-flight messages are lost with the connection.
     const done = [worker.message("Task", "boss"), worker.input("finish")]
     expect(judge([boss.input("order"), boss.message("Done", "worker"), closed], [...done, crash])).toBe("consistent")
     expect(judge([boss.input("order"), closed, boss.message("Done", "worker")], [...done, crash])).toBe("inconsistent")
-    // Nobody logs that a connection breaks by itself.
+    // A spontaneous disconnect is not logged.
     const unlogged = new Oracle(model, { unlogged: 1, unloggedActions: ["disconnect"] })
     expect(unlogged.judge([boss.input("order"), closed], [worker.message("Task", "boss")]).verdict).toBe("consistent")
   })
 
-  it("where a process relies on a perfect failure detector", () => {
+  it("a perfect failure detector", () => {
     const network = unordered()
     const model = system({ name: "office", processes, network, faults: { crashRecovery: 1 }, detector: "perfect" })
       .model()

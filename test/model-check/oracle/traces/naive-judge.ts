@@ -1,5 +1,6 @@
 /**
- * A judge of traces that shares nothing with the engine: by the naive twin, it keeps all states that explain the events so far.
+ * A reference trace validator that shares no code with the engine. It uses the naive twin to track all states that
+ * explain the events so far.
  *
  * @module
  */
@@ -13,7 +14,7 @@ type Values = { readonly [name: string]: unknown }
 const isObject = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
-/** Whether a part of a state is as it was logged: of an object, a log may know some of the fields. */
+/** Whether a value matches the logged one, which may omit fields of objects. */
 const isSo = (whole: any, logged: any): boolean =>
   isObject(whole) && isObject(logged)
     ? Object.keys(logged).every((name) => name in whole && isSo(whole[name], logged[name]))
@@ -21,7 +22,7 @@ const isSo = (whole: any, logged: any): boolean =>
     ? whole.length === logged.length && whole.every((item, at) => isSo(item, logged[at]))
     : text(plain(whole)) === text(logged)
 
-/** The events that can be explained, one after the other; of several logs, the most that can in any order. */
+/** The maximum number of events that can be explained, over all interleavings of the logs. */
 export const naivelyExplained = (
   model: Model<any>,
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
@@ -66,10 +67,10 @@ export const naivelyExplained = (
   }
 }
 
-/** Numbers by which everything is chosen. */
+/** The random numbers that drive all choices. */
 export const choices = fc.noBias(fc.array(fc.nat(), { minLength: 60, maxLength: 60 }))
 
-/** Gives one of a list after the other, as the numbers say. */
+/** Makes successive choices from a list of random numbers. */
 export const chooser = (choices: ReadonlyArray<number>) => {
   let at = 0
   const choose = (most: number): number => (choices[at++ % choices.length] as number) % most
@@ -79,7 +80,7 @@ export const chooser = (choices: ReadonlyArray<number>) => {
 const some = (values: Values, choose: (most: number) => number): Values =>
   Object.fromEntries(Object.entries(values).filter(() => choose(2) === 0))
 
-/** What a system that behaves as the model might have logged of a walk: of each step a part, and of some steps nothing. */
+/** A partial log of a random walk: it omits parts of each step, and some steps entirely. */
 export const naivelyLogged = (
   model: Model<any>,
   { choose, one }: ReturnType<typeof chooser>,
@@ -106,7 +107,7 @@ export const naivelyLogged = (
   return events
 }
 
-/** The same with one event changed, dropped, repeated or exchanged with the next. */
+/** Corrupts a trace: changes, drops or repeats one event, or swaps it with the next. */
 export const spoilt = (
   model: Model<any>,
   events: ReadonlyArray<TraceEvent>,

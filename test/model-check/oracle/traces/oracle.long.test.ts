@@ -11,12 +11,12 @@ import { all as long } from "../../../replay.ts"
 const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
 const times = (count: number, action: string) => named(...Array<string>(count).fill(action))
 
-describe("a trace of two-phase commit with 16 participants and nothing but names", () => {
+describe("a trace of two-phase commit with 16 participants and only action names", () => {
   const voting = Array.from({ length: 16 }, () => named("rmPrepare", "tmRcvPrepared")).flat()
   const trace = [...voting, ...named("tmCommit"), ...times(16, "rmRcvCommit")]
   const judged = (events: ReadonlyArray<TraceEvent>) => new Oracle(TwoPhase({ rms: 16 })).judge(events)
 
-  it("is accepted, in whatever order they vote", () => {
+  it("is accepted for different orders of the votes", () => {
     expect(judged(trace).verdict).toBe("consistent")
     expect(judged([...times(16, "rmPrepare"), ...times(16, "tmRcvPrepared"), ...trace.slice(32)]).verdict).toBe(
       "consistent",
@@ -28,13 +28,13 @@ describe("a trace of two-phase commit with 16 participants and nothing but names
     ["an event dropped", trace.toSpliced(10, 1), 31],
     ["the commit too early", trace.toSpliced(30, 0, { action: "tmCommit" }), 30],
     ["an abort after the commit", trace.with(33, { action: "rmRcvAbort" }), 33],
-  ])("is refused with %s, by names that are interchangeable", (_, events, index) => {
+  ])("is rejected with %s, using symmetry reduction", (_, events, index) => {
     const verdict = judged(events)
     expect(verdict).toMatchObject({ verdict: "inconsistent", explained: index })
     expect(verdict.verdict === "inconsistent" && verdict.interchangeable.map(({ length }) => length)).toEqual([16])
   })
 
-  it("is refused where names are told apart at first, and matter no more", () => {
+  it("is rejected if only its early events name participants", () => {
     const prepared = Array.from(
       { length: 16 },
       (_, index) => ({ action: "rmPrepare", parameters: { rm: `rm${index + 1}` } }),
@@ -43,12 +43,12 @@ describe("a trace of two-phase commit with 16 participants and nothing but names
     expect(judged(early)).toMatchObject({ verdict: "inconsistent", explained: 31 })
   })
 
-  it("tells names apart once an event does", () => {
+  it("distinguishes a participant once an event names it", () => {
     const oracle = new Oracle(TwoPhase({ rms: 16 }))
     const verdicts = [
       ...times(15, "rmPrepare"),
       ...times(14, "tmRcvPrepared"),
-      // This is the one that has not prepared, so the manager has not heard of it.
+      // rm3 must be the one that has not prepared, so the manager cannot have its vote.
       { action: "rmChooseToAbort", parameters: { rm: "rm3" } },
       { state: { tmPrepared: ["rm3"] } },
     ].map((event) => oracle.record(event).verdict)
@@ -59,7 +59,7 @@ describe("a trace of two-phase commit with 16 participants and nothing but names
 /** Rejecting a trace of 12 participants takes a quarter of a minute. */
 const n = long ? 12 : 8
 
-describe(`a trace of ${n} processes that run two-phase commit, and nothing but names`, () => {
+describe(`a trace of ${n} two-phase commit processes with only action names`, () => {
   const model = twoPhaseCommit({ participants: n, maxDecisionRequests: 0, network: unordered() }).model()
   const judged = (events: ReadonlyArray<TraceEvent>) => new Oracle(model).judge(events)
   const votes = named(...Array.from({ length: n }, (_, index) => `p${(index * 5) % n + 1}.vote`))
@@ -69,7 +69,7 @@ describe(`a trace of ${n} processes that run two-phase commit, and nothing but n
     ...times(n - 5, "deliver"),
   ]
 
-  it("is accepted, whoever it was that was not named", () => {
+  it("is accepted although deliveries name no process", () => {
     expect(judged(trace).verdict).toBe("consistent")
     expect(judged([...times(n, "deliver"), ...votes, ...times(2 * n, "deliver")]).verdict).toBe("consistent")
   })
@@ -79,19 +79,19 @@ describe(`a trace of ${n} processes that run two-phase commit, and nothing but n
     ["a vote before anybody can have been asked", trace.toSpliced(0, 5), 0],
     ["a vote too many", trace.toSpliced(16, 0, votes[2] as TraceEvent), 16],
     ["a second vote when all is over", [...trace, votes[2] as TraceEvent], 4 * n],
-  ])("is refused with %s", (_, events, explained) => {
+  ])("is rejected with %s", (_, events, explained) => {
     expect(judged(events)).toMatchObject({ verdict: "inconsistent", explained })
   })
 
-  it("is decided where timers fire in between", () => {
-    // Each of them aborts before it is asked, and says so: that makes three messages for each.
+  it("gets a verdict if timeouts are interleaved", () => {
+    // Each participant aborts before Prepare arrives and announces it, which makes three messages each.
     const impatient = [
       ...Array.from({ length: n }, () => named("timeout", "deliver", "deliver")).flat(),
       ...times(n, "deliver"),
     ]
     expect(judged(impatient).verdict).toBe("consistent")
     expect(judged([...impatient, { action: "deliver" }])).toMatchObject({ verdict: "inconsistent", explained: 4 * n })
-    // One of the timers may have been the coordinator's, so one of them can still have a vote.
+    // One timeout may have been the coordinator's, so one participant can still vote.
     const late = [...impatient.slice(0, 3 * n), ...named("p3.vote", "p4.vote")]
     expect(judged(late)).toMatchObject({ verdict: "inconsistent", explained: 3 * n + 1 })
   })
@@ -120,11 +120,11 @@ describe("fourteen lamps, and a bell that rings when exactly the last six are on
   })
   const press = (...lamps: ReadonlyArray<string>) => lamps.map((lamp) => ({ action: "press", parameters: { lamp } }))
 
-  it("are not taken for interchangeable, though the bell tells one of 3,003 ways to have six on from the others", () => {
+  it("are not inferred to be symmetric, although only one of 3,003 combinations breaks the symmetry", () => {
     expect(new Oracle(bell).judge([...times(6, "press"), ...named("ring")]).verdict).toBe("consistent")
   })
 
-  it("are judged whatever the same judge has judged before", () => {
+  it("get a verdict that does not depend on the oracle's earlier traces", () => {
     const oracle = new Oracle(bell)
     oracle.judge(named("test", "press", "number", "press", "press", "press", "reset"))
     const events = [...press("l1", "l1"), ...times(6, "press"), ...named("ring", "reset")]
@@ -132,7 +132,7 @@ describe("fourteen lamps, and a bell that rings when exactly the last six are on
   })
 })
 
-describe("a door that opens for eight people if they have come in one of 40,320 orders", () => {
+describe("a door that opens for only one of the 40,320 arrival orders of eight people", () => {
   const people = names("p", 8)
   const { action, model } = variables({
     came: record(people, [0, 1]),
@@ -149,7 +149,7 @@ describe("a door that opens for eight people if they have come in one of 40,320 
     },
   })
 
-  it("may have opened, though nobody has logged who came when", () => {
+  it("gets the verdict unknown, not a false rejection, if the order is not logged", () => {
     const verdict = new Oracle(door, { bytes: 2 ** 25 }).judge([...times(8, "come"), ...named("open")])
     expect(verdict).toMatchObject({ verdict: "unknown", reached: "memory" })
     expect(explainTrace(door, verdict)).toContain(
@@ -158,7 +158,7 @@ describe("a door that opens for eight people if they have come in one of 40,320 
   })
 })
 
-describe("a trace of 10 processes that run two-phase commit, and says to whom each message went", () => {
+describe("a trace of 10 two-phase commit processes that logs each message's receiver", () => {
   const model = twoPhaseCommit({ participants: 10, maxDecisionRequests: 0, network: unordered() }).model()
   const all = names("p", 10)
   const to = (to: string) => ({ action: "deliver", parameters: { envelope: { to } } })
@@ -169,13 +169,13 @@ describe("a trace of 10 processes that run two-phase commit, and says to whom ea
     ...all.map(to),
   ]
 
-  it("is judged by what it says less if that will do", () => {
+  it("is refuted with wildcards for all names if that suffices", () => {
     const judge = new Oracle(model, { bytes: 2 ** 26 })
     expect(judge.judge(trace).verdict).toBe("consistent")
     expect(judge.judge([...trace, to("p3")])).toMatchObject({ verdict: "inconsistent", explained: 40 })
   })
 
-  it("is judged by what it says of the one that got a message too many", () => {
+  it("is refuted with wildcards for all but the receiver of the extra message", () => {
     const judge = new Oracle(model, { bytes: 2 ** 24 })
     expect(judge.judge([...trace.slice(0, -1), to("p3")])).toMatchObject({ verdict: "inconsistent", explained: 39 })
   })

@@ -14,15 +14,15 @@ import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
-/** How many events are explained, by the verdict. */
+/** The number of events that a verdict reports as explained. */
 const explained = (verdict: TraceVerdict, logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): number | undefined =>
   verdict.verdict === "unknown" ? undefined : verdict.verdict === "consistent" ? logs.flat().length : verdict.explained
 
 const LENGTH = 6
 
-describe("the judge of traces", () => {
+describe("trace validation", () => {
   it(
-    "agrees with a naive judge on traces of random models, and on the same with an event changed, dropped or swapped",
+    "agrees with the reference validator on correct and corrupted traces of random models",
     () => {
       const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
       fc.assert(
@@ -38,7 +38,7 @@ describe("the judge of traces", () => {
             const verdict = oracle.judge(wrong)
             seen[verdict.verdict]++
             expect(explained(verdict, [wrong])).toBe(naivelyExplained(model, [wrong], unlogged))
-            // Event by event, it is told with the same event.
+            // Online validation must reject the same event.
             oracle.begin()
             const told = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
             expect(told < 0 ? wrong.length : told).toBe(explained(verdict, [wrong]))
@@ -52,7 +52,7 @@ describe("the judge of traces", () => {
     7_200_000,
   )
 
-  it("agrees with it on the logs of several machines, between which only messages are known to be in order", () => {
+  it("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
     const runs = models(240, 6)
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const turnedRound = { consistent: 0, inconsistent: 0, unknown: 0 }
@@ -61,7 +61,7 @@ describe("the judge of traces", () => {
         const model = randomModel(description)
         const choose = chooser(choices)
         const events = naivelyLogged(model, choose, LENGTH, 0)
-        // Some event tells another machine something, which hears of it later.
+        // One event sends a message that a later one receives.
         const [sent, received] = [choose.choose(events.length || 1), choose.choose(events.length || 1)]
         const said = events.map((event, at) => ({
           ...event,
@@ -72,7 +72,7 @@ describe("the judge of traces", () => {
         const logs = [0, 1].map((log) => said.filter((_, at) => whose[at] === log))
         const oracle = new Oracle(model)
         expect(oracle.judge(...logs).verdict).toBe("consistent")
-        // What happened earlier is said to have heard of what happened later: then only another order can explain both.
+        // Add a message from a later event to an earlier one, so that only a different order can explain the logs.
         const [later, earlier] = [choose.choose(events.length || 1), choose.choose(events.length || 1)]
         if (whose[later] !== whose[earlier] && later > earlier) {
           const turned = events.map((event, at) => ({
@@ -101,7 +101,7 @@ describe("the judge of traces", () => {
     expect(Math.min(turnedRound.consistent, turnedRound.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 
-  it("accepts the traces of walks, as they are told", () => {
+  it("accepts the traces that random simulation reports", () => {
     fc.assert(
       fc.property(soundDescription, choices, (description, choices) => {
         const model = randomModel(description)
@@ -115,11 +115,11 @@ describe("the judge of traces", () => {
 
 const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
 
-describe("what is said of a trace that no behaviour explains", () => {
+describe("the report on a rejected trace", () => {
   const judged = (model: Model<any>, events: ReadonlyArray<TraceEvent>, options?: OracleOptions) =>
     new Oracle(model, options).judge(events)
 
-  it("is what could have come instead", () => {
+  it("lists the steps that the model allows instead", () => {
     const verdict = judged(TwoPhase({ rms: 1 }), named("rmPrepare", "tmCommit"))
     expect(verdict).toMatchObject({
       explained: 1,
@@ -135,7 +135,7 @@ describe("what is said of a trace that no behaviour explains", () => {
     })
   })
 
-  it("is why its action was not possible: what it has read", () => {
+  it("explains a disabled action by the values that it read", () => {
     const reasons = (model: Model<any>, events: ReadonlyArray<TraceEvent>) => {
       const verdict = judged(model, events)
       return verdict.verdict === "inconsistent" ? verdict.nearest[0]?.next[0]?.reasons : undefined
@@ -152,7 +152,7 @@ describe("what is said of a trace that no behaviour explains", () => {
     ])
   })
 
-  it("is what the state would have been", () => {
+  it("shows how the model's state differs from the logged one", () => {
     const prepared = { action: "rmPrepare", state: { rmState: { rm1: "aborted" }, tmState: "init" } }
     expect(judged(TwoPhase({ rms: 1 }), [prepared])).toMatchObject({
       nearest: [{
@@ -165,7 +165,7 @@ describe("what is said of a trace that no behaviour explains", () => {
   })
 })
 
-describe("a judge of traces", () => {
+describe("Oracle", () => {
   const { action, model } = variables({ n: Schema.Int })
   const counter = model({
     name: "counter",
@@ -173,7 +173,7 @@ describe("a judge of traces", () => {
     actions: { add: action({ by: [1, 2] }, (s, { by }) => ({ n: s.n + by })), double: action((s) => ({ n: 2 * s.n })) },
   })
 
-  it("holds only those unlogged steps that explain the next state, of however many there are", () => {
+  it("stores only the unlogged steps that lead to the next logged state", () => {
     const cells = names("c", 12)
     const { action, model } = variables({ cell: record(cells, range(0, 9)) })
     const grid = model({
@@ -191,7 +191,7 @@ describe("a judge of traces", () => {
     expect(judge.judge(events.toSpliced(50, 2))).toMatchObject({ verdict: "inconsistent", explained: 50 })
   })
 
-  it("allows as many unlogged steps before each event as it is told, and only of these actions", () => {
+  it("limits the number and the actions of unlogged steps before each event", () => {
     const far = [{ state: { n: 6 } }]
     expect(new Oracle(counter, { unlogged: 2 }).judge(far).verdict).toBe("inconsistent")
     expect(new Oracle(counter, { unlogged: 3 }).judge(far)).toEqual({ verdict: "consistent", unlogged: 3 })
@@ -199,7 +199,7 @@ describe("a judge of traces", () => {
     expect(new Oracle(counter, { unlogged: 9, unloggedActions: ["double"] }).judge(far).verdict).toBe("inconsistent")
   })
 
-  it("compares sets as such, and nothing that has no members with an empty one", () => {
+  it("compares sets by their members, and never equates them with numbers or strings", () => {
     const { action, model } = variables({ last: Schema.Unknown, seen: set(["a", "b"]) })
     const shelf = model({
       name: "shelf",
@@ -215,7 +215,7 @@ describe("a judge of traces", () => {
     expect(verdict({ state: { seen: ["b", "a", "b"] } })).toBe("consistent")
   })
 
-  it("takes rows of a database and groups, which have no prototype, for the plain data that they are", () => {
+  it("treats objects without a prototype, such as database rows, as plain data", () => {
     const { action, model } = variables({ row: Schema.Struct({ stock: Schema.Int }) })
     const shop = model({
       name: "shop",
@@ -229,7 +229,7 @@ describe("a judge of traces", () => {
     expect(verdicts).toEqual(["consistent", "inconsistent"])
   })
 
-  it("says that it does not know where a limit is reached, and goes on with the next trace", () => {
+  it("returns unknown at a limit, and remains usable for the next trace", () => {
     const long = [{ state: { n: -1 } }]
     const slow = new Oracle(counter, { unlogged: 1_000, milliseconds: 20 })
     expect(slow.judge(long)).toEqual({ verdict: "unknown", unlogged: 1_000, reached: "time" })
@@ -239,7 +239,7 @@ describe("a judge of traces", () => {
     expect(small.judge([{ action: "add", state: { n: 2 } }]).verdict).toBe("consistent")
   })
 
-  slow("holds no more for a long trace than for a short one, while there is but one explanation", () => {
+  slow("uses constant memory while the explanation is unique", () => {
     const oracle = new Oracle(counter, { bytes: 2 ** 20 })
     for (let n = 1; n <= 20_000; n++) {
       if (oracle.record({ action: "add", state: { n: n % 7 } }).verdict !== "consistent") break
@@ -253,13 +253,13 @@ describe("a judge of traces", () => {
     expect([...verdicts]).toEqual(["consistent"])
     const verdict = pressed.record({ state: { on: false } }, { state: {} }, { state: { on: true } })
     expect(verdict).toMatchObject({ verdict: "inconsistent", explained: 20_002 })
-    // Of what it still knows, it tells the last steps.
+    // The last steps are still available for the report.
     const { steps } = (verdict.verdict === "inconsistent" && verdict.nearest[0]?.trace) || { steps: [] }
     expect(steps.map(({ state }) => state["on"])).toEqual(steps.map((_, at) => (steps.length - at) % 2 === 0))
     expect(steps.length).toBeGreaterThan(5)
   })
 
-  describe("of a model that tries a few values", () => {
+  describe("with a model that enumerates only a few argument values", () => {
     const Order = Schema.Struct({ book: Schema.String, copies: Schema.Int })
     const { action, model } = variables({ orders: Schema.Array(Order), closed: Schema.Boolean })
     const shop = (orders: ReadonlyArray<typeof Order.Type>) =>
@@ -275,7 +275,7 @@ describe("a judge of traces", () => {
     const emma = { book: "Emma", copies: 17 }
     const order = (order: object) => ({ action: "order", parameters: { order } })
 
-    it("takes others from the trace where these are samples", () => {
+    it("accepts other values if the parameter is sampled", () => {
       const oracle = new Oracle(shop(sampled(Order, [dune])))
       expect(oracle.judge([order(dune), { ...order(emma), state: { orders: [dune, emma] } }]).verdict).toBe(
         "consistent",
@@ -294,14 +294,14 @@ describe("a judge of traces", () => {
       )
     })
 
-    it("says what to do where they are all", () => {
+    it("suggests a remedy if the parameter is not sampled", () => {
       expect(() => new Oracle(shop([dune])).record(order(emma))).toThrow(
         "if the value is intended, build the model with the values of the trace, or declare order with sampled(…)",
       )
     })
   })
 
-  it("says what no trace has shown of a system: its actions, and what its processes should do", () => {
+  it("reports the actions and milestones that no trace has covered", () => {
     const oracle = new Oracle(
       twoPhaseCommit({ participants: 1, maxDecisionRequests: 0, network: unordered() }).model(),
     )
@@ -344,7 +344,7 @@ describe("a judge of traces", () => {
       "rm3 is not a possible value of the parameter rm of rmPrepare; did you mean rm1 or rm2?",
     ],
     [{ state: { tmPrepared: "rm1" } }, "tmPrepared is a set; expected an array of its members, not \"rm1\""],
-  ])("refuses an event that the model has no words for: %j", (event, message) => {
+  ])("rejects a malformed event: %j", (event, message) => {
     const oracle = new Oracle(TwoPhase({ rms: 2 }))
     expect(() => oracle.record(event)).toThrow(message)
     expect(oracle.record({ action: "rmPrepare" }).verdict).toBe("consistent")
@@ -359,11 +359,11 @@ describe("a judge of traces", () => {
     [{ unlogged: 0.5 }, "unlogged is 0.5; expected a non-negative integer"],
     [{ milliseconds: NaN }, "milliseconds is NaN; expected a positive number"],
     [{ bytes: 0 }, "bytes is 0; expected a positive number"],
-  ])("refuses an option that would be ignored, or have no end: %j", (options, message) => {
+  ])("rejects an unknown or invalid option: %j", (options, message) => {
     expect(() => new Oracle(counter, options)).toThrow(message)
   })
 
-  it("refuses to judge no log at all", () => {
+  it("rejects a call without logs", () => {
     const oracle = new Oracle(counter)
     expect(() => oracle.judge()).toThrow("the logs to judge are []; expected one or more arrays of events")
     expect(() => oracle.judge({ action: "add" } as never)).toThrow("expected one or more arrays of events")
@@ -380,7 +380,7 @@ describe("a judge of traces", () => {
       [[{ sends: ["a"] }], [{ sends: ["a"] }]],
       { log: 1, event: 0, reason: "a is sent twice; message identifiers must be unique" },
     ],
-  ])("refuses logs with %s", (_, logs, expected) => {
+  ])("rejects logs with %s", (_, logs, expected) => {
     expect(() => new Oracle(counter).judge(...logs)).toThrow(expect.objectContaining(expected))
   })
 })

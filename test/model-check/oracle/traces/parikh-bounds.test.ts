@@ -11,11 +11,11 @@ import { slow } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
+// Test files share this process's module cache, so reset it before and after mocking.
 vi.hoisted(() => vi.resetModules())
 afterAll(() => void vi.resetModules())
 
-// Names are looked for at once, however few states there are.
+// Infer symmetry immediately, even in small searches.
 vi.mock("../../../../model-check/oracle/traces/patience.ts", () => ({ STATES: 1 }))
 
 const names = ["a", "b", "c", "d"]
@@ -23,8 +23,8 @@ const names = ["a", "b", "c", "d"]
 const bare = (events: ReadonlyArray<TraceEvent>): ReadonlyArray<TraceEvent> =>
   events.flatMap(({ action }) => typeof action === "string" ? [{ action }] : [])
 
-describe("what names can still do", () => {
-  /** How often a state was given up for it. */
+describe("Parikh bounds", () => {
+  /** The number of states that the bounds have pruned. */
   let givenUp = 0
   const { allow } = ParikhBounds.prototype
   ParikhBounds.prototype.allow = function(...asked) {
@@ -33,7 +33,7 @@ describe("what names can still do", () => {
     return isAllowed
   }
 
-  it("hide no explanation from a judge who sees nothing but names of actions", () => {
+  it("never reject a valid trace that has only action names", () => {
     fc.assert(
       fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
         const model = post(names, table, crowd)
@@ -42,7 +42,7 @@ describe("what names can still do", () => {
         const events: Array<TraceEvent> = []
         let state = compiled.initial()
         while (events.length < 16) {
-          // Who looks at all of them has to do with everybody.
+          // `look` reads every participant, which defeats the bounds, so allow it only early.
           const steps = compiled.enabled(state).filter(({ action }) => action !== "look" || events.length < 4)
           if (steps.length === 0) break
           const step = one(steps)
@@ -56,7 +56,7 @@ describe("what names can still do", () => {
     expect(givenUp).toBeGreaterThan(models(400) / 100)
   }, 7_200_000)
 
-  it("change no verdict where events are changed", () => {
+  it("change no verdict on corrupted traces", () => {
     givenUp = 0
     let inconsistent = 0
     fc.assert(

@@ -1,5 +1,5 @@
 /**
- * Random models of people who write letters: messages in a set, which those who get them take out.
+ * Random message-passing models, in which participants consume letters from a shared set.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { type Model, range, record, set, variables } from "../../../../src/index
 const kinds = range(0, 2)
 const phases = range(0, 2)
 
-/** What somebody does with a letter, which depends on its kind, on the phase he is in, and on what all can see. */
+/** A participant's reaction to a letter. */
 const reaction = fc.record({
   isTaken: fc.nat(6).map((chance) => chance > 0),
   phase: fc.constantFrom(...phases),
@@ -18,10 +18,10 @@ const reaction = fc.record({
   answer: fc.constantFrom(undefined, undefined, undefined, ...kinds),
   to: fc.nat(5).map((chance) => chance === 0 ? "all" : "himself"),
 })
-/** What somebody does with each kind of letter, in each phase, whatever can be seen. */
+/** A table of reactions, indexed by the letter's kind, the receiver's phase and the shared flag. */
 export const reactions = fc.array(reaction, { minLength: 18, maxLength: 18 })
 
-/** Some who get letters, and treat them as the table says: all alike. */
+/** A model of symmetric participants that handle letters according to the table. */
 export const post = (
   names: ReadonlyArray<string>,
   table: typeof reactions extends fc.Arbitrary<infer A> ? A : never,

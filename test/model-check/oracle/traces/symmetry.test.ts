@@ -18,21 +18,21 @@ import { inFull, models, replay } from "../../../replay.ts"
 import { slow, slowRows } from "../../../slow.ts"
 import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
 
-// Other files share the modules of this process: those that are changed here are loaded anew, before and after.
+// Test files share this process's module cache, so reset it before and after mocking.
 vi.hoisted(() => vi.resetModules())
 afterAll(() => void vi.resetModules())
 
-// Symmetric names are looked for at once, however few states there are.
+// Infer symmetry immediately, even in small searches.
 vi.mock("../../../../model-check/oracle/traces/patience.ts", () => ({ STATES: 1 }))
 
-/** Without most arguments and states, or half of them, so that many explanations are as good as one another. */
+/** Strips the arguments and states from most or half of the events, so that many explanations are equivalent. */
 const bare = (events: ReadonlyArray<TraceEvent>, { choose }: ReturnType<typeof chooser>): ReadonlyArray<TraceEvent> => {
   const kept = choose(2) === 0 ? 20 : 2
   return events.filter(({ action }) => action !== undefined)
     .map((event) => choose(kept) === 0 ? event : { action: event.action as string })
 }
 
-/** A place where all is alike but for what it does to its neighbour. */
+/** A ring whose nodes look symmetric, except that each acts on its neighbour. */
 const ring = (size: number): Model<any> => {
   const names = Array.from({ length: size }, (_, place) => `n${place}`)
   const { action, model } = variables({ on: record(names, Schema.Boolean) })
@@ -57,9 +57,9 @@ describe("interchangeable names", () => {
     readonly described: fc.Arbitrary<() => Model<any>>
     readonly runs: number
     readonly length: number
-    /** So many events may follow that are any. */
+    /** The maximum number of random events to append. */
     readonly more?: number
-    /** So many verdicts rest on names that are interchangeable. */
+    /** The minimum number of rejections that must use symmetry reduction. */
     readonly least: number
   }>(slowRows([
     {
@@ -136,7 +136,7 @@ describe("interchangeable names", () => {
     expect(used).toBeGreaterThanOrEqual(inFull(least))
   }, 7_200_000)
 
-  slow("are told apart where one of them is treated differently in a few states", () => {
+  slow("are distinguished if one behaves differently in a few states", () => {
     const names = ["a", "b", "c", "d"] as const
     const { action, model } = variables({ phase: record(names, [0, 1, 2, 3]) })
     const uneven = fc.record({
@@ -163,7 +163,7 @@ describe("interchangeable names", () => {
           },
         })
         const { choose, one } = chooser(choices)
-        // One judge after the other trace: nothing of the first may matter for the second.
+        // Reuse the oracle: the first trace must not affect the second.
         const oracle = new Oracle(cells)
         for (const isBare of [true, false]) {
           const events = Array.from({ length: isBare ? 13 : 10 }, (_, index): TraceEvent =>
@@ -183,7 +183,7 @@ describe("interchangeable names", () => {
   })
 
   slow(
-    "are told apart where a bell rings for one way alone to turn them on, whether they are declared alike or not",
+    "are distinguished if a guard singles out one assignment, even if they are declared symmetric",
     () => {
       const names = ["a", "b", "c", "d"] as const
       const levels = [0, 1, 2] as const
@@ -226,7 +226,7 @@ describe("interchangeable names", () => {
     },
   )
 
-  it("may be in a bag more often than there was room for", () => {
+  it("are inferred even if permuting a bag overflows a count's current width", () => {
     const names = ["a", "b"] as const
     const { action, model } = variables({ heap: bag(names), isOpen: record(names, Schema.Boolean) })
     const compiled = new CompiledModel(model({
@@ -239,7 +239,7 @@ describe("interchangeable names", () => {
     expect(inferSymmetry(compiled, [five])).toEqual([names])
   })
 
-  slow("make one of the logs of machines that did the same", () => {
+  slow("make the logs of machines that behave identically interchangeable", () => {
     const rms = Array.from({ length: 9 }, (_, index) => `rm${index + 1}`)
     const oracle = new Oracle(TwoPhase({ rms: 9 }))
     const logs = rms.map((rm) => ["rmPrepare", "rmRcvCommit"].map((action) => ({ action, parameters: { rm } })))
@@ -249,7 +249,7 @@ describe("interchangeable names", () => {
     expect(verdict).toMatchObject({ verdict: "inconsistent", interchangeable: [rms] })
   })
 
-  it("are those that the model treats alike, in whatever state they are", () => {
+  it("give permuted states the same key", () => {
     const model = TwoPhase({ rms: 4 })
     const rms = ["rm1", "rm2", "rm3", "rm4"]
     const alike = new SymmetricModel(model, [rms], { most: 100, isExhaustive: true })
@@ -267,7 +267,7 @@ describe("interchangeable names", () => {
     }
     const [first, second, third] = keys([], 0)
     expect([first === second, first === third]).toEqual([true, false])
-    // As long as events are about one of them, it is this one.
+    // A name stays distinct while a remaining event mentions it.
     const told = ["rmPrepare", "rmRcvCommit"].map((action) => ({ action, parameters: { rm: "rm1" } }))
     const same = [0, 1, 2].map((done) => {
       const [one, other] = keys(told, done)
@@ -276,7 +276,7 @@ describe("interchangeable names", () => {
     expect(same).toEqual([false, false, true])
   })
 
-  it("are no longer so where only some of them may do something that is not logged", () => {
+  it("are distinguished if only some of them may take unlogged steps", () => {
     const names = Array.from({ length: 5 }, (_, place) => `n${place}`)
     const { action, model } = variables({ phase: record(names, [0, 1, 2]) })
     const cells = model({
@@ -294,7 +294,7 @@ describe("interchangeable names", () => {
         idle: action({ name: names }, (s, { name }) => s.phase[name] === 0 && { phase: { [name]: 2 } }),
       },
     })
-    // Three are idle, so the one that works must be one of the others: whoever may have woken up unseen.
+    // The node that works must be the one that may wake up unlogged, so it cannot be among the three idle ones.
     const events = ["idle", "idle", "idle", "work"].map((action) => ({ action }))
     const verdicts = names.map((name) =>
       new Oracle(cells, { unlogged: 1, unloggedActions: [`${name}.wake`] }).judge(events).verdict

@@ -19,10 +19,10 @@ const read = (lines: ReadonlyArray<unknown>, format?: TraceFormat) => {
 
 const deep = "[".repeat(50_000) + "]".repeat(50_000)
 
-describe("a reader of traces", () => {
+describe("TraceReader", () => {
   const prepare = { action: "rmPrepare", parameters: { rm: "rm1" } }
 
-  it("gives an event for each line, and says on which it was", () => {
+  it("returns one event per line, with its line number", () => {
     expect(read(["\uFEFF", prepare, "", { action: null, state: { tmState: "init" }, time: 12 }])).toEqual({
       events: [prepare, { action: null, state: { tmState: "init" }, time: 12 }],
       lines: [2, 4],
@@ -33,7 +33,7 @@ describe("a reader of traces", () => {
   const itf = (...states: ReadonlyArray<object>) =>
     JSON.stringify({ "#meta": { format: "ITF" }, vars: ["rmState"], states }, null, 1).split("\n")
 
-  it("reads the states of Apalache", () => {
+  it("reads Apalache's states", () => {
     const first = {
       "#meta": { index: 0 },
       rmState: rms("working"),
@@ -51,7 +51,7 @@ describe("a reader of traces", () => {
     expect(new Oracle(model).judge(events)).toMatchObject({ verdict: "inconsistent", explained: 1 })
   })
 
-  it("reads from Quint which actions were taken, and what was chosen for them", () => {
+  it("reads Quint's actions and nondeterministic picks", () => {
     const quint = (taken: string, first: string, chosen: string) => ({
       "commit::rmState": rms(first),
       "mbt::actionTaken": taken,
@@ -103,7 +103,7 @@ describe("a reader of traces", () => {
     expect([verdict(2), verdict(3)]).toEqual(["consistent", "inconsistent"])
   })
 
-  it("passes over what loggers add, and reads times and clocks in nanoseconds", () => {
+  it("ignores extra logger fields, and reads times and clocks in nanoseconds", () => {
     const line = `{"level":"info","pid":7,"action":"rmPrepare","time":1797813596485842374,"clock":1797813596485842375}`
     const text = line.replaceAll(/\d{19}/g, "\"$&\"")
     expect(read([line]).events).toEqual([
@@ -188,7 +188,7 @@ describe("a reader of traces", () => {
     [["{ \"states\": [{ \"messages\": { \"#set\": 1 } }] }"], "itf", 1, 38, "#set must be an array"],
     [[`{"state":{"tmState":${deep}}}`], "json-lines", 1, 519, "this value is nested more than 500 levels deep"],
     [[{ time: 5 }], "json-lines", 1, 1, "the event is empty"],
-  ])("says what is wrong with %j as %s", (lines, format, line, column, reason) => {
+  ])("reports the position and cause of the error in %j as %s", (lines, format, line, column, reason) => {
     expect(() => read(lines, format)).toThrow(
       expect.objectContaining({ _tag: "UnreadableHistory", line, column, reason: expect.stringContaining(reason) }),
     )

@@ -1,9 +1,10 @@
 /**
- * Another judge of transactions, which knows nothing of dependencies where it can do without: it tries all that may have happened.
+ * A brute-force isolation checker. It enumerates executions, and avoids dependency graphs wherever possible.
  *
  * - Serializable: all orders of the transactions.
- * - Snapshot isolation: all orders of their commits, and for each transaction all snapshots before.
- * - Read committed and read uncommitted, which are defined by dependencies (Adya 1999): all orders of the versions of each key.
+ * - Snapshot isolation: all orders of their commits, and for each transaction all earlier snapshots.
+ * - Read committed and read uncommitted, which are defined by dependencies (Adya 1999): all orders of the versions of
+ *   each key.
  *
  * @module
  */
@@ -16,7 +17,7 @@ const isOk = ({ outcome }: RecordedTransaction): boolean => outcome._tag === "Ok
 const same = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): boolean =>
   one.length === other.length && one.every((value, at) => value === other[at])
 
-/** The state after a transaction, if in this state it would have read what it has. */
+/** The state after a transaction, or undefined if its reads do not match `state`. */
 const after = (state: State, transaction: RecordedTransaction): State | undefined => {
   const next = new Map(state)
   for (const step of transaction.steps) {
@@ -34,7 +35,7 @@ const after = (state: State, transaction: RecordedTransaction): State | undefine
 const haveCommonKey = (one: RecordedTransaction, other: RecordedTransaction): boolean =>
   one.steps.some(({ key }) => other.steps.some((step) => step.key === key))
 
-/** @param isOrdered - whether of two transactions the one that was over first must come first. */
+/** @param isOrdered - whether two transactions must respect real-time order. */
 const isSerializable = (
   history: History,
   isOrdered: (one: RecordedTransaction, other: RecordedTransaction) => boolean,
@@ -57,7 +58,7 @@ const writtenBy = ({ steps }: RecordedTransaction): ReadonlySet<string> =>
   new Set(steps.filter(({ _tag }) => _tag === "Append" || _tag === "Write").map(({ key }) => key))
 
 const hasSnapshots = (history: History): boolean => {
-  /** @param states - the initial one, and that after each commit; `written` says which keys each commit has written. */
+  /** @param states - the initial state and the state after each commit; `written` has each commit's write set. */
   const search = (states: ReadonlyArray<State>, written: ReadonlyArray<ReadonlySet<string>>, left: History): boolean =>
     !left.some(isOk) || left.some((next) => {
       const own = writtenBy(next)
@@ -76,7 +77,7 @@ interface Written {
   readonly value: TransactionValue
 }
 
-/** All orders of some versions in which those of one transaction are in its own order. */
+/** All orders of some versions that respect each transaction's program order. */
 const orders = (versions: ReadonlyArray<Written>): ReadonlyArray<ReadonlyArray<Written>> =>
   versions.length === 0
     ? [[]]
@@ -90,7 +91,7 @@ const hasCycle = (edges: ReadonlyArray<readonly [unknown, unknown]>): boolean =>
   let left = edges.filter(([from, to]) => from !== to)
   for (let before = -1; before !== left.length;) {
     before = left.length
-    // What nobody comes before is in no cycle.
+    // A node without predecessors is not on a cycle.
     left = left.filter(([from]) => left.some(([, to]) => to === from))
   }
   return left.length > 0
@@ -103,7 +104,7 @@ const isReadCommitted = (history: History, isDirty: boolean): boolean => {
         step.key === key && (step._tag === "Append" || step._tag === "Write") ? [{ writer, value: step.value }] : []
       )
     )
-  /** Whether the reads of a key agree with an order of its versions; and which transaction comes before which. */
+  /** The dependency edges for a version order of a key, or undefined if the reads contradict it. */
   const dependencies = (committed: History, key: string, order: ReadonlyArray<Written>) => {
     const edges = order.slice(1).map(({ writer }, at) => [order[at]?.writer, writer] as const)
     const all = versionsOf(history, key)
@@ -152,7 +153,7 @@ const isReadCommitted = (history: History, isDirty: boolean): boolean => {
     .some((chosen) => explains([...known, ...chosen]))
 }
 
-/** Whether a database that promises this level could have given a history. */
+/** Whether a database with this isolation level could have produced the history. */
 export const bruteForce = (level: IsolationLevel, history: History): boolean => {
   const happened = history.filter(({ outcome }) => outcome._tag !== "Failed")
   switch (level) {

@@ -1,5 +1,5 @@
 /**
- * A small database in memory that promises no more than it is told to, and the histories that its clients record.
+ * A small in-memory database that provides only the requested isolation level, and a generator of its histories.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type {
   TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
 
-/** The values of each list; of a register the only one, or none. */
+/** The values of each key. A register has at most one. */
 type State = ReadonlyMap<string, ReadonlyArray<TransactionValue>>
 
 type Write = Extract<TransactionStep, { readonly _tag: "Append" | "Write" }>
@@ -20,28 +20,28 @@ const isWrite = (step: TransactionStep): step is Write => step._tag === "Append"
 const written = (before: ReadonlyArray<TransactionValue>, { _tag, value }: Write): ReadonlyArray<TransactionValue> =>
   _tag === "Append" ? [...before, value] : [value]
 
-/** Of so many choices one, by its number. */
+/** Picks a non-negative integer below `choices`. */
 export type Choose = (choices: number) => number
 
 interface Transaction {
-  /** From where it reads, and how many states there had been by then. */
+  /** The snapshot that it reads, and that snapshot's version. */
   readonly snapshot: State
   readonly version: number
   readonly isReader: boolean
   readonly steps: Array<TransactionStep>
 }
 
-/** With `nothing`, each write is there for all at once, and stays if its transaction is aborted. */
+/** At the level `nothing`, writes are visible immediately and are not rolled back on abort. */
 class Database {
   readonly #level: IsolationLevel | "nothing"
   /** The latest states, the newest first. */
   #states: ReadonlyArray<State> = [new Map()]
   #version = 0
-  /** By key, the number of the state in which it was written last. */
+  /** The version at which each key was last written. */
   readonly #changed = new Map<string, number>()
-  /** By key and value, the number of the state in which it was written. */
+  /** The version of each write, by key and value. */
   readonly revisions = new Map<string, number>()
-  /** Who has written to a key and has not ended. */
+  /** The holder of each key's write lock. */
   readonly #locks = new Map<string, Transaction>()
 
   constructor(level: IsolationLevel | "nothing") {
@@ -64,7 +64,7 @@ class Database {
   }
 
   begin(isReader: boolean, choose: Choose): Transaction {
-    // Where it is not promised to be the latest one, a snapshot may be older.
+    // Use a stale snapshot if the level allows it.
     const isOld = this.#level === "snapshot-isolation" || (this.#level === "serializable" && isReader)
     const age = isOld ? choose(this.#states.length) : 0
     return { snapshot: this.#states[age] as State, version: this.#version - age, isReader, steps: [] }
@@ -79,7 +79,7 @@ class Database {
       .filter(isWrite).filter((step) => step.key === key).reduce(written, state.get(key) ?? [])
   }
 
-  /** Writes, unless it would have to wait for somebody else. */
+  /** Writes, unless another transaction holds the key's lock. */
   write(transaction: Transaction, write: Write): void {
     if (this.#level === "nothing") this.#install([write])
     if (this.#level === "read-uncommitted" || this.#level === "read-committed") {
@@ -94,7 +94,7 @@ class Database {
     const { isReader, steps, version } = transaction
     for (const [key, holder] of this.#locks) if (holder === transaction) this.#locks.delete(key)
     const writes = steps.filter(isWrite)
-    /** What must not have been written since the snapshot. */
+    /** The steps whose keys must be unchanged since the snapshot. */
     const checked = this.#level === "snapshot-isolation"
       ? writes
       : this.#level.startsWith("strict-serializable") || (this.#level === "serializable" && !isReader)
@@ -106,7 +106,7 @@ class Database {
   }
 }
 
-/** What clients do with a database. */
+/** The parameters of a simulated run. */
 export interface Workload {
   readonly level: IsolationLevel | "nothing"
   readonly isList: boolean
@@ -114,15 +114,15 @@ export interface Workload {
   readonly keys: number
   /** How many steps a transaction may have. */
   readonly steps: number
-  /** How many events there are: a client invokes a transaction, does a step, commits, or is answered. */
+  /** The number of events: invocations, steps, commits and responses. */
   readonly events: number
-  /** One in so many is not answered. */
+  /** One in `lost` responses is lost. */
   readonly lost: number
   /** Whether the clients learn the revisions of registers. */
   readonly hasRevisions?: boolean
 }
 
-/** What one client is about. */
+/** A client's transaction in progress. */
 interface Client {
   readonly invoked: number
   readonly planned: number
@@ -130,7 +130,7 @@ interface Client {
   isCommitted?: boolean
 }
 
-/** The history of a workload; whatever happens is chosen by `choose`. */
+/** Runs a workload and returns its history. `choose` resolves all nondeterminism. */
 export const record = (
   { clients, events, hasRevisions = false, isList, keys, level, lost, steps }: Workload,
   choose: Choose,

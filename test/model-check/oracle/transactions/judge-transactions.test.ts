@@ -25,13 +25,13 @@ const levels = [
   "strict-serializable",
 ] as const satisfies ReadonlyArray<IsolationLevel>
 
-/** Choices one after the other, and 0 when there are none left. */
+/** Consumes the given choices in order, then returns 0. */
 const chooser = (choices: ReadonlyArray<number>) => {
   let next = 0
   return (count: number): number => (choices[next++] ?? 0) % count
 }
 
-/** A history in which one read returned something else. */
+/** Corrupts the result of one read. */
 const withLie = (history: ReadonlyArray<RecordedTransaction>, which: number, choose: (count: number) => number) => {
   const reads = history.flatMap(({ steps }) => steps.filter(({ _tag }) => _tag === "Read" || _tag === "ReadList"))
   const lie = reads[which % Math.max(1, reads.length)]
@@ -53,7 +53,7 @@ const withLie = (history: ReadonlyArray<RecordedTransaction>, which: number, cho
   return history.map((transaction) => ({ ...transaction, steps: transaction.steps.map(other) }))
 }
 
-/** Histories of databases of all levels, and some in which they lie. There are few transactions, so that all can be tried. */
+/** Histories from databases of every level, some with corrupted reads. They are small enough for brute force. */
 const smallHistory = (isList: boolean): fc.Arbitrary<ReadonlyArray<RecordedTransaction>> =>
   fc.record({
     level: fc.constantFrom("nothing", ...levels),
@@ -65,7 +65,7 @@ const smallHistory = (isList: boolean): fc.Arbitrary<ReadonlyArray<RecordedTrans
     return lies.reduce((history, [which, ...rest]) => withLie(history, which, chooser(rest)), history)
   })
 
-/** Histories of blind writes, in which values were read at random: what there is to find out is the order of the writes. */
+/** Histories of blind writes and random reads, for which the checker must search for the version order. */
 const blindHistory: fc.Arbitrary<ReadonlyArray<RecordedTransaction>> = fc.integer().map((seed) => {
   const throwDice = dice(seed)
   const choose = (choices: number): number => Math.floor(throwDice() * choices)
@@ -88,7 +88,7 @@ const blindHistory: fc.Arbitrary<ReadonlyArray<RecordedTransaction>> = fc.intege
 })
 
 describe("histories of blind writes", () => {
-  it.each(levels.slice(2))("are judged as by trying all that may have happened: %s", (level) => {
+  it.each(levels.slice(2))("get the same verdict as from brute force: %s", (level) => {
     fc.assert(
       fc.property(blindHistory, (history) => {
         expect(judgeTransactions(level, history).verdict).toBe(
@@ -101,7 +101,7 @@ describe("histories of blind writes", () => {
 })
 
 describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }])("histories of $of", ({ isList }) => {
-  it.each(levels)("are judged as by trying all that may have happened: %s", (level) => {
+  it.each(levels)("get the same verdict as from brute force: %s", (level) => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(smallHistory(isList), (history) => {
@@ -131,7 +131,7 @@ it.each(levels.slice(-2))("orders the transactions of one process although their
   expect(decidedByProgramOrder).toBeGreaterThan(0)
 })
 
-describe("a database that keeps its promise is believed", () => {
+describe("accepts the histories of a correct database", () => {
   it.each(levels)("%s", (level) => {
     fc.assert(
       fc.property(fc.boolean(), fc.integer({ min: 1, max: 20 }), fc.integer(), (isList, keys, seed) => {
@@ -148,7 +148,7 @@ describe("a database that keeps its promise is believed", () => {
     )
   })
 
-  it.each([true, false])("with 20,000 transactions, whose dependencies are a long way (lists: %s)", (isList) => {
+  it.each([true, false])("with 20,000 transactions and long dependency chains (lists: %s)", (isList) => {
     const throwDice = dice(1)
     const choose = (choices: number): number => Math.floor(throwDice() * choices)
     const workload = { isList, clients: 10, keys: 100, steps: 4, events: 110_000, lost: 100 }
@@ -171,13 +171,13 @@ const read = (key: string, value: TransactionValue | null): TransactionStep => (
 const together = (...transactions: ReadonlyArray<ReadonlyArray<TransactionStep>>): ReadonlyArray<RecordedTransaction> =>
   transactions.map((steps, index) => ({ process: `p${index}`, steps, invoked: 0, outcome: { _tag: "Ok", at: 1 } }))
 
-/** The same, but the first one was aborted. */
+/** Marks the first transaction as aborted. */
 const firstFailed = ([first, ...others]: ReadonlyArray<RecordedTransaction>): ReadonlyArray<RecordedTransaction> => [
   { ...first as RecordedTransaction, outcome: { _tag: "Failed", at: 1 } },
   ...others,
 ]
 
-/** The same, one after the other. */
+/** Retimes the transactions to run sequentially. */
 const inTurn = (history: ReadonlyArray<RecordedTransaction>): ReadonlyArray<RecordedTransaction> =>
   history.map((transaction, index) => ({
     ...transaction,
@@ -341,7 +341,7 @@ const examples: ReadonlyArray<Example> = [
     explanation: "T0 completed before T1 started; T1 appended 2 to x before T0 appended 1",
   },
   {
-    // Who looks at both sees the later one alone. No two that used the same key are in the wrong order.
+    // The reader sees only the later write, but transactions that share a key still respect real time.
     name: "real-time violation",
     phenomenon: "G-single-realtime",
     level: "strict-serializable",
@@ -354,7 +354,7 @@ const examples: ReadonlyArray<Example> = [
   },
 ]
 
-describe("is told by its name, and excluded by the levels that exclude it", () => {
+describe("names each anomaly, and rejects it at exactly the levels that prohibit it", () => {
   it.each(examples)("$name: $explanation", ({ explanation, history, level, name, phenomenon }) => {
     for (const weaker of levels.slice(0, levels.indexOf(level))) {
       expect(judgeTransactions(weaker, history)).toMatchObject({ verdict: "consistent" })
@@ -372,7 +372,7 @@ describe("is told by its name, and excluded by the levels that exclude it", () =
 describe("revisions of a register", () => {
   const revised = (step: TransactionStep, revision: number) => ({ ...step, revision }) as TransactionStep
 
-  it("tell the order of blind writes", () => {
+  it("determine the order of blind writes", () => {
     const history = (first: number, second: number) =>
       together(
         [revised(write("x", 1), first)],
@@ -388,13 +388,13 @@ describe("revisions of a register", () => {
     try {
       return judgeTransactions(level, history).verdict === "consistent"
     } catch (error) {
-      // The lie has the revision of another value.
+      // The corrupted read has the revision of another value.
       if (error instanceof InvalidHistory) return false
       throw error
     }
   }
 
-  it("never make a history right that is wrong", () => {
+  it("never make an inconsistent history pass", () => {
     fc.assert(
       fc.property(fc.constantFrom(...levels), fc.constantFrom(...levels), fc.integer(), (level, other, seed) => {
         const throwDice = dice(seed)
@@ -416,7 +416,7 @@ describe("revisions of a register", () => {
     )
   })
 
-  it("are one number for each version", () => {
+  it("must agree between a write and its reads", () => {
     const history = together([revised(write("x", 1), 5)], [revised(read("x", 1), 6)])
     expect(() => judgeTransactions("serializable", history)).toThrow(
       "operation 1: 1 was read from x with the revision 6, but its revision is 5",
@@ -424,8 +424,8 @@ describe("revisions of a register", () => {
   })
 })
 
-describe("an order that nobody has seen", () => {
-  // T1 has replaced what T0 wrote, or T0 what T1 wrote.
+describe("an unobserved version order", () => {
+  // Either write may have overwritten the other.
   const blind = [[write("x", 1)], [write("x", 2)]]
 
   it("is found if there is one", () => {
@@ -433,7 +433,7 @@ describe("an order that nobody has seen", () => {
     expect(judgeTransactions("serializable", history)).toMatchObject({ verdict: "consistent" })
   })
 
-  it("is told with the reason why it must be so", () => {
+  it("is reported with the cycle that forces it", () => {
     const history = together(
       ...blind,
       [read("x", 2), write("y", 3)],
@@ -454,7 +454,7 @@ describe("an order that nobody has seen", () => {
     })
   })
 
-  it("is not guessed when the time is over", () => {
+  it("is not guessed when time runs out", () => {
     expect(judgeTransactions("serializable", together(...blind), { milliseconds: 1e-9 })).toMatchObject({
       verdict: "unknown",
       reached: "time",
@@ -463,11 +463,11 @@ describe("an order that nobody has seen", () => {
 })
 
 describe("a history", () => {
-  it("without transactions is what any database may give", () => {
+  it("without transactions is consistent at every level", () => {
     for (const level of levels) expect(judgeTransactions(level, [])).toMatchObject({ verdict: "consistent" })
   })
 
-  it("may have a transaction of which nobody knows what came of it: it was committed if somebody has seen it", () => {
+  it("treats an indeterminate transaction as committed if one of its writes was read", () => {
     const [writer, reader] = together([write("x", 1), write("y", 2)], [read("x", 1), read("y", null)])
     const history = [{ ...writer as RecordedTransaction, outcome: { _tag: "Unknown" } as const }]
     expect(judgeTransactions("serializable", history)).toMatchObject({ verdict: "consistent" })
@@ -476,7 +476,7 @@ describe("a history", () => {
     })
   })
 
-  it("is not judged by a level that does not exist", () => {
+  it("cannot be checked against an unknown level", () => {
     const history = together([write("x", 1)], [read("x", 2)])
     expect(() => judgeTransactions("serialisable" as "serializable", history)).toThrow(
       `unknown isolation level "serialisable"; expected one of: read-uncommitted,`,
@@ -530,11 +530,11 @@ describe("a history", () => {
       "operation 0: \"Delete\" is not a kind of transaction step, at the key x",
       together([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
     ],
-  ])("is refused: %s", (message, history) => {
+  ])("is rejected: %s", (message, history) => {
     expect(refusal(() => judgeTransactions("serializable", history))).toBe(message)
   })
 
-  it("is refused with a limit that is none", () => {
+  it("cannot be checked with an invalid limit", () => {
     expect(refusal(() => judgeTransactions("serializable", [], { milliseconds: 0 }))).toBe(
       "the limit milliseconds is 0; expected a positive number",
     )

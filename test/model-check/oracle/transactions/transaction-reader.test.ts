@@ -54,7 +54,7 @@ describe("a completion", () => {
 describe("a history of completions alone", () => {
   const cyclic = ["[[:append :a 1] [:r :b [1]]]", "[[:append :a 2] [:append :b 1]]", "[[:r :a [1 2]]]"]
 
-  it.each([[undefined], [0]])("is judged, with process %s", (process) => {
+  it.each([[undefined], [0]])("is checked, with process %s", (process) => {
     const { hasInvocations, transactions } = read(...cyclic.map((value) => event("ok", value, process)))
     expect(hasInvocations).toBe(false)
     expect(judgeTransactions("serializable", transactions).verdict).toBe("inconsistent")
@@ -65,7 +65,7 @@ describe("a history of completions alone", () => {
     expect(judgeTransactions("strict-serializable", transactions).verdict).toBe("consistent")
   })
 
-  it.each([["fail", "inconsistent"], ["info", "consistent"]])("knows the writes of :%s", (type, verdict) => {
+  it.each([["fail", "inconsistent"], ["info", "consistent"]])("accounts for the writes of :%s", (type, verdict) => {
     const { transactions } = read(event(type, "[[:append :a 1]]"), event("ok", "[[:r :a [1]]]"))
     expect(judgeTransactions("serializable", transactions).verdict).toBe(verdict)
   })
