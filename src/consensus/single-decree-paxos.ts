@@ -128,9 +128,9 @@ const later = (one: PaxosVote | null, other: PaxosVote | null): PaxosVote | null
 
 const acceptor = machine({
   durable: {
-    /** The highest ballot in which it takes part. */
+    /** The highest ballot that it has promised. */
     promised: Schema.Int,
-    /** Its vote in the highest ballot in which it has voted; none that it cast before is of any use. */
+    /** Its highest-ballot vote. Earlier votes are never needed. */
     vote: Schema.NullOr(PaxosVote),
   },
   messages: PaxosMessage,
@@ -138,11 +138,11 @@ const acceptor = machine({
 
 const proposer = machine({
   durable: {
-    /** How many ballots it has begun. */
+    /** How many ballots it has started. */
     begun: Schema.Int,
     /**
-     * The highest ballot that it has begun or was told of. It begins only higher ones, so none twice: another value may
-     * have been proposed there.
+     * The highest ballot that it has started or seen in a nack. It starts only higher ones, because reusing a ballot
+     * could propose two values in it.
      */
     highest: Schema.Int,
     decided: Schema.NullOr(Schema.String),
@@ -283,14 +283,14 @@ export const paxosProposer = (definition: {
           reply({ _tag: "Decided", value: phase.value }),
         )
       },
-      /** No quorum may be left for its ballot. */
+      /** Abandons the ballot, which may no longer be able to reach a quorum. */
       Preempted: (state, { ballot }) =>
         state.phase._tag === "Idle" || ballot <= state.highest
           ? ignore
           : next({ ...state, highest: ballot, phase: { _tag: "Idle" } }),
     },
     timers: { retry: begin },
-    // It may have crashed before its answer left it.
+    // It repeats its decision, because it may have crashed before the reply was sent.
     restart: (state) =>
       state.decided === null
         ? begin(state)

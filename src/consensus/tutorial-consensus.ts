@@ -128,7 +128,7 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
         if (!hasQuorum(phase2, accepted)) return next({ ...state, accepted })
         return next({ decided: value, accepted }, reply({ _tag: "Decided", value }))
       },
-      /** Another value may have been decided, or none: it cannot tell. */
+      /** A rejection does not reveal whether another value was decided. */
       Refused: () => ignore,
     },
     observed: ["decided"],

@@ -213,7 +213,9 @@ export const abdClient = (definition: {
   const { broadcast, input, next, process, reply } = client
   type State = MachineState<typeof client>
 
-  /** Phase 2 of a read: who reads later must not find an earlier version, whichever quorum it asks. */
+  /**
+   * Phase 2 of a read: the write-back ensures that no later read returns an older version, whichever quorum it uses.
+   */
   const writeBack = (state: State, version: AbdVersion) =>
     next(
       { ...state, phase: { _tag: "Storing", answer: ReadOk.make({ value: version.value }), answered: [] } },

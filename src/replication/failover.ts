@@ -28,9 +28,9 @@
  * | `waitsForManager` | an isolated primary acknowledges writes on its own | `isolated-primary-answers`, `isolated-primary-waits` | Elasticsearch, [elastic/elasticsearch#14252](https://github.com/elastic/elasticsearch/issues/14252) |
  * | `leadsWithState` | an empty server is promoted, and the others copy its state | `moved-to-empty`, `moved-when-complete` | RabbitMQ, [rabbitmq/rabbitmq-server#2749](https://github.com/rabbitmq/rabbitmq-server/issues/2749) |
  * | `tellsRefused` | a replica that missed the latest view is rejected forever | `never-elected`, `elected-when-told` | Valkey, [valkey-io/valkey#2169](https://github.com/valkey-io/valkey/issues/2169) |
- * | the timeout is at least {@link leastTimeout} | a failover happens without a failure; nothing is lost | `heartbeats-too-rare` | |
+ * | the timeout is at least {@link minTimeout} | a failover happens without a failure; nothing is lost | `heartbeats-too-rare` | |
  * | `fences` | a promoted replica still confirms the old primary's requests | `not-fenced` | |
- * | replicas are notified of a new primary | if it is already dead, nobody suspects it | `sabotage-replicas-not-told` | |
+ * | replicas are notified of a new primary | if it is already dead, no server suspects it | `sabotage-replicas-not-told` | |
  * | the manager keeps a restarted primary's `Join` | no replica is ever promoted | `sabotage-join-dropped` | |
  * | requests are deduplicated, and sequence numbers never reused | a counter is incremented twice, or a client receives an old result | `sabotage-no-deduplication`, `sabotage-numbers-reused` | |
  *
@@ -227,7 +227,7 @@ export const failover = <R extends Recording | undefined = undefined>(
  * @example
  * ```ts
  * import { fifo, register } from "touchstone"
- * import { failoverByHeartbeats, leastTimeout } from "touchstone/replication"
+ * import { failoverByHeartbeats, minTimeout } from "touchstone/replication"
  *
  * const delay = { min: 0, max: 1 }
  * const { definition } = failoverByHeartbeats({
@@ -235,7 +235,7 @@ export const failover = <R extends Recording | undefined = undefined>(
  *   servers: ["s1", "s2"],
  *   clients: [],
  *   period: 2,
- *   timeout: leastTimeout(2, {}, delay),
+ *   timeout: minTimeout(2, {}, delay),
  *   network: fifo({ delay }),
  *   clock: {},
  * })

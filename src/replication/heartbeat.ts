@@ -10,7 +10,7 @@
  *
  * | condition | what happens without it | shown by |
  * |---|---|---|
- * | the timeout is at least {@link leastTimeout} | a heartbeat arrives just too late | `too-short`, `too-short-drifting` |
+ * | the timeout is at least {@link minTimeout} | a heartbeat arrives just too late | `too-short`, `too-short-drifting` |
  * | no process pauses | a paused process is suspected, and resumes believing that it still serves | `paused` |
  *
  * **Assumes** nothing for completeness. Accuracy depends on timing bounds, which a real network meets only most of the
@@ -84,10 +84,10 @@ export type HeartbeatClock = Pick<Clock, "late" | "rate">
  *
  * @example
  * ```ts
- * import { leastTimeout } from "touchstone/replication"
+ * import { minTimeout } from "touchstone/replication"
  *
- * leastTimeout(2, {}, { min: 0, max: 1 }) // => 4
- * leastTimeout(2, { rate: { min: 1, max: 2 }, late: 1 }, { min: 0, max: 1 }) // => 9
+ * minTimeout(2, {}, { min: 0, max: 1 }) // => 4
+ * minTimeout(2, { rate: { min: 1, max: 2 }, late: 1 }, { min: 0, max: 1 }) // => 9
  * ```
  *
  * @category Failure detection

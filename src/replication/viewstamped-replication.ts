@@ -29,7 +29,7 @@
  * | a recovering replica asks again after a view change, or after another replica has recovered | it stays in recovery forever | `sabotage-recovery-asks-once`, `sabotage-lost-response` |
  * | replicas reject earlier views | the old primary acknowledges a write that the new one lacks | `sabotage-not-fenced` |
  * | the log from the latest view wins | the new primary adopts the log of a replica that missed that view | `sabotage-missed-view` |
- * | the heartbeat timeout is at least {@link leastTimeout} | a running primary is replaced; nothing is lost | `too-short` |
+ * | the heartbeat timeout is at least {@link minTimeout} | a running primary is replaced; nothing is lost | `too-short` |
  * | clients are notified of a new view | their requests never complete | `sabotage-clients-not-told` |
  * | a client never reuses a sequence number | after a restart it receives an old result | `sabotage-numbers-reused` |
  *

@@ -30,7 +30,7 @@ const HEADROOM = 512
 
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages sent", incremental: true })
 
-/** A message in its place among all from one process to another. */
+/** The position of a message in the sequence of its channel. */
 interface Place {
   readonly epoch: number
   readonly number: number
@@ -43,11 +43,11 @@ interface Numbered {
   readonly message: unknown
 }
 
-/** What is sent to one process. */
+/** The sender's state of the channel to one peer. */
 interface Outbox {
   /** The number of the last message. */
   last: number
-  /** Those that the receiver has not taken yet, as far as is known, in their order. */
+  /** The unacknowledged messages, in order. */
   readonly kept: Array<Numbered>
 }
 
@@ -59,7 +59,7 @@ export class Channels {
   readonly #isLossless: boolean
   readonly #codecs: ReadonlyMap<string, ReturnType<typeof messagesOf>>
   readonly #outboxes: ReadonlyMap<string, Outbox>
-  /** The last message that was taken of each process. */
+  /** The position of the last message accepted from each peer. */
   readonly #taken: Map<string, Place>
   /** The latest stamp that was accepted from each process. */
   readonly #stamps: Map<string, Stamp>
@@ -91,7 +91,7 @@ export class Channels {
     const json = this.#codecs.get(to)?.write(message)
     const numbered = { instance, number: ++outbox.last, message: json }
     this.#journal.afterwards(Effect.suspend(() => {
-      // What is kept may be sent again at any time.
+      // Buffer it only once the step is durable, because a buffered message may be retransmitted at any time.
       if (this.#isLossless) outbox.kept.push(numbered)
       return this.#post(to, outbox, numbered)
     }))
@@ -122,7 +122,7 @@ export class Channels {
       : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${most}; send less, or raise messageBytes on all processes`
   }
 
-  /** Checks the stamp of a frame and remembers it. Says whether the frame counts. */
+  /** Checks and records the stamp of a frame. Returns whether the frame is accepted. */
   #admits(from: string, stamp: Stamp | undefined): boolean {
     if (stamp === undefined) return true
     const known = this.#stamps.get(from)
@@ -178,7 +178,7 @@ export class Channels {
       return this.#warn(from, epoch, `drops messages from an earlier start of ${from}; has ${from} lost its log?`)
     }
     const last = Math.max(taken?.epoch === epoch ? taken.number : 0, since - 1)
-    // Those between are sent again, and so is this one.
+    // After a gap, or without room, drop the message: go-back-N retransmits it and its predecessors.
     if (number > last + 1 || (number === last + 1 && !arrive(id))) return
     const place = { epoch, number: Math.max(number, last) }
     if (number > last) {
@@ -196,10 +196,10 @@ export class Channels {
   /** Handles a cumulative acknowledgement. */
   taken(by: string, { epoch, number, of, stamp }: Extract<Frame, { readonly _tag: "Taken" }>): void {
     const own = this.#journal.stamp
-    // Another log of this process had the same epochs and numbers.
+    // An earlier log of this process may have used the same epochs and numbers, so check `of` too.
     if (!this.#admits(by, stamp) || epoch !== own.epoch || (of ?? own.log) !== own.log) return
     const kept = this.#outboxes.get(by)?.kept ?? []
-    // There is no gap between those that are kept.
+    // The buffered messages have consecutive numbers.
     if (kept[0] !== undefined) kept.splice(0, Math.max(0, number - kept[0].number + 1))
   }
 

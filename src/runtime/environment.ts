@@ -66,7 +66,7 @@ export const environment = (options: Application): Layer.Layer<Environment> => {
 /** Exponential backoff, up to ten seconds. */
 const PATIENTLY = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
 
-/** Retries calls of the environment until they succeed: questions concurrently, and notifications in order. */
+/** Retries calls of the environment until they succeed: requests concurrently, and notifications in order. */
 export interface Insistence {
   readonly ask: (question: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
   readonly tell: (news: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>

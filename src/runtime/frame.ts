@@ -9,7 +9,7 @@ import { Option, Schema } from "effect"
 import { show } from "../model/show.ts"
 import { Count, Objection, Stamp } from "./incarnation.ts"
 
-/** The most UTF-16 code units in the name of an instance. */
+/** The maximum length of an instance name, in UTF-16 code units. */
 const LONGEST_NAME = 200
 /** Schemas, comparisons and `JSON.stringify` recurse, and must not overflow the stack after a frame was accepted. */
 const DEEPEST = 1_000
@@ -30,7 +30,7 @@ const Frame = Schema.Union([
     instance: Schema.String,
     epoch: Count,
     number: Count,
-    /** The receiver has taken all before this one, even if it has forgotten that. */
+    /** All earlier messages were acknowledged, even if the receiver has since lost that record. */
     since: Count,
     message: Schema.Unknown,
     stamp: Schema.optionalKey(Stamp),
@@ -51,7 +51,7 @@ export type Frame = typeof Frame.Type
 
 const decode = Schema.decodeUnknownOption(Schema.fromJsonString(Frame))
 
-/** Whether a JSON text nests arrays and objects deeper than {@link DEEPEST}. */
+/** Whether a JSON text nests arrays and objects deeper than {@link MAX_DEPTH}. */
 const isTooDeep = (text: string): boolean => {
   let depth = 0
   let isInString = false
@@ -68,7 +68,7 @@ const isTooDeep = (text: string): boolean => {
 /** The text of a frame. */
 export const writeFrame = (frame: Frame): string => JSON.stringify(frame)
 
-/** The frame in a text, or the reason why it is none. Never throws. */
+/** Parses a frame, or returns the reason why the text is invalid. Never throws. */
 export const readFrame = (text: string): Frame | string => {
   if (isTooDeep(text)) return `a message is nested more than ${DEEPEST} levels deep`
   const frame = Option.getOrUndefined(decode(text))

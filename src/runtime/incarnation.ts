@@ -13,7 +13,7 @@ import { Schema } from "effect"
 /** A natural number on the wire. */
 export const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 
-/** Which log a process runs on, and how far that log has come. */
+/** Identifies the log on which a process runs, and that log's progress. */
 export const Stamp = Schema.Struct({
   /** Identifies the log: the `run` that created it. */
   log: Count,
@@ -39,8 +39,8 @@ export const newRun = (): number => lastRun = Math.max(lastRun + 1, Date.now() *
 /**
  * How a stamp relates to the last one that was seen of the same process.
  *
- * - `continues`: the same log, with everything that was seen of it.
- * - `replaces`: another log, and that was accepted.
+ * - `continues`: the same log, with all the writes seen so far.
+ * - `replaces`: another log, which is allowed to replace the known one.
  * - `late`: from an earlier run; the frame was delayed.
  * - `missing`, `stale`: another log, or an older copy of the same one.
  */
@@ -56,7 +56,9 @@ export const succession = (known: Stamp | undefined, stamp: Stamp): Succession =
   return (stamp.epoch === known.epoch ? stamp.run === known.run : stamp.base >= known.writes) ? "continues" : "stale"
 }
 
-/** Why a peer rejects a process that runs with a stamp. `late` counts too: a process that runs is not in the past. */
+/**
+ * Why a peer rejects a running process's stamp. `late` counts too, since a running process cannot be an earlier run.
+ */
 export const Objection = Schema.Literals(["late", "missing", "stale"])
 /** The type of {@link Objection}. */
 export type Objection = typeof Objection.Type
@@ -69,6 +71,6 @@ export const describeObjection = (peer: string, objection: Objection): string =>
     late: `is not the one that ${peer} remembers, or the clock of its machine went back`,
   })[objection]
 
-/** What to do about any lost log. */
+/** The advice in every error about a lost log. */
 export const REMEDY =
   "restore all files of the latest log, or start once with acceptDataLoss: true, which may break the protocol's guarantees"

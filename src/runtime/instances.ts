@@ -66,9 +66,9 @@ export interface RecordedEvent {
 export interface World {
   /** The time, in ticks. */
   readonly now: () => number
-  /** Keeps what has changed of an instance: see {@link Places}. */
+  /** Persists the changed entries of an instance: see {@link StoredEntries}. */
   readonly keep: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void
-  /** Notes a step, which is described only if somebody wants to know. */
+  /** Counts a step. The event is built only if tracing is on. */
   readonly record: (instance: string, event: () => Omit<RecordedEvent, "time">) => void
   /** @returns the message's identifier in traces. */
   readonly send: (instance: string, envelope: Envelope) => string
@@ -88,12 +88,12 @@ export interface World {
 
 interface Instance {
   state: any
-  /** The state that is kept, as far as that survives; none where all of it is to be written. */
+  /** The last persisted state, against which changes are computed; `undefined` if everything must be written. */
   kept: any
   readonly timers: Map<string, Alarm>
-  /** Messages that were deferred, in the order in which they came. */
+  /** Deferred messages, in order of arrival. */
   waiting: ReadonlyArray<Waiting>
-  /** The inputs for which the application is being asked. */
+  /** The inputs with an outstanding call to the application. */
   readonly asked: Set<string>
 }
 
@@ -101,9 +101,9 @@ type Arguments = { readonly [name: string]: unknown }
 
 /** The arguments that an input may have. */
 interface KnownArguments {
-  /** All of them; or samples, where a domain has no end. */
+  /** All combinations, with samples for infinite domains. */
   readonly listed: ReadonlyArray<Arguments>
-  /** Arguments as the process knows them, or nothing where it knows no such ones. */
+  /** Validates arguments; `undefined` if they are outside their domains. */
   readonly read: (args: unknown) => Arguments | undefined
 }
 
@@ -120,7 +120,7 @@ const knownArguments = (name: string, input: string, parameters: Parameters): Kn
     read: (args) => {
       if (open.length === 0 || !isPlain(args)) return all.get(encode(args))
       const given = args as Arguments
-      // The others are among those that are listed with any sample.
+      // Check infinite domains by their Schemas. For the finite ones, substitute a sample and look up the combination.
       if (!open.every(([parameter, is]) => is(given[parameter])) || !all.has(encode({ ...given, ...sample }))) {
         return undefined
       }
@@ -202,7 +202,7 @@ export class Instances {
     return this.#lastWritten.has(name) ? this.#lastWritten.get(name) : this.#known.get(name)?.state
   }
 
-  /** All steps until now are written. */
+  /** Marks all steps so far as written. */
   readonly written = (): void => this.#lastWritten.clear()
 
   #willChange(name: string): void {
@@ -222,7 +222,7 @@ export class Instances {
     return this.isForgetful && state.life !== "open"
   }
 
-  /** Lets something happen to an instance of a forgetful process, and removes the instance unless it is open then. */
+  /** Applies an event to an instance of a forgetful process, and removes the instance afterwards unless it is open. */
   #transiently<A>(name: string, happen: (instance: Instance) => A): A {
     const instance = this.#known.get(name) ?? this.#create(name)
     try {
@@ -233,27 +233,27 @@ export class Instances {
     }
   }
 
-  /** Begins an instance: it does what the process does at the start. That it exists is forced to the disk. */
+  /** Creates an instance and runs the process's start step. The creation is a forced write. */
   begin(name: string): void {
     const { start } = this.#process
     const instance = this.#create(name)
     const now = this.#world.now()
     const sends = this.#goesOn(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
-    // Elsewhere it does not matter when a process begins.
+    // The start time matters only in a system with a clock.
     if (this.#clock !== undefined) this.#record(name, instance, { _tag: "Begin" }, { sends, ticks: now })
     this.#keep(name, instance, true)
     this.#askWhatIsDue(name, instance)
   }
 
   /**
-   * Goes on with an instance after a crash.
+   * Recovers an instance after a crash.
    *
-   * @throws StoreMismatch when what was kept does not fit the process.
+   * @throws StoreMismatch if the stored state does not fit the process.
    */
   restart(name: string, kept: Places): void {
     const { log, waiting } = this.#log.read(name, kept)
     const state = recovered(this.#process, { ...this.#process.start.state, ...log })
-    // Version 1 of the store had all in one place.
+    // Format 1 stored an instance as one entry, so such an instance must be rewritten in full.
     const instance: Instance = {
       state,
       kept: kept.size > 1 ? state : undefined,
@@ -267,7 +267,7 @@ export class Instances {
     if (instance.state === state) this.#world.changed(name, state)
   }
 
-  /** Nothing of an instance is left. */
+  /** Deletes an instance, with its timers and its stored state. */
   end(name: string): void {
     const instance = this.#known.get(name)
     if (instance === undefined) return
@@ -279,9 +279,9 @@ export class Instances {
   }
 
   /**
-   * A message, as its sender has written it.
+   * Decodes a message from its JSON.
    *
-   * @returns why it is none that the process understands, where it is not: a text.
+   * @returns the message, or the reason why the process does not accept it.
    */
   read(from: string, json: unknown): Tagged | string {
     const { peers, receive } = this.#process
@@ -295,7 +295,7 @@ export class Instances {
     return `${show(json)} is not a message that ${this.#name} understands`
   }
 
-  /** A message arrives. It begins its instance, where there is none. */
+  /** Handles a message, and starts its instance if necessary. */
   receive(name: string, message: Waiting): void {
     if (this.isForgetful && !this.#known.has(name)) {
       return void this.#transiently(name, (instance) => this.#arrives(name, instance, message))
@@ -317,9 +317,9 @@ export class Instances {
   }
 
   /**
-   * The arguments of an input, as the process knows them.
+   * Validates the arguments of an input.
    *
-   * @throws InvalidDefinition when there is no such input, or it cannot have these.
+   * @throws InvalidDefinition if there is no such input, or the arguments are outside its domain.
    */
   argumentsOf(input: string, args: unknown): Arguments {
     const known = this.#arguments.get(input)
@@ -331,7 +331,7 @@ export class Instances {
     throw new InvalidDefinition({ reason: `${this.#name} has no input ${input} with ${show(args)}; ${instead}` })
   }
 
-  /** The application chooses an input. Says whether the process has taken it. */
+  /** Applies an input from the application. Returns whether the process took a step. */
   choose(name: string, input: string, args: Arguments): boolean {
     const happen = (instance: Instance): boolean => {
       instance.asked.delete(input)
@@ -345,13 +345,13 @@ export class Instances {
     return instance !== undefined && happen(instance)
   }
 
-  /** @returns whether a message is consumed: one that is deferred is not, one that makes the process throw is. */
+  /** @returns false if the message is deferred. A message whose handler throws counts as consumed. */
   #arrives(name: string, instance: Instance, { from, id, message }: Waiting, waited = false): boolean {
     const receives = { receives: [id], ...waited && this.#clock !== undefined && { waited } }
     try {
       return this.#happens(name, instance, { _tag: "Message", message }, from, receives) !== "Deferred"
     } catch (cause) {
-      // No input from a peer stops a node; nor one that has waited, and arrives with a timer or a restart.
+      // A peer's message must never stop the node, even a deferred one that a timer or a restart releases.
       this.#world.dropped(from, cause)
       return true
     }
@@ -361,7 +361,7 @@ export class Instances {
     try {
       return this.#reaction(instance, { _tag: "Message", message }, from)._tag === "Deferred"
     } catch {
-      // It throws again when it arrives, and is dropped there.
+      // The handler throws again on delivery, which drops the message.
       return false
     }
   }
@@ -371,7 +371,7 @@ export class Instances {
     return this.#clock?.horizon !== undefined
   }
 
-  /** @param now - what the clock shows: the same in all of a step. */
+  /** @param now - the clock reading, which is constant throughout a step. */
   #reaction({ state, timers }: Instance, event: Event, from: string, now = this.#world.now()): Reaction<any> {
     const read = () => this.#isTimed ? now : refuseTime(this.#name, event, this.#clock)
     const context: MessageContext = {
@@ -401,24 +401,25 @@ export class Instances {
       const reason = this.#world.tooLarge(name, envelope)
       if (reason !== undefined) throw new MessageTooLarge(reason)
     }
-    // Encoding may throw. It comes first, so that no step is taken, and nothing is sent, that is not written.
+    // Encoding may throw, so it comes first: a step that cannot be written must not be taken or send anything.
     if (step?.isWritten) this.#keep(name, instance, step.isForced, step.state)
     const sends = step === undefined ? [] : this.#goesOn(name, instance, step, now)
-    // A restart and a timer are steps whatever comes of them; and where messages keep their order, one that is ignored lets those behind it pass.
+    // In the model, a restart or a timer is a step even if it is ignored. So is a message on a FIFO channel, since it
+    // unblocks the next one.
     const isPassed = event._tag === "Message" && this.#isOrdered
     if (step !== undefined || event._tag === "Timer" || event._tag === "Restart" || isPassed) {
       this.#record(name, instance, event, { sends, ...received, ...this.#clock !== undefined && { ticks: now } }, from)
     }
     if (step === undefined) return reaction._tag
     if (instance.state !== before && !this.#isBlank(instance)) this.#world.changed(name, instance.state)
-    // The step that has released the deferred messages handles them, and then checks what is due.
+    // The step that has released the deferred messages handles them, and then requests any due inputs.
     if (this.#isDelivering) return reaction._tag
     if (instance.state !== before) this.#deliverWhatWaited(name, instance)
     this.#askWhatIsDue(name, instance)
     return reaction._tag
   }
 
-  /** Records what has happened to the process, and the state that has come of it. */
+  /** Records an event and the resulting state in the trace. */
   #record(
     name: string,
     instance: Instance,
@@ -431,7 +432,7 @@ export class Instances {
       const known = event._tag === "Message" ? { ...event, message: this.#message.write(event.message) } : event
       return {
         ...loggedAction(this.#definition.network, this.#name, known, from),
-        // Whether a missing instance is unopened or forgotten, only the model knows.
+        // Only the model knows whether a missing instance is unopened or forgotten, so its state is omitted.
         ...!(this.isForgetful && state.life === "unopened") &&
           { state: { state: { [this.#name]: this.#log.state(state) } } },
         ...sends.length > 0 && { sends },
@@ -440,7 +441,7 @@ export class Instances {
     })
   }
 
-  /** An instance goes on in another state, and its commands are noted. Gives the identifiers of what it sends. */
+  /** Moves an instance to its next state and schedules its commands. Returns the identifiers of the sent messages. */
   #goesOn(
     name: string,
     instance: Instance,
@@ -468,7 +469,10 @@ export class Instances {
     instance.kept = state
   }
 
-  /** In a new state, deferred messages may arrive: always the first that can. A loop, since a peer decides how many. */
+  /**
+   * Delivers deferred messages, oldest deliverable first. It loops instead of recursing, since peers control their
+   * number.
+   */
   #deliverWhatWaited(name: string, instance: Instance): void {
     const isNext = (message: Waiting, index: number, waiting: ReadonlyArray<Waiting>): boolean =>
       !(this.#isOrdered && waiting.findIndex(({ from }) => from === message.from) < index) &&

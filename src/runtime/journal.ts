@@ -10,7 +10,7 @@ import type { RecordedEvent } from "./instances.ts"
 import { type Places, StoreMismatch } from "./log.ts"
 import { Store, type StoreFailed } from "./ports.ts"
 
-/** The version of what is kept. Version 1 had each instance in one place. */
+/** The version of the stored format. Version 1 stored each instance as one entry. */
 const FORMAT = 2
 
 const steps = Metric.counter("touchstone_steps", { description: "Steps of processes", incremental: true })
@@ -25,7 +25,7 @@ type Kind = Note | "state" | "trace"
 
 const IDENTITY = "identity"
 
-/** What a store holds about itself. Stores of releases up to 0.3.0 have no such record, and get one. */
+/** The identity record of a store. Stores of releases up to 0.3.0 have no such record, and get one. */
 interface Identity extends Pick<Stamp, "log" | "replaces" | "writes"> {
   /** Why a peer has rejected this log. It is remembered, since that peer may be down at the next start. */
   readonly rejected?: string
@@ -36,7 +36,7 @@ const identityOf = ({ log, replaces, writes }: Stamp, rejected?: string): string
 
 const keyOf = (kind: Kind, name: string): string => `${kind}/${encodeURIComponent(name)}`
 
-/** What JSON does not know is written as the guide to traces has it. */
+/** Encodes sets, maps and bigints as the guide to traces specifies. */
 const toJson = (_: string, value: unknown): unknown =>
   value instanceof Set || value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value
 
@@ -87,13 +87,13 @@ export class Journal {
     return this.#stamp
   }
 
-  /** Keeps a text, or removes it. */
+  /** Buffers the write of a record, or with `null` its deletion. */
   keep(kind: Note, name: string, text: string | null): void {
     this.#lazy.delete(keyOf(kind, name))
     this.#changes.set(keyOf(kind, name), text)
   }
 
-  /** Keeps a text with the next write, whenever that is. */
+  /** Buffers a record for the next write, without causing one. */
   keepLazily(kind: Note, name: string, text: string): void {
     this.#lazy.set(keyOf(kind, name), text)
   }
@@ -103,14 +103,16 @@ export class Journal {
     return this.#store.write(new Map([[IDENTITY, identityOf(this.#stamp, reason)]]), true)
   }
 
-  /** Keeps some places of an instance: see {@link Places}. If that is forced, what others see waits until it is on the disk. */
+  /**
+   * Buffers changed {@link StoredEntries} of an instance. If `isForced`, the batch is fsynced before its effects run.
+   */
   keepPlaces(instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean): void {
     const key = keyOf("state", instance)
     for (const [place, text] of changes) this.#changes.set(place === "" ? key : `${key}/${place}`, text)
     this.#isForced ||= isForced
   }
 
-  /** The places of all instances that are kept. */
+  /** The stored entries of every instance. */
   get instances(): Effect.Effect<ReadonlyMap<string, Places>, StoreFailed> {
     return Effect.map(this.#store.read("state/"), (all) => {
       const instances = new Map<string, Map<string, string>>()
@@ -124,7 +126,7 @@ export class Journal {
     })
   }
 
-  /** A step was taken. */
+  /** Counts a step, for metrics. */
   count(): void {
     this.#steps++
   }
@@ -144,15 +146,15 @@ export class Journal {
     )
   }
 
-  /** Something is to be done when all that was noted is durable, after what was to be done before. */
+  /** Queues an effect to run, in order, once the buffered changes are durable. */
   afterwards(effect: Effect.Effect<unknown>): void {
     this.#afterwards.push(effect)
   }
 
   /**
-   * Writes what was noted, and does what waits for that.
+   * Writes the buffered changes, and then runs the queued effects.
    *
-   * @param written - is called as soon as the write has succeeded, before anything else.
+   * @param written - called as soon as the write has succeeded, before any effect.
    */
   readonly settle = (written: () => void): Effect.Effect<void, StoreFailed> =>
     Effect.suspend(() => {
@@ -204,7 +206,7 @@ export const notesOf = (
     (all) => all.map(([key, text]) => [decodeURIComponent(key.slice(kind.length + 1)), text] as const),
   )
 
-/** Whose store it is, and how often that process has started on it. */
+/** The owner of a store, and how often that process has started on it. */
 interface Header {
   readonly system: string
   readonly process: string

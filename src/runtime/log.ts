@@ -43,11 +43,11 @@ export interface Survivor {
  */
 export type Places = ReadonlyMap<string, string>
 
-/** The fields of a process need no services: those that survive a crash were written once when it was made. */
+/** The cast is safe: fields need no services, and persisted ones were test-encoded when the process was defined. */
 const jsonOf = (fields: Fields) =>
   Schema.toCodecJson(Schema.Struct(fields as { readonly [field: string]: Schema.Codec<any> }))
 
-/** Whether a field is a list of any length, of which each element can be written by itself. */
+/** Whether a field is an unconstrained array, whose elements can be stored separately. */
 const isList = ({ ast }: Schema.Top): boolean =>
   ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1 && ast.checks === undefined &&
   ast.encoding === undefined
@@ -70,10 +70,10 @@ export const logOf = (process: AnyProcess) => {
 
   return {
     /**
-     * What is to be written when an instance has come to another state: the texts of the places that have changed, `null` where nothing is left.
+     * The entries that differ between two states of an instance: their new texts, or `null` to delete them.
      *
-     * @param before - the state that is kept, if any.
-     * @param after - the state that is to be kept; none where the instance has ended.
+     * @param before - the stored state, if any.
+     * @param after - the new state; `undefined` if the instance has ended.
      */
     changes: (before: any, after: any, waiting: ReadonlyArray<Waiting>): ReadonlyMap<string, string | null> => {
       const changes = new Map<string, string | null>([["", after === undefined ? null : writeWaiting({ waiting })]])
@@ -81,7 +81,7 @@ export const logOf = (process: AnyProcess) => {
         const [was, is] = [before?.[name], after?.[name]]
         if (was === is) continue
         if (!isList) {
-          // A place is also removed when the process drops an optional field.
+          // An entry is also removed when the process drops an optional field.
           changes.set(place, after === undefined || !Object.hasOwn(after, name) ? null : JSON.stringify(write(is)))
           continue
         }

@@ -100,7 +100,7 @@ const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => 
   return reason === undefined ? Effect.void : new InvalidDefinition({ reason })
 }
 
-/** Does what throws an error of which the type is known. */
+/** Wraps a call that throws errors of a known type. */
 const attempt = <E>() => <A>(call: () => A): Effect.Effect<A, E> =>
   Effect.try({ try: call, catch: (cause) => cause as E })
 
@@ -170,10 +170,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const alarms = yield* FiberMap.make<string>()
   const stopped = yield* Deferred.make<never, NodeStopped>()
   const alarmOf = (instance: string, timer: string) => JSON.stringify([instance, timer])
-  /** What happens to the process, one after the other. */
+  /** The event queue, which one fiber processes sequentially. */
   const inbox = yield* Queue.bounded<() => void>(ROOM)
 
-  /** A reply goes to whoever waits for it, and otherwise to the environment. */
+  /** A reply goes to the `request` that is waiting for it, or else to the environment. */
   const answer = (instance: string, { request, value }: SendReply) =>
     Effect.suspend(() => {
       const waiter = waiters.answered(instance, request)
@@ -205,7 +205,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         const args = yield* attempt()(() => instances.argumentsOf(input, chosen))
         yield* Queue.offer(inbox, () => instances.choose(instance, input, args))
       }))),
-    // After the replies of the same batch, none can come any more.
+    // No reply can follow those of the current batch, so the remaining waiters fail.
     forgotten: (instance) =>
       journal.afterwards(
         Effect.suspend(() =>
@@ -220,7 +220,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     new Instances(definition, name, environment.inputs, world)
   )
 
-  /** Says whether there is room for the instance of a message. One that has ended takes no notice. */
+  /** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
   const arrive = (from: string, instance: string, message: Tagged) => (id: string): boolean => {
     if (ended.has(instance)) return true
     if (!instances.isForgetful && !instances.has(instance) && instances.size >= most) {
@@ -274,7 +274,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     return Effect.andThen(Effect.logError(error.message), Deferred.fail(stopped, error))
   })
 
-  /** Does something between the steps, and gives what comes of it when that is durable. */
+  /** Runs a callback on the event queue, between steps. Waits until `done` is completed, or the node stops. */
   const between = <A, E = never>(happen: (done: Deferred.Deferred<A, E>) => void): Effect.Effect<A, E | NodeStopped> =>
     Effect.gen(function*() {
       const done = yield* Deferred.make<A, E>()
@@ -292,7 +292,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       if (reason !== undefined) throw new InvalidDefinition({ reason })
       return instances.argumentsOf(input, args)
     })
-  /** An input is chosen. Where its arguments make the process throw, whoever gave them is told, and nothing has happened. */
+  /** Applies an input. If the handler throws, no step is taken and the caller gets the error. */
   const chosen = <E>(
     done: Deferred.Deferred<any, E | InvalidDefinition>,
     [instance, input, args]: Parameters<Instances["choose"]>,
@@ -312,7 +312,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       return undefined
     }
   }
-  /** Nobody waits any longer for these replies. */
+  /** Fails the matching waiters with {@link InputIgnored}. */
   const ignore = (instance: string, concerns?: (waiter: Waiter) => boolean) => {
     for (const { done, input } of waiters.take(instance, concerns)) {
       journal.afterwards(Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
@@ -358,7 +358,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         ? Effect.provideService(recordedTrace(instance), Store, store)
         : new InvalidDefinition({ reason: `${name} records no trace; run it with trace: true` }),
     end: (instance = MAIN) =>
-      // No instance has a name that cannot be written.
+      // A malformed name cannot be encoded as a key, and no instance has one.
       !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
         between<void>((done) => {
           if (!instances.isForgetful || instances.has(instance)) {
@@ -369,7 +369,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
           ignore(instance)
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
-        // Nothing is recorded of it any more.
+        // The instance records no further events, so its trace can be deleted.
         journal.forget(instance),
       ),
     backup: (file) =>

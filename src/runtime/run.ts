@@ -143,7 +143,7 @@ export const run = async <const L extends Processes, const N extends L[number]["
   try {
     const node = await within(started)
     const stopped = Effect.runPromise(Effect.flip(node.stopped))
-    // What is left of it would keep its address and its log from the next one.
+    // Release the address and the log of a stopped node, so that another can start.
     void stopped.then(close)
     const promised = <A extends ReadonlyArray<any>, B, E>(f: (...args: A) => Effect.Effect<B, E>) => (...args: A) =>
       Effect.runPromise(f(...args))

@@ -19,7 +19,7 @@ const reasonOf = (file: string, cause: unknown): string => {
   return cause instanceof ForeignFile || message.includes(file) ? message : `${file}: ${message}`
 }
 
-/** The database, and what was lost of it, if that is accepted. */
+/** Opens the database, and describes any data loss that was accepted. */
 const open = (file: string, acceptsLoss: boolean): readonly [Database, loss: string | undefined] => {
   try {
     const database = new Database(file, acceptsLoss)
@@ -38,8 +38,8 @@ const open = (file: string, acceptsLoss: boolean): readonly [Database, loss: str
  * Building the layer fails with {@link StoreFailed} if the file is in use, belongs to another program or has another
  * version; and if it is damaged, missing or older than its marker says.
  *
- * @param options - with `acceptDataLoss`, a store that has lost data opens with what is left. If that is unreadable,
- *   its files are renamed and it starts empty. Give {@link start} the same option.
+ * @param options - with `acceptDataLoss`, a store that has lost data opens with the remaining data. If that is
+ * unreadable, its files are renamed and it starts empty. Give {@link start} the same option.
  * @category Storage
  *
  * @example

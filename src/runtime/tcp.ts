@@ -120,7 +120,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
       const patience = setInterval(() => --steps === 0 && socket.destroy(), ANSWER / steps)
       return Effect.sync(() => void socket.destroy())
     })
-    // That a peer is not up yet is normal at the start.
+    // At startup it is normal for a peer to be down, so only a rejection is logged.
     if (isRejection === true) yield* unreachable(from, to, failure)
     return answer
   })

@@ -16,7 +16,7 @@ const client = machine({
     asked: Schema.NullOr(LogMessage.cases.Request),
   },
   volatile: {
-    /** Whether it waits for the answer. */
+    /** Whether that request is outstanding. */
     waiting: Schema.Boolean,
   },
   messages: LogMessage,
@@ -62,7 +62,7 @@ export const multiPaxosClient = (definition: {
   const { broadcast, cancelTimer, input, next, process, reply, setTimer } = client
   type State = MachineState<typeof client>
 
-  /** The client asks, or asks again. */
+  /** Sends a request to the servers, for the first time or as a retry. */
   const ask = (asked: NonNullable<State["asked"]>) =>
     next({ asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
   const askAgain = ({ asked }: State) => asked === null ? ignore : ask(asked)

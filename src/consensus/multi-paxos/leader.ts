@@ -30,10 +30,10 @@ export const leader = ({ object, quorums, rounds, self }: {
 }): MachineRole<typeof server> => {
   const peers = quorums.members.filter((name) => name !== self)
 
-  /** The server waits before it becomes a candidate, if it still may. */
+  /** Resets the election timer, unless the server has used up its candidacies. */
   const wait = (state: State): Step => next(state, state.begun < rounds ? setTimer("election") : [])
 
-  /** It takes part in a ballot of another server. */
+  /** Steps down to follow another server's ballot. */
   const follow = (state: State): Step =>
     andThen(
       next({ ...state, role: { _tag: "Follower" } }, state.role._tag === "Follower" ? [] : cancelTimer("heartbeat")),
@@ -69,15 +69,17 @@ export const leader = ({ object, quorums, rounds, self }: {
     )
   }
 
-  /** A candidate with a quorum of promises leads: whatever may be chosen is proposed again, and gaps are filled. */
+  /**
+   * A candidate with a quorum of promises becomes leader: it re-proposes the reported votes and fills gaps with no-ops.
+   */
   const lead = (state: State): Step => {
     const { role } = state
     if (role._tag !== "Candidate" || !hasQuorum(quorums.phase1, role.promised)) return next(state)
     const { ballot, slot, votes } = role
     const last = maximum([-1, ...votes.map(({ slot }) => slot)])
     const open = range(state.log.length, last).filter((slot) => !isKnown(state, slot))
-    // The vote in the highest ballot that was reported for the slot: why, single-decree-paxos.ts says where a proposer
-    // takes its value.
+    // Take the highest-ballot vote reported for the slot. The `Promise` handler in single-decree-paxos.ts has the
+    // proof.
     const entryFor = (slot: number) => votes.find((vote) => vote.slot === slot)?.entry ?? { _tag: "Noop" }
     return andThen(
       next({ ...state, role: { _tag: "Leader", ballot, slot, proposals: [] } }, cancelTimer("election")),
@@ -85,7 +87,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     )
   }
 
-  /** A server that asks for a promise or a vote, and is not refused, leads, or may soon. */
+  /** A `Prepare` or `Accept` in an acceptable ballot shows that its sender leads, or soon may. */
   const hear = (state: State, { ballot }: { readonly ballot: number }) =>
     ballot < state.promised ? ignore : follow(state)
 
@@ -94,9 +96,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     receive: {
       Prepare: hear,
       Accept: hear,
-      /**
-       * A preempted server abandons its ballot, and promises the one that it has heard of: so its next one is above.
-       */
+      /** A preempted server abandons its ballot and promises the higher one, so that its next ballot exceeds it. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
       /** Only a leader takes requests. */
@@ -120,7 +120,7 @@ export const leader = ({ object, quorums, rounds, self }: {
       Accepted: (state, { ballot, slot }, { from }) => {
         const { role } = state
         if (role._tag !== "Leader" || role.ballot !== ballot) return ignore
-        // It is chosen already, or the vote is counted.
+        // The slot is already chosen, or this vote is a duplicate.
         if (!role.proposals.some((proposal) => proposal.slot === slot && !proposal.accepted.includes(from))) {
           return ignore
         }
@@ -133,7 +133,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     timers: {
       election: (state) => {
         const rank = quorums.members.indexOf(self)
-        // The first of its ballots that is higher than what it takes part in.
+        // The lowest of its own ballots that exceeds its promise.
         const round = Math.ceil((state.promised + 1 - rank) / quorums.members.length)
         const ballot = round * quorums.members.length + rank
         const slot = state.log.length

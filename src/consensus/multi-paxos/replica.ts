@@ -87,7 +87,7 @@ export const replica = (object: SequentialObject<any, any, any>): MachineRole<ty
   receive: {
     Chosen: (state, { entry, slot }) => isKnown(state, slot) ? ignore : learn(object, state, [{ slot, entry }]),
   },
-  /** The object is in memory only: it is made anew from the log. */
+  /** The object is volatile, so it is rebuilt by replaying the log. */
   restart: (state) =>
     next({
       ...state,

@@ -17,7 +17,7 @@ const Role = Schema.TaggedUnion({
    */
   Candidate: {
     ballot: Schema.Int,
-    /** The first slot of which it did not know what is chosen. */
+    /** The first slot whose chosen entry it did not know. */
     slot: Schema.Int,
     promised: Schema.Array(Schema.String),
     votes: Schema.Array(SlotVote),
@@ -25,7 +25,7 @@ const Role = Schema.TaggedUnion({
   /** The proposals that are not chosen yet, each with the servers that have voted for it. */
   Leader: {
     ballot: Schema.Int,
-    /** The slot that its candidacy began with. */
+    /** The first slot that its phase 1 covered. */
     slot: Schema.Int,
     proposals: Schema.Array(
       Schema.Struct({ slot: Schema.Int, entry: LogEntry, accepted: Schema.Array(Schema.String) }),

@@ -8,7 +8,7 @@ import type { ObsoleteRule } from "../obsolete.ts"
 import type { ChainReplicationMessage } from "./message.ts"
 import type { chainServer } from "./server.ts"
 
-/** The view is durable and only grows, so it fences off the messages of earlier views for good. */
+/** The view is durable and only grows, so it permanently fences off the messages of earlier views. */
 export const obsoleteAtChainServer: ObsoleteRule<
   StateOf<ReturnType<typeof chainServer>>,
   typeof ChainReplicationMessage.Type

@@ -72,7 +72,7 @@ export const chainServer = (
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
 
-  /** It has no state in this view, and wants to be given it in the next one. */
+  /** Discards any state, and asks to join the next view. */
   const join = ({ incarnation }: Pick<State, "incarnation">, view: ReplicaView): Next<State> => {
     const own = incarnation !== undefined && { incarnation }
     return next(
@@ -92,11 +92,13 @@ export const chainServer = (
   const predecessor = ({ members }: ReplicaView) => members[members.indexOf(self) - 1]
   const successor = ({ members }: ReplicaView) => members[members.indexOf(self) + 1]
 
-  /** The state after so many updates. */
+  /** The state after the given number of updates. */
   const stateAfter = ({ count, sent }: State, sessions: Sessions, updates = count + sent.length): Sessions =>
     sent.slice(0, Math.max(0, updates - count)).reduce((before, update) => applyOnce(object, before, update), sessions)
 
-  /** The tail has so many updates: the server need not remember them, and tells its predecessor. */
+  /**
+   * The tail has `count` updates: drops them from the sent list, and forwards the acknowledgement to the predecessor.
+   */
   const acknowledged = (state: State, sessions: Sessions, count: number, ...commands: ReadonlyArray<Commands>) => {
     const before = predecessor(state.view)
     return next(
@@ -106,7 +108,7 @@ export const chainServer = (
     )
   }
 
-  /** The tail has all its updates, and answers those who asked for them: those it has `sent`, though there is nobody after it. */
+  /** At the tail, every update in `sent` is committed: acknowledges them, and responds to their clients. */
   const answering = (state: State, sessions: Sessions) => {
     const applied = stateAfter(state, sessions)
     return acknowledged(
@@ -120,7 +122,7 @@ export const chainServer = (
     )
   }
 
-  /** The server has one more update. */
+  /** Appends an update and forwards it; the tail commits it instead. */
   const take = (state: State, sessions: Sessions, update: ClientRequest) => {
     const taken = { ...state, sent: [...state.sent, update] }
     const after = successor(state.view)
@@ -130,7 +132,7 @@ export const chainServer = (
       : next(taken, send(after, { _tag: "Update", view: state.view.number, count, update }))
   }
 
-  /** The server goes on in a view, in which others may be beside it. What these have missed it says again. */
+  /** Enters a view, in which its neighbours may be new, and resends anything that they may have missed. */
   const enter = (state: State, sessions: Sessions) => {
     const { count, sent, view } = state
     const after = successor(view)
@@ -142,7 +144,8 @@ export const chainServer = (
     const history: Commands = view.complete.includes(after)
       ? []
       : [send(after, { _tag: "History", view, count: count + sent.length, sessions: stateAfter(state, sessions) })]
-    // It may have a state already, of which the view service has not heard; then it takes no other, and needs what it has missed.
+    // The successor may already have a state, unknown to the view service. It then ignores the History's state, and
+    // needs the missed updates.
     const missed = sent.map((update, index) =>
       send(after, { _tag: "Update", view: view.number, count: count + index + 1, update })
     )
@@ -152,7 +155,7 @@ export const chainServer = (
   const read = (sessions: Sessions, { client, operation, sequence }: ClientRequest) =>
     send(client, { _tag: "Response", sequence, result: object.apply(sessions.object, operation)[1] })
 
-  /** Who speaks in a later view than the server's waits until the server hears of it; who speaks in an earlier one is heard no more. */
+  /** Defers a message of a later view until the server enters that view, and drops one of an earlier view. */
   const inView = (state: State, view: number, react: (sessions: Sessions) => Reaction<State>): Reaction<State> => {
     if (view > state.view.number) return defer
     return view < state.view.number || state.sessions === null ? ignore : react(state.sessions)
@@ -172,7 +175,7 @@ export const chainServer = (
         if (object.isQuery?.(operation) !== true) {
           return predecessor(state.view) === undefined ? take(state, sessions, request) : ignore
         }
-        // Where nothing is on its way to the tail, the tail has what the server has.
+        // With an empty sent list the server is clean: its state equals the tail's.
         return next(
           state,
           sent.length === 0
@@ -183,7 +186,7 @@ export const chainServer = (
       Update: (state, { count, update, view }) =>
         inView(state, view, (sessions) => {
           const last = state.count + state.sent.length
-          // The updates before this one are still on their way.
+          // Earlier updates are still in flight.
           if (count > last + 1) return defer
           return count <= last ? ignore : take(state, sessions, update)
         }),

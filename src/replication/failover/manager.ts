@@ -52,7 +52,7 @@ export const failoverManager = (definition: {
 
   /**
    * Announces a view to its primary, which passes it on with the state, and to the servers outside it, so that they
-   * join. A new primary may be dead already, so its replicas are notified too: otherwise nobody would watch it.
+   * join. A new primary may be dead already, so its replicas are notified too: otherwise no server would monitor it.
    */
   const change = (view: ReplicaView, joined: string | null, { members: [previous] }: ReplicaView) => {
     const [primary] = view.members
@@ -61,7 +61,7 @@ export const failoverManager = (definition: {
     return next({ view }, broadcast([...hearing, ...told], { _tag: "NewView", view }))
   }
 
-  /** The next view, in which one server comes first, and another one is not. */
+  /** The next view, with `leading` as its primary and excluding `without`. */
   const ledBy = (leading: string, { view: { complete, members, number } }: State, without: string | null) => {
     const leadingThe = (others: ReadonlyArray<string>) => [
       leading,

@@ -76,11 +76,11 @@ export const failoverServer = (
       others.map((name) => watches(state, name) ? setTimer(name, heartbeat?.timeout) : cancelTimer(name)),
     )
 
-  /** Where that brings it into another view, it watches anew. */
+  /** Restarts the monitoring timers if a reaction has changed the view. */
   const watching = (before: State, reaction: Reaction<State>): Reaction<State> =>
     andThen(reaction, (after) => after.view.number === before.view.number ? ignore : watch(after))
 
-  /** Where there is time, it says to the others that it is there. */
+  /** Sends a heartbeat to the other servers, if heartbeats are configured. */
   const beat = (state: State) =>
     heartbeat === undefined
       ? next(state)
@@ -99,7 +99,7 @@ export const failoverServer = (
   const suspect = (server: string) => (state: State): Reaction<State> => {
     const asked = lead(state, server)
     if (kept.waitsForManager) return asked
-    // Silence is taken for a confirmation.
+    // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
     return andThen<State>(asked, (state) => receive["Copied"]!(state, copied, { now: 0, from: server }))
   }
@@ -125,12 +125,13 @@ export const failoverServer = (
         copy.view < state.view.number && !kept.fences
           ? next(state, send(context.from, { _tag: "Copied", view: copy.view, count: copy.count }))
           : receive["Copy"]!(state, copy, context),
-      // Who was refused knows of the view already, and is given the state in it now.
+      // The manager may already have announced this view, so a state transfer for the current view is accepted too.
       State: (state, given, context) =>
         usual["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, given, context),
       NewView: (state, told, context) => {
         const { view } = told
-        // It has been a member throughout, or it would have been told so first. No request was acknowledged without it.
+        // It has been a member throughout, or a view without it would have arrived first. So it has every acknowledged
+        // request.
         const isReplica = view.members.indexOf(self) > 0 && state.sessions !== null
         if (isReplica && view.number > state.view.number) return watch({ ...state, view })
         // It has joined, and the primary's State is still to come.
@@ -146,7 +147,7 @@ export const failoverServer = (
       },
       HandOver: (state, { to, view }) => {
         if (!isPrimary(state)) return ignore
-        // From now on it is a replica, and serves nobody.
+        // From now on it is a replica, and serves no requests.
         const members = [to, ...state.view.members.filter((name) => name !== to)]
         return andThen(
           next({ ...state, view: { ...state.view, members } }, send(to, { _tag: "TakeOver", view })),

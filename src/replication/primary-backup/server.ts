@@ -77,12 +77,12 @@ export const primaryBackupServer = (
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
 
   const without = (view: ReplicaView): State => ({ view, sessions: null, count: 0, copied: {}, unanswered: {} })
-  /** It has no state in this view, and wants to be given it in the next one. */
+  /** Discards any state, and asks to join the next view. */
   const join = (view: ReplicaView): Next<State> => next(without(view), send(views, { _tag: "Join", view: view.number }))
 
   const backupsOf = ({ view }: State): ReadonlyArray<string> => view.members.slice(1)
 
-  /** The primary answers those who wait for no more requests than all backups have. */
+  /** Responds to the clients whose requests all backups have confirmed. */
   const answering = (state: State, sessions: Sessions, ...commands: ReadonlyArray<Commands>) => {
     const everywhere = Math.min(state.count, ...backupsOf(state).map((backup) => state.copied[backup] ?? -1))
     const waiting = Object.entries(state.unanswered)
@@ -100,16 +100,17 @@ export const primaryBackupServer = (
       copied: Object.fromEntries(first.members[0] === self ? first.members.slice(1).map((name) => [name, 0]) : []),
     },
     start: (state) => first.members.includes(self) ? next(state) : join(first),
-    // It has forgotten the state.
+    // The crash has erased the state.
     restart: ({ view }) => join(view),
     receive: {
       Request: (state, { operation, sequence, view }, { from: client }) => {
-        // The client has heard of that view before the server.
+        // The client learned of that view before this server did.
         if (view > state.view.number) return defer
         const { sessions } = state
         if (sessions === null || state.view.members[0] !== self) return ignore
         const request = { client, sequence, operation }
-        // It came with the state, or is asked for again in a new view. All have it when all have what the primary has now.
+        // A retry of a request that this server applied or received by state transfer. Respond once all backups have
+        // caught up with the primary's current state.
         if (isApplied(sessions, request)) {
           return answering({ ...state, unanswered: { ...state.unanswered, [client]: state.count } }, sessions)
         }
@@ -147,14 +148,14 @@ export const primaryBackupServer = (
           ? next({ ...state, queried: Math.max(view, state.queried ?? 0) })
           : next(state, send(views, { _tag: "HasState", view })),
       Copy: (state, { count, request, view }, { from: primary }) => {
-        // The state of that view is still on its way.
+        // The state transfer for that view is still in flight.
         if (view > state.view.number) return defer
         const { sessions } = state
-        // Who speaks from an earlier view is no primary any more.
+        // The sender of an earlier view's message has been deposed.
         if (view < state.view.number || sessions === null) return ignore
-        // So is a request before this one.
+        // An earlier request is still in flight.
         if (count > state.count + 1) return defer
-        // It has had that one long since.
+        // A duplicate.
         if (count <= state.count) return ignore
         return next(
           { ...state, sessions: applyOnce(object, sessions, request), count },
@@ -164,7 +165,8 @@ export const primaryBackupServer = (
       NewView: (state, { view }) => {
         if (view.number <= state.view.number) return ignore
         const { count, sessions } = state
-        // It was taken for failed, or has lost its state. What it has alone nobody was answered with, and it drops that.
+        // It was suspected, or has lost its state. Updates that only it has were never acknowledged, so it may drop
+        // them.
         if (!view.members.includes(self) || sessions === null) return join(view)
         const leading = { ...state, view, copied: {} }
         return answering(leading, sessions, broadcast(backupsOf(leading), { _tag: "State", view, count, sessions }))

@@ -151,7 +151,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         AppendEntries: follow,
         InstallSnapshot: follow,
         SnapshotChunk: follow,
-        // A confirmation grants a lease, which is safe only if the follower votes for nobody until it has expired.
+        // A confirmation grants a lease, which is safe only if the follower grants no vote until it has expired.
         Confirm: (state, message, context) =>
           lease > 0 ? follow({ ...state, isLoyal: true }, message, context) : ignore,
       },

@@ -42,7 +42,7 @@ const withBehind = (state: State, role: Leader, follower: string, isBehind: bool
   return { ...state, role: withField(role, "behind", behind.length > 0 ? behind : undefined) }
 }
 
-/** Sends a follower the next part of what it lacks, or an empty heartbeat if it lacks nothing. */
+/** Sends a follower its next batch of entries or snapshot chunk, or an empty heartbeat if it is up to date. */
 export const sendAppend = ({ batchBytes, batchEntries }: Settings, state: State, follower: string): Step => {
   const { commitIndex: leaderCommit, currentTerm: term, role, snapshot } = state
   if (role._tag !== "Leader") return next(state)

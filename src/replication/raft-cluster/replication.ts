@@ -94,7 +94,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
   receive: {
     Request: (state, { operation, sequence }, { from: client }) => {
       const { commitIndex, currentTerm, role, sessions } = state
-      // The hint saves the client a timeout for each server that it would try in vain (dissertation, 6.2).
+      // The hint saves the client a timeout for each follower that it would otherwise try (dissertation, 6.2).
       if (role._tag === "Follower" && role.leader !== undefined) {
         return next(state, send(client, { _tag: "NotLeader", sequence, leader: role.leader }))
       }

@@ -19,8 +19,8 @@ export interface RaftTiming {
   /** The shortest election timeout: how long a follower waits for a heartbeat. */
   readonly election: number
   /**
-   * The most that is added to the election timeout, pseudo-randomly for each server and term. It should be well above a
-   * round trip. Default: `election - 1`, which gives the paper's range from T to 2T.
+   * The maximum that is added to the election timeout, pseudo-randomly for each server and term. It should be well
+   * above a round trip. Default: `election - 1`, which gives the paper's range from T to 2T.
    */
   readonly jitter?: number
 }

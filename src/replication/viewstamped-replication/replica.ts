@@ -35,11 +35,11 @@ import { ViewstampedMessage, ViewstampedReplicationMessage } from "./message.ts"
  */
 export type ViewstampedRecovery = "published" | "viewOnDisk" | "crashVectors"
 
-/** What a replica is at: its `status`, and what it needs to know only then. */
+/** A replica's `status`, with the data that only that status needs. */
 const Status = Schema.TaggedUnion({
-  /** The primary remembers how much of the log each backup has, of what is not committed yet. */
+  /** On the primary: each backup's highest acknowledged op-number, if it exceeds the commit-number. */
   Normal: { prepared: Schema.Record(Schema.String, Schema.Int) },
-  /** Who else has left the view before, and the logs that the new primary was given. */
+  /** The replicas that have sent `StartViewChange`, and on the new primary the `DoViewChange` messages received. */
   ViewChange: {
     lastNormal: Schema.Int,
     started: Schema.Array(Schema.String),
@@ -56,12 +56,12 @@ type ViewChange = Extract<typeof Status.Type, { readonly _tag: "ViewChange" }>
 type DoViewChange = typeof ViewstampedMessage.cases.DoViewChange.Type
 type RecoveryResponse = typeof ViewstampedMessage.cases.RecoveryResponse.Type
 
-/** What says who was known to have crashed when it was said. */
+/** A message that carries its sender's crash vector. */
 interface Said {
   readonly crashes: { readonly [replica: string]: number }
 }
 
-/** What was said by those of whom nobody knows that they have crashed since: only they make a *crash-consistent* quorum. */
+/** The messages whose senders are not known to have crashed since. Only these form a *crash-consistent* quorum. */
 const consistent = <S extends Said>(said: { readonly [replica: string]: S }): ReadonlyArray<[string, S]> =>
   Object.entries(said).filter(([name, { crashes }]) =>
     Object.values(said).every((other) => (other.crashes[name] ?? 0) <= (crashes[name] ?? 0))
@@ -71,7 +71,7 @@ const consistent = <S extends Said>(said: { readonly [replica: string]: S }): Re
 const isOlder = (from: string, one: RecoveryResponse, other: RecoveryResponse): boolean =>
   one.view < other.view || (one.crashes[from] ?? 0) < (other.crashes[from] ?? 0)
 
-/** Of two crash vectors what the one or the other knows. */
+/** The pointwise maximum of two crash vectors. */
 const merged = (one: Said["crashes"], other: Said["crashes"]): Said["crashes"] =>
   Object.fromEntries(
     Object.keys({ ...one, ...other }).toSorted().map((name) => [name, Math.max(one[name] ?? 0, other[name] ?? 0)]),
@@ -99,7 +99,7 @@ const replica = (others: ReadonlyArray<string>) =>
       crashes: Schema.Record(Schema.String, Schema.Int),
     },
     messages: ViewstampedReplicationMessage,
-    // Who hears nothing of the primary suspects it. The primary tells what is committed if nobody asks.
+    // One failure-detection timer per peer, and `commit`, on which an idle primary announces the commit-number.
     timers: [...others, "commit"],
   })
 
@@ -154,17 +154,17 @@ export const viewstampedReplica = (
 
   const primaryOf = (view: number): string => viewstampedView(replicas, view).members[0]!
 
-  /** It waits for the primary of its view, and for nobody else. */
+  /** Restarts the timer for the primary of a view, and cancels those for all other replicas. */
   const waiting = (view: number, timeout = heartbeats?.timeout): Commands =>
     others.map((name) => name === primaryOf(view) ? setTimer(name, timeout) : cancelTimer(name))
 
   /** A view change takes up to four message delays, and the heartbeat timeout is only known to cover one. */
   const viewChangeTimeout = heartbeats && (heartbeats.viewChangeTimeout ?? 4 * heartbeats.timeout)
 
-  /** Where time passes, the primary speaks again after a while, whatever it has to say. */
+  /** Schedules the primary's next heartbeat, if heartbeats are configured. */
   const beat: Commands = heartbeats === undefined ? [] : [setTimer("commit", heartbeats.period)]
 
-  /** It executes what is committed; the primary answers. */
+  /** Executes the newly committed requests. The primary also responds to their clients. */
   const execute = (state: State, committed: number, ...commands: ReadonlyArray<Commands | Commands[number]>): Step => {
     const due = state.log.slice(state.committed, committed)
     const sessions = due.reduce((before, request) => applyOnce(object, before, request), state.sessions)
@@ -173,12 +173,12 @@ export const viewstampedReplica = (
       { ...state, committed: state.committed + due.length, sessions },
       ...commands,
       answered.map((client) => send(client, latestResponse(sessions, client))),
-      // Where time passes, that is set already.
+      // With heartbeats, this timer is already running.
       answered.length > 0 && heartbeats === undefined ? setTimer("commit") : [],
     )
   }
 
-  /** It is in this view now, for which it has left all before. */
+  /** Moves to a view, and with `viewOnDisk` persists its number. */
   const inView = (state: State, view: number, status: State["status"]): State => ({
     ...state,
     view,
@@ -186,19 +186,19 @@ export const viewstampedReplica = (
     forced: recovery === "viewOnDisk" ? view : 0,
   })
 
-  /** Who is known to have crashed, itself included. */
+  /** Its crash vector, including its own recoveries. */
   const crashes = (state: State): State["crashes"] =>
     recovery === "crashVectors" ? merged(state.crashes, { [self]: state.recoveries }) : {}
 
   // Section 4.1: normal operation.
 
-  /** Replicas work together in the same view and in normal status. Who speaks from an earlier view is not heard; what is ahead waits. */
+  /** Handles a message of the current view in normal status. Drops one of an earlier view, and defers any other. */
   const together = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> =>
     view < state.view ? ignore : view > state.view || state.status._tag !== "Normal" ? defer : react(state.status)
 
   // Section 4.2: view changes.
 
-  /** Whether a message about the change to a view means nothing to it any more. */
+  /** Whether the change to a view has completed or been superseded. */
   const isOver = ({ status, view: own }: State, view: number): boolean =>
     view < own || (view === own && status._tag === "Normal")
 
@@ -213,7 +213,7 @@ export const viewstampedReplica = (
     )
   }
 
-  /** The same, if somebody else has done so before. Then it reacts to what that one has said. */
+  /** Handles a view-change message, after joining that view change if another replica started it. */
   const follow = (state: State, view: number, react: (after: State, status: ViewChange) => Step | typeof ignore) => {
     if (state.status._tag === "Recovering") return defer
     if (isOver(state, view)) return ignore
@@ -221,7 +221,9 @@ export const viewstampedReplica = (
     return view > state.view ? andThen<State>(leave(state, view), reacting) : reacting(state)
   }
 
-  /** Step 3: the new primary has the logs of f others and its own, and chooses the latest. */
+  /**
+   * Step 3: the new primary records a `DoViewChange`. With its own and those of f others, it chooses the latest log.
+   */
   const given = (state: State, status: ViewChange, from: string, message: DoViewChange): Step => {
     const all = { ...status.given, [from]: message }
     const quorum = consistent(all).map(([, said]) => said)
@@ -243,12 +245,13 @@ export const viewstampedReplica = (
     )
   }
 
-  /** Step 5: it has the log of its view from the primary, and confirms what is not committed yet. So does who has recovered. */
+  /** Step 5, and the end of recovery: adopts the primary's log, and acknowledges its uncommitted entries. */
   const adopt = (state: State, view: number, log: State["log"], committed: number): Step =>
     execute(
       inView({ ...state, log }, view, { _tag: "Normal", prepared: {} }),
       committed,
-      // A primary may hear of a later view only when that has begun. Others would take what it goes on to say for a sign of life of theirs.
+      // An old primary may first learn of a view from its StartView. It must stop its heartbeats, which the backups
+      // would attribute to the new primary.
       cancelTimer("commit"),
       waiting(view),
       log.length > committed ? [send(primaryOf(view), { _tag: "PrepareOk", view, number: log.length })] : [],
@@ -290,7 +293,7 @@ export const viewstampedReplica = (
           if (isApplied(state.sessions, request)) {
             return next(state, send(client, latestResponse(state.sessions, client)))
           }
-          // It is under way, and will be answered.
+          // The request is already in the log, and gets its response when it commits.
           if (state.log.some((entry) => entry.client === client && entry.sequence === sequence)) return ignore
           const log = [...state.log, request]
           return next(
@@ -302,9 +305,9 @@ export const viewstampedReplica = (
         }),
       Prepare: (state, { committed, number, request, view }, { from: primary }) =>
         together(state, view, () => {
-          // So is a request before this one.
+          // An earlier Prepare is still in flight.
           if (number > state.log.length + 1) return defer
-          // It may have come with the log.
+          // The request may already have arrived in the log of a StartView or a RecoveryResponse.
           const log = number > state.log.length ? [...state.log, request] : state.log
           return execute(
             { ...state, log },
@@ -317,7 +320,7 @@ export const viewstampedReplica = (
         together(state, view, (status) => {
           if (number <= state.committed) return ignore
           const prepared = { ...status.prepared, [backup]: Math.max(number, status.prepared[backup] ?? 0) }
-          // So much f backups have.
+          // The highest op-number that f backups have acknowledged.
           const committed = Object.values(prepared).toSorted((one, other) => other - one)[f - 1] ?? 0
           const waiting = Object.entries(prepared).filter(([, upTo]) => upTo > committed)
           return execute({ ...state, status: { ...status, prepared: Object.fromEntries(waiting) } }, committed)
@@ -325,7 +328,7 @@ export const viewstampedReplica = (
       Commit: (state, { committed, view }) =>
         together(state, view, () => committed > state.log.length ? defer : execute(state, committed, waiting(view))),
 
-      // Step 2: it gives its log to the new primary when f others have left the view before, too.
+      // Step 2: after StartViewChange from f others, it sends its log to the new primary.
       StartViewChange: (state, { view }, { from }) =>
         follow(state, view, (after, status) => {
           if (status.started.length === f || status.started.includes(from)) return ignore
@@ -352,7 +355,7 @@ export const viewstampedReplica = (
           : defer
       },
 
-      // Whoever asks its own backups is no primary any more: it is answered in the next view.
+      // A recovering primary can no longer lead its view, so its request is deferred until the next one.
       Recovery: (state, { nonce }, { from }) => {
         const { committed, log, status, view } = state
         if (status._tag !== "Normal" || primaryOf(view) === from) return defer
@@ -387,7 +390,7 @@ export const viewstampedReplica = (
           adopt({ ...state, crashes: vector }, view, primary.log, primary.committed),
           (after) => next(after, mayOverlap ? broadcast(others, { _tag: "Recovered" }) : []),
         )
-        // It had left that view already, and does not go back.
+        // It left that view before it crashed, and must not return to it.
         return state.forced > view ? andThen(recovered, (after) => leave(after, state.forced)) : recovered
       },
       ...mayOverlap && {

@@ -14,7 +14,7 @@ import { DatabaseSync } from "node:sqlite"
 import type { Changes } from "../ports.ts"
 import { flushFolderOf, Marker, markerOf, OWNER_ONLY, readMarker } from "./marker.ts"
 
-/** By which SQLite tells what a file is for. */
+/** SQLite's `application_id` for these files: "Touc" in ASCII. */
 const APPLICATION = 0x546f7563
 const VERSION = 1
 /** SQLITE_CORRUPT and SQLITE_NOTADB. */
@@ -70,7 +70,7 @@ export const setAside = (file: string): string => {
 
 /** An open store. It is locked by one process until that process exits. */
 export class Database {
-  /** What was lost, where that was accepted. */
+  /** A description of the accepted data loss, if any. */
   readonly loss: string | undefined
   readonly #file: string
   readonly #database: DatabaseSync
@@ -115,7 +115,7 @@ export class Database {
     }
   }
 
-  /** Says whether the database has no content yet. */
+  /** Checks the application id and the version. Returns whether the database is new. */
   #identify(): boolean {
     const [application, version, schema] = ["application_id", "user_version", "schema_version"]
       .map((pragma) => Number(first(this.#database, `PRAGMA ${pragma}`)))
@@ -125,7 +125,7 @@ export class Database {
     throw new ForeignFile(`${this.#file} has version ${version}, and this program reads version ${VERSION}`)
   }
 
-  /** Reads the count of writes, and says what is missing, if anything. */
+  /** Reads the count of forced writes, and describes any data loss. */
   #findLoss(isNew: boolean, hasWal: boolean): string | undefined {
     const [file, database] = [this.#file, this.#database]
     const marked = readMarker(file)

@@ -27,7 +27,7 @@ export interface Route {
 export interface Ending {
   /** Absent where the peer simply closed a connection that it had accepted, as it does when it stops. */
   readonly failure?: string | undefined
-  /** Whether the peer is there, and the two sides do not accept each other. */
+  /** Whether the peer is reachable, but one side rejected the other. */
   readonly isRejection?: boolean
   readonly answer?: string | undefined
 }
@@ -37,7 +37,7 @@ export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitial
 
 /** Milliseconds until a peer that could not be reached is tried again. */
 const BACK_OFF = 100
-/** The most bytes in a line from a server. */
+/** The maximum length of a line from a server, in bytes. */
 const LONGEST_FAREWELL = 2 ** 16
 
 /** Opens a connection and sends its greeting. `ended` is called exactly once. */
@@ -112,7 +112,7 @@ export const openConnection = (
   return socket
 }
 
-/** What a {@link Sender} reports. Each failure is reported once, not for every attempt. */
+/** The callbacks of a {@link Sender}. Each failure is reported once, not for every attempt. */
 export interface Reachability {
   readonly failed: (reason: string) => void
   readonly recovered: () => void
@@ -130,7 +130,7 @@ export class Sender {
   #retryAt = 0
   #isClosed = false
 
-  /** @param mostBuffered - with this many bytes waiting to be sent, further lines are dropped. */
+  /** @param maxBuffered - with this many bytes waiting to be sent, further lines are dropped. */
   constructor(route: Route, greeting: string, mostBuffered: number, report: Reachability) {
     this.#route = route
     this.#greeting = greeting

@@ -12,7 +12,7 @@ export class Lines {
   #pieces: Array<Buffer> = []
   #size = 0
 
-  /** @param most - the most bytes in a line. */
+  /** @param maxBytes - the maximum length of a line. */
   constructor(most: number) {
     this.#most = most
   }

@@ -13,7 +13,7 @@ import { type Address, SOCKET_OPTIONS } from "./client.ts"
 import { type Farewell, HEARTBEAT, readGreeting, writeFarewell } from "./handshake.ts"
 import { Lines } from "./lines.ts"
 
-/** What a server accepts. */
+/** The identity, limits and callbacks of a server. */
 export interface ServerSettings {
   readonly system: string
   readonly name: string
@@ -45,7 +45,7 @@ const converse = Effect.fnUntraced(function*(
   let from = socket.remoteAddress ?? "a peer"
   let isFirst = true
   const reject = (reason: string) => new Nonsense({ from, reason })
-  /** The next lines; none where the connection has ended. */
+  /** The next lines; empty once the connection has ended. */
   const more = Effect.gen(function*() {
     while (true) {
       const piece = yield* next
@@ -127,7 +127,7 @@ export const serve = Effect.fnUntraced(function*(
     run(Effect.ensuring(Effect.flatMap(conversation, farewell), Effect.sync(() => socket.destroy())))
   }
 
-  // With TLS, `accept` is called only after the handshake: nothing that a stranger sends is parsed.
+  // With TLS, `accept` is called only after the handshake: nothing that an unauthenticated client sends is parsed.
   const server = tls === undefined
     ? createServer(SOCKET_OPTIONS, accept)
     : createTlsServer({ ...SOCKET_OPTIONS, ...tls.server, handshakeTimeout: GREETING }, accept)

@@ -39,7 +39,7 @@ const log = (run: HandDriven, server: string): ReadonlyArray<LogEntry> => run.st
 
 describe("Multi-Paxos", () => {
   it.each([1, 3, 5])(
-    "costs 4 delays, 3 (n - 1) messages and 2 n forced writes a request with a stable leader of %i servers",
+    "costs 4 delays, 3 (n - 1) messages and 2 n forced writes per request, with %i servers and a stable leader",
     (servers) => {
       const run = cluster(servers, 1)
       const forced = () => new Set(names("s", servers).map((name) => run.costs(name).forced))
@@ -51,12 +51,13 @@ describe("Multi-Paxos", () => {
       for (let request = 1; request <= 3; request++) {
         run.countAnew()
         ask(run, "c1")
-        // A single server has nobody to ask.
+        // A single server needs no round of votes.
         expect(run.settle(() => run.replies.length === request)).toBe(servers === 1 ? 2 : 4)
         run.settle()
-        // The request goes to all servers, for the client does not know who leads.
+        // The request goes to all servers, because the client does not know the leader.
         expect(run.sent).toBe(servers + 1 + 3 * (servers - 1))
-        // A vote and an entry of the log; a single server writes both at once. The client writes what it asks for.
+        // Each server forces a vote and a log entry; a single server does both in one write. The client forces its
+        // request.
         expect([forced(), run.costs("c1").forced]).toEqual([new Set([servers === 1 ? 1 : 2]), 1])
         expect(run.beforeReply.forced).toBe(servers === 1 ? 2 : 4)
       }
@@ -68,14 +69,14 @@ describe("Multi-Paxos", () => {
     },
   )
 
-  it("fills a gap with nothing when the leader changes", () => {
+  it("fills a gap with a no-op when the leader changes", () => {
     const run = cluster(3, 2)
     run.timeout("s1", "election")
     run.settle()
     ask(run, "c1")
     ask(run, "c2")
     run.deliver(({ to }) => to !== "s1")
-    // Of the two proposals, only the second arrives at s2; then s1 is not heard of any more.
+    // Only the second proposal reaches s2, and then s1 is partitioned away.
     run.deliver(({ message, to }) => to === "s3" || (message as { readonly slot?: number }).slot === 0)
     run.inTransit = []
     run.timeout("s2", "election")
@@ -92,12 +93,12 @@ describe("Multi-Paxos", () => {
     expect(run.replies).toEqual([{ from: "c2", value: 1 }, { from: "c1", value: 2 }])
   })
 
-  it("applies a request once, however often it is in the log, and answers it again", () => {
+  it("applies a duplicated log entry once, and repeats a lost response", () => {
     const run = cluster(3, 1)
     run.timeout("s1", "election")
     run.settle()
     ask(run, "c1")
-    // The answer is lost.
+    // The response is lost.
     for (let delay = 0; delay < 4; delay++) run.deliver(({ to }) => to === "c1")
     expect(run.replies).toEqual([])
     run.timeout("s2", "election")
@@ -111,7 +112,7 @@ describe("Multi-Paxos", () => {
     expect(run.states.get("s3").applied.object).toBe(1)
   })
 
-  it("lets a client that has crashed ask again, and be told the same again", () => {
+  it("resends a client's request after a crash, and returns the same result", () => {
     const run = cluster(3, 1)
     run.crash("c1")
     run.restart("c1")
@@ -120,7 +121,7 @@ describe("Multi-Paxos", () => {
     run.settle()
     const told = () => run.answers
     ask(run, "c1")
-    // What it asked for is lost.
+    // The request is lost.
     run.inTransit = []
     run.crash("c1")
     run.restart("c1")
@@ -129,7 +130,7 @@ describe("Multi-Paxos", () => {
     run.crash("c1")
     run.restart("c1")
     expect(run.timers).toContain("c1: retry")
-    // As long as it waits, it asks for nothing else.
+    // The client ignores new operations while a request is outstanding.
     ask(run, "c1")
     run.settle()
     expect(told()).toEqual([1, 1])
@@ -140,7 +141,7 @@ describe("Multi-Paxos", () => {
     expect(log(run, "s3")).toEqual([operation("c1", 1), operation("c1", 2)])
   })
 
-  it("lets a client reply once to whatever it asked, however often it is answered", () => {
+  it("replies once per request, despite duplicate responses", () => {
     const run = cluster(3, 1)
     const response = { _tag: "Response", sequence: 1, result: 1 } as const
     const answered = () => run.happens("c1", { _tag: "Message", message: response }, "s1")
@@ -154,13 +155,13 @@ describe("Multi-Paxos", () => {
     expect(run.replies.length).toBe(1)
   })
 
-  it("lets a leader that crashed before it told of a choice tell it when it leads again", () => {
+  it("announces a chosen entry after the leader crashes and is re-elected", () => {
     const run = cluster(3, 1)
     run.timeout("s1", "election")
     run.settle()
     ask(run, "c1")
     run.settle(() => log(run, "s1").length === 1)
-    // Neither the answer nor the news has left the leader.
+    // The crash loses the response and the Chosen messages.
     run.inTransit = []
     run.crash("s1")
     run.restart("s1")
@@ -173,7 +174,7 @@ describe("Multi-Paxos", () => {
     for (const server of names("s", 3)) expect(log(run, server)).toEqual([operation("c1")])
   })
 
-  it("applies what is chosen in order", () => {
+  it("applies chosen entries in slot order", () => {
     const run = cluster(3, 1)
     const chosen = (slot: number, entry: LogEntry) =>
       run.happens("s3", { _tag: "Message", message: { _tag: "Chosen", slot, entry } as never }, "s1")
@@ -196,7 +197,7 @@ describe("Multi-Paxos", () => {
     expect(run.states.get("s2")).toEqual(before)
   })
 
-  it("lets a candidate outbid what it has heard of", () => {
+  it("gives a candidate a ballot above all that it has seen", () => {
     const run = cluster(3, 1)
     for (const server of ["s1", "s3", "s1"]) {
       run.timeout(server, "election")
@@ -207,7 +208,7 @@ describe("Multi-Paxos", () => {
     expect(run.states.get("s3").role._tag).toBe("Follower")
   })
 
-  it("lets a leader that is outbid give up, and its next ballot be above the one that it was told of", () => {
+  it("makes a preempted leader step down, and retry above the ballot of the nack", () => {
     const run = cluster(3, 0)
     run.timeout("s1", "election")
     run.settle()
@@ -222,7 +223,7 @@ describe("Multi-Paxos", () => {
     expect(run.timers).toContain("s1: heartbeat")
   })
 
-  it("changes nothing when a refusal comes late: a promise is never taken back", () => {
+  it("ignores a stale nack, and never lowers a promise", () => {
     const run = cluster(3, 0)
     for (const ballot of [0, 3]) {
       run.timeout("s1", "election")
@@ -240,7 +241,7 @@ describe("Multi-Paxos", () => {
     }
   })
 
-  it("lets a candidate ask again, and be answered again", () => {
+  it("retransmits Prepare when promises are lost", () => {
     const run = cluster(3, 0)
     run.timeout("s1", "election")
     run.deliver()
@@ -251,7 +252,7 @@ describe("Multi-Paxos", () => {
     expect(run.states.get("s1").role).toMatchObject({ _tag: "Leader", ballot: 0 })
   })
 
-  it("lets a promise carry votes in no slot that the candidate knows, and in all others", () => {
+  it("includes in a promise only the votes from the candidate's first unknown slot onwards", () => {
     const run = cluster(3, 1)
     run.timeout("s1", "election")
     run.settle()
@@ -268,13 +269,13 @@ describe("Multi-Paxos", () => {
     expect([0, 1, 2].map(promised)).toEqual([[0, 1], [1], []])
   })
 
-  /** Something that a server is told by another one. */
+  /** Delivers a message from one server to another. */
   const tell = (run: HandDriven, to: string, from: string, message: object) =>
     run.happens(to, { _tag: "Message", message: message as never }, from)
   const accepts = (run: HandDriven) =>
     run.inTransit.flatMap(({ message, to }: any) => message._tag === "Accept" && to === "s2" ? [message] : [])
 
-  it("lets a follower wait anew whenever it hears of its leader", () => {
+  it("resets a follower's election timer on each heartbeat", () => {
     const run = cluster(3, 1)
     run.timeout("s1", "election")
     run.settle()
@@ -286,7 +287,7 @@ describe("Multi-Paxos", () => {
     expect(run.timers).toContain("s2: election")
   })
 
-  it("proposes again whatever may have been chosen, and nothing where it knows what is", () => {
+  it("re-proposes reported votes, and skips slots that are known to be chosen", () => {
     const run = cluster(3, 0)
     tell(run, "s1", "s3", { _tag: "Chosen", slot: 1, entry: noop })
     run.timeout("s1", "election")
@@ -315,7 +316,7 @@ describe("Multi-Paxos", () => {
     expect(log(run, "s1")).toEqual([operation("c1")])
   })
 
-  it("keeps of two votes for a slot the one in the higher ballot, whichever it hears of first", () => {
+  it("keeps the higher-ballot vote for a slot, in either order of arrival", () => {
     const low: SlotVote = { slot: 0, ballot: 1, entry: operation("c1") }
     const high: SlotVote = { slot: 0, ballot: 4, entry: operation("c2") }
     const other: SlotVote = { slot: 1, ballot: 2, entry: noop }
@@ -323,7 +324,7 @@ describe("Multi-Paxos", () => {
     expect(withVotes([high], [other, low])).toEqual([high, other])
   })
 
-  it("refuses a budget that is not a natural number", () => {
+  it("rejects a budget that is not a natural number", () => {
     const quorums = majority(["s1"])
     expect(() => multiPaxosServer({ self: "s1", quorums, object: register(0), rounds: 0.5 })).toThrow(InvalidBudget)
     expect(() => multiPaxosClient({ servers: ["s1"], operations: [], requests: -1 })).toThrow(InvalidBudget)

@@ -17,7 +17,7 @@ import { InvalidDefinition, names, range, subsets } from "../../../src/index.ts"
 const intersects = ({ phase1, phase2 }: QuorumSystem): boolean =>
   phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))
 
-/** Whether a quorum system is refused because its quorums do not intersect. */
+/** Whether a quorum system is rejected because its quorums do not intersect. */
 const isRefused = (make: () => QuorumSystem): boolean => {
   try {
     make()
@@ -42,7 +42,7 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("intersect where a member is named twice, which counts for two", () => {
+  it("intersect even if a member is listed twice", () => {
     expect(intersects(majority(["a1", "a2", "a2"]))).toBe(true)
   })
 
@@ -56,7 +56,7 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("of two sizes are refused exactly if both fit beside each other", () => {
+  it("with flexible sizes are rejected exactly if the sizes sum to at most n", () => {
     fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const sizes = { phase1: 1 + one % acceptors.length, phase2: 1 + other % acceptors.length }
       const fitBeside = sizes.phase1 + sizes.phase2 <= acceptors.length
@@ -64,7 +64,7 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("that are given are refused exactly if a quorum of phase 1 misses one of phase 2", () => {
+  it("with explicit quorums are rejected exactly if a phase 1 quorum misses a phase 2 quorum", () => {
     const given = members.chain((acceptors) => fc.tuple(fc.constant(acceptors), quorums(acceptors), quorums(acceptors)))
     fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
       const system = { members: acceptors, phase1, phase2 }
@@ -80,7 +80,7 @@ describe("quorum systems", () => {
     expect(() => grid([["a1", "a2"], ["a3"]])).toThrow(new QuorumsDoNotIntersect({ phase1: ["a3"], phase2: ["a2"] }))
   })
 
-  it("without a quorum, with an empty one or with a stranger are refused", () => {
+  it("are rejected with no quorum, an empty quorum or an unknown member", () => {
     expect(() => quorumSystem({ members: ["a1"], phase1: [] })).toThrow(InvalidDefinition)
     expect(() => quorumSystem({ members: ["a1"], phase1: [["a1"]], phase2: [] })).toThrow(InvalidDefinition)
     expect(() => quorumSystem({ members: ["a1"], phase1: [["a2"]] })).toThrow(/a2/)
@@ -92,14 +92,14 @@ describe("quorum systems", () => {
     expect(() => flexible(["a1"], { phase1: -1, phase2: 1 })).toThrow(QuorumsDoNotIntersect)
   })
 
-  it("have a quorum wherever more than a quorum is", () => {
+  it("accept any superset of a quorum", () => {
     fc.assert(fc.property(members.chain((all) => fc.tuple(fc.constant(all), fc.subarray([...all]))), ([all, some]) => {
       expect(hasQuorum(majority(all).phase2, some)).toBe(2 * some.length > all.length)
       expect(hasQuorum(unanimous(all).phase2, some)).toBe(some.length === all.length)
     }))
   })
 
-  it("survive the failures that the page promises", () => {
+  it("tolerate the documented numbers of failures", () => {
     const same = (count: number) => ({ any: count, some: count })
     fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const n = acceptors.length
@@ -120,7 +120,7 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("survive one failure fewer than meet all quorums, and with luck all outside of a smallest one of each phase", () => {
+  it("have a worst-case resilience set by the smallest hitting set, and a best case set by the smallest quorums", () => {
     const given = members.chain((acceptors) => fc.tuple(fc.constant(acceptors), quorums(acceptors), quorums(acceptors)))
     fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
       const { changes, stays } = resilience({ members: acceptors, phase1, phase2 })
@@ -142,10 +142,10 @@ describe("quorum systems", () => {
   })
 })
 
-it("knows which members can be exchanged without changing who is enough", () => {
+it("groups the members that can be swapped without changing the quorums", () => {
   expect(interchangeable(unanimous(["a", "b"]))).toEqual([["a", "b"]])
   expect(interchangeable(flexible(names("a", 4), { phase1: 3, phase2: 2 }))).toEqual([names("a", 4)])
   expect(interchangeable(grid([["a", "b"], ["c", "d"]]))).toEqual([["a"], ["b"], ["c"], ["d"]])
-  // One row: any of them is a column.
+  // With one row, each member is a column.
   expect(interchangeable(grid([["a", "b", "c"]]))).toEqual([["a", "b", "c"]])
 })

@@ -25,9 +25,9 @@ describe("single-decree Paxos", () => {
     expect(run.timers).toEqual(new Set())
   })
 
-  it.each([1, 3, 5, 7])("costs 2 n + 2 forced writes with %i acceptors, 4 of them one after the other", (acceptors) => {
+  it.each([1, 3, 5, 7])("costs 2 n + 2 forced writes with %i acceptors, 4 of them sequential", (acceptors) => {
     const run = cluster(acceptors, 1)
-    // What a process writes at its start is not seen: so it begins another ballot.
+    // Writes of the start step are not counted, so start another ballot.
     run.countAnew()
     run.timeout("p1", "retry")
     expect(run.settle(() => run.replies.length > 0)).toBe(4)
@@ -36,7 +36,7 @@ describe("single-decree Paxos", () => {
     expect(run.beforeReply.forced).toBe(4)
   })
 
-  it("costs messages to all acceptors, and answers and writes of those only that are up", () => {
+  it("sends to all acceptors, but only running ones respond and write", () => {
     const run = cluster(5, 1)
     run.countAnew()
     run.timeout("p1", "retry")
@@ -46,7 +46,7 @@ describe("single-decree Paxos", () => {
     expect(run.forced(names("a", 5))).toBe(2 * 3)
   })
 
-  it("costs a proposer that is outbid a message from each acceptor, which writes nothing", () => {
+  it("costs one nack per acceptor and no write for a preempted ballot", () => {
     const run = cluster(3, 2)
     run.settle()
     run.countAnew()
@@ -69,9 +69,9 @@ describe("single-decree Paxos", () => {
     expect(run.replies).toEqual([{ from: "p1", value: { _tag: "Decided", value: "v1" } }])
   })
 
-  it("lets a later proposer find what an earlier one has decided", () => {
+  it("makes a later proposer decide the same value as an earlier one", () => {
     const run = cluster(3, 2, 3)
-    // The first proposer decides with a1 and a2; of the second one nothing arrives.
+    // The first proposer decides with a1 and a2; all messages of the second are lost.
     for (let delay = 0; delay < 4; delay++) run.deliver(({ from, to }) => from === "p2" || to === "p2" || to === "a3")
     run.timeout("p2", "retry")
     for (let delay = 0; delay < 4; delay++) run.deliver(({ from, to }) => from === "a1" || to === "a1")
@@ -110,7 +110,7 @@ describe("single-decree Paxos", () => {
     expect(before).toEqual({ promised: 0, vote: { ballot: 0, value: "v1" } })
   })
 
-  it("goes on above the ballot that it is told of, however far below it was", () => {
+  it("retries above the ballot of a nack, however high that is", () => {
     const run = cluster(3, 1)
     run.inTransit = []
     const prepare = { _tag: "Prepare", ballot: 101 } as const
@@ -126,7 +126,7 @@ describe("single-decree Paxos", () => {
   })
 
   it.each([["a1", "a2"], ["a2", "a1"]])(
-    "proposes the value of the highest vote, whoever reports first: %s",
+    "proposes the value of the highest vote if %s reports first",
     (...order) => {
       const run = cluster(3, 1)
       run.inTransit = []
@@ -142,7 +142,7 @@ describe("single-decree Paxos", () => {
     },
   )
 
-  it("lets an acceptor that gives no negative answers be silent", () => {
+  it("sends no nacks without negativeAnswers", () => {
     const told = (negativeAnswers: boolean) => {
       const run = new HandDriven({
         processes: [named("a1", paxosAcceptor({ negativeAnswers })), named("p2", proposer(1, majority(["a1"])))],
@@ -157,7 +157,7 @@ describe("single-decree Paxos", () => {
     expect(told(false)).toEqual([])
   })
 
-  it("lets an acceptor answer again what it is asked again", () => {
+  it("makes an acceptor respond again to a duplicate request", () => {
     const run = new HandDriven({ processes: [named("a1", paxosAcceptor())] })
     const ask = (message: { readonly _tag: string; readonly ballot: number; readonly value?: string }) => {
       run.inTransit = []
@@ -169,7 +169,7 @@ describe("single-decree Paxos", () => {
     const accept = { _tag: "Accept", ballot: 2, value: "v1" }
     expect([ask(prepare), ask(prepare)]).toEqual([[promise], [promise]])
     expect([ask(accept), ask(accept)]).toEqual([[{ _tag: "Accepted", ballot: 2 }], [{ _tag: "Accepted", ballot: 2 }]])
-    // Whoever has the vote is past phase 1.
+    // The acceptor has voted in this ballot, so the proposer is past phase 1.
     expect(ask(prepare)).toEqual([])
   })
 

@@ -9,27 +9,27 @@ const start = (quorums: QuorumSystem, values: ReadonlyArray<string>, changes = f
 const decided = (value: string) => ({ _tag: "Decided", value })
 
 describe("consensus in one round", () => {
-  it("decides what all accept, with 2 messages for each voter in 2 rounds", () => {
+  it("decides a unanimously accepted value, with 2 messages per voter in 2 rounds", () => {
     const run = start(unanimous(names("a", 3)), ["v1"])
     run.deliverAll()
     expect(run.answers).toEqual([decided("v1")])
     expect([run.sent, run.rounds]).toEqual([6, 2])
   })
 
-  it("gives the value to the proposer that comes first, and the second one is refused", () => {
+  it("decides the first proposer's value, and rejects the second", () => {
     const run = start(majority(names("a", 3)), ["v1", "v2"])
     run.deliverAll()
     expect(run.answers).toEqual([decided("v1")])
     expect(run.states.get("p2")).toEqual({ decided: null, accepted: [] })
   })
 
-  it("decides two values where voters accept each that comes", () => {
+  it("decides two values if voters accept every proposal", () => {
     const run = start(majority(names("a", 3)), ["v1", "v2"], true)
     run.deliverAll()
     expect(run.answers).toEqual([decided("v1"), decided("v2")])
   })
 
-  it("counts each voter once, and says again after a crash what it has decided", () => {
+  it("counts each voter once, and repeats its decision after a crash", () => {
     const run = start(majority(names("a", 3)), ["v1"])
     run.inTransit.splice(0)
     const accepted = { _tag: "Message", message: { _tag: "Accepted" } } as const

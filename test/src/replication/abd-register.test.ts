@@ -7,7 +7,7 @@ import { HandDriven } from "../hand-driven.ts"
 const READ = { _tag: "Read" } as const
 const write = (value: string) => ({ _tag: "Write", value }) as const
 
-/** Two clients, of which the first is the only one that writes, or both write. */
+/** A cluster with two clients. With `isSoleWriter`, only the first may write. */
 const cluster = (replicas: number, isSoleWriter?: boolean) => {
   const members = names("r", replicas)
   const run = new HandDriven({
@@ -34,7 +34,7 @@ const cluster = (replicas: number, isSoleWriter?: boolean) => {
 }
 
 describe("ABD register", () => {
-  it.each([1, 3, 5])("costs 4 n messages and 4 delays with %i replicas to write, and as many to read", (replicas) => {
+  it.each([1, 3, 5])("costs 4 n messages and 4 delays per read or write, with %i replicas", (replicas) => {
     const { ask, ready, run } = cluster(replicas)
     ask("c1", write("v1"))
     expect(ready()).toEqual({ delays: 4, answer: { _tag: "WriteOk" } })
@@ -49,7 +49,7 @@ describe("ABD register", () => {
     expect([run.costs("c2").forced, run.forced()]).toEqual([1, 1])
   })
 
-  it.each([1, 3, 5])("costs the only writer 2 n messages and 2 delays with %i replicas", (replicas) => {
+  it.each([1, 3, 5])("costs 2 n messages and 2 delays per write with a single writer and %i replicas", (replicas) => {
     const { ask, ready, run } = cluster(replicas, true)
     ask("c1", write("v1"))
     expect(ready()).toEqual({ delays: 2, answer: { _tag: "WriteOk" } })
@@ -58,7 +58,7 @@ describe("ABD register", () => {
     expect(run.beforeReply.forced).toBe(2)
   })
 
-  it("answers while any minority is down", () => {
+  it("completes operations while a minority is down", () => {
     const { ask, run } = cluster(5)
     for (const [client, operation] of [["c1", write("v1")], ["c2", READ]] as const) {
       ask(client, operation)
@@ -70,7 +70,7 @@ describe("ABD register", () => {
     expect(run.replies.length).toBe(2)
   })
 
-  it("lets who reads store what only one replica has, before it returns that", () => {
+  it("writes back a partially written value before a read returns it", () => {
     const { ask, run } = cluster(3)
     ask("c1", write("v1"))
     run.deliver()
@@ -83,7 +83,7 @@ describe("ABD register", () => {
     expect(run.states.get("r2")).toEqual({ version: { number: 1, writer: "c1", value: "v1" } })
   })
 
-  it("gives no version twice, also if a crash came before any replica had it", () => {
+  it("never reuses a version, even if the writer crashed before any replica stored it", () => {
     const { ask, ready, run } = cluster(3, true)
     ask("c1", write("v1"))
     const late = run.inTransit
@@ -99,7 +99,7 @@ describe("ABD register", () => {
     expect(run.replies.length).toBe(1)
   })
 
-  it("knows of two versions which is later: that with the greater number, or the later name of its writer", () => {
+  it("orders versions by number, then by writer", () => {
     const version = { number: 3, writer: "c10", value: "v" }
     expect(isLaterVersion(version, { ...version, writer: "c1" })).toBe(true)
     expect(isLaterVersion({ ...version, writer: "c1" }, version)).toBe(false)
@@ -108,7 +108,7 @@ describe("ABD register", () => {
     expect(isLaterVersion({ ...version, number: 4, writer: "c1" }, version)).toBe(true)
   })
 
-  it("lets a writer ask for the latest version, if another client may write too", () => {
+  it("runs the query phase of a write only if there are several writers", () => {
     const asked = (...clients: ReadonlyArray<ReadonlyArray<typeof READ | ReturnType<typeof write>>>) => {
       const { processes } = abdRegister({
         quorums: majority(["r1"]),
@@ -124,7 +124,7 @@ describe("ABD register", () => {
     expect(asked([write("v1")], [READ, write("v2")])).toEqual(["Query"])
   })
 
-  it("is refused where its replicas have no majority, or quorums that miss each other", () => {
+  it("rejects an empty replica set, disjoint quorums and duplicate replicas", () => {
     const register = (quorums: () => QuorumSystem) => () =>
       abdRegister({ quorums: quorums(), initial: "v0", clients: [], network: unordered() })
     expect(register(() => majority([]))).toThrow(InvalidDefinition)
@@ -132,7 +132,7 @@ describe("ABD register", () => {
     expect(register(() => majority(["r1", "r2", "r1"]))).toThrow("r1 is in the replica set twice")
   })
 
-  it("asks for one thing after the other, and no more often than it may", () => {
+  it("runs one operation at a time, within the request budget", () => {
     const members = names("r", 3)
     const client = abdClient({ self: "c1", quorums: majority(members), operations: [READ], requests: 2 })
     const run = new HandDriven({
@@ -147,7 +147,7 @@ describe("ABD register", () => {
     expect(run.replies).toHaveLength(2)
   })
 
-  it("counts each replica once, and for this operation alone", () => {
+  it("counts each replica once, and only for the current operation", () => {
     const { ask, run } = cluster(5)
     const hears = (_tag: "Queried" | "Stored", operation: number, from: string) => {
       const version = { number: 0, writer: "", value: "v0" }
@@ -167,7 +167,7 @@ describe("ABD register", () => {
     expect(hears("Stored", 1, "r4")).toMatchObject({ _tag: "Storing", answered: [] })
   })
 
-  it("takes no answer to an earlier operation, and none twice", () => {
+  it("ignores duplicate responses, and those from before a crash", () => {
     const { ask, run } = cluster(3)
     ask("c1", READ)
     run.deliver()

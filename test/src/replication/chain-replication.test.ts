@@ -10,7 +10,7 @@ const definitionOf = (servers: ReadonlyArray<string>, reads?: "asUpdates", membe
   chainReplication({
     object: register("v0"),
     servers,
-    // The third one reads at the head.
+    // The third client reads at the head.
     clients: [{}, {}, { readsAt: 0 }].map((at) => ({
       operations: [READ, write("v1"), write("v2")],
       requests: 9,
@@ -35,18 +35,18 @@ const chain = (servers: number, reads?: "asUpdates", members?: ReadonlyArray<str
 }
 
 describe("chain replication", () => {
-  it.each([2, 3, 5])("costs %i servers n + 1 delays and 2 n messages for an update", (servers) => {
+  it.each([2, 3, 5])("costs n + 1 delays and 2 n messages per update, with %i servers", (servers) => {
     const { answer, ask, run } = chain(servers)
     ask("c1", write("v1"))
     expect(run.settle(() => run.replies.length > 0)).toBe(servers + 1)
     expect(answer()).toEqual({ _tag: "WriteOk" })
     run.settle()
     expect([run.sent, run.forced()]).toEqual([2 * servers, 0])
-    // All know that the tail has it.
+    // The acknowledgement has reached every server.
     expect(names("s", servers).map((name) => run.states.get(name).sent)).toEqual(names("s", servers).map(() => []))
   })
 
-  it("reads at the tail, and at a clean server, with 2 messages; at a dirty one with 4, and as of the tail", () => {
+  it("reads with 2 messages at a clean server, and with 4 at a dirty one, which returns the tail's version", () => {
     const { answer, ask, run } = chain(3)
     for (const client of ["c2", "c3"]) {
       run.countAnew()
@@ -60,7 +60,7 @@ describe("chain replication", () => {
     expect([run.settle(), run.sent, answer()]).toEqual([4, 4, { _tag: "ReadOk", value: "v0" }])
   })
 
-  it("lets reads go down the chain, where they are updates", () => {
+  it("sends reads down the chain with asUpdates", () => {
     const { answer, ask, run } = chain(3, "asUpdates")
     ask("c2", READ)
     expect(run.settle(() => run.replies.length > 0)).toBe(4)
@@ -68,7 +68,7 @@ describe("chain replication", () => {
   })
 
   it.each(["s1", "s2", "s3"])(
-    "answers an update that %s may have had when it failed, and executes it once",
+    "completes an update exactly once if %s fails at any point of it",
     (failed) => {
       for (const arrived of [0, 1, 2, 3]) {
         const { ask, run, settleWithout, view } = chain(3)
@@ -88,7 +88,7 @@ describe("chain replication", () => {
     },
   )
 
-  it("gives a server that has crashed the state again, as the tail, before it answers", () => {
+  it("rejoins a restarted server as the tail, and transfers the state before it serves", () => {
     const { answer, ask, run, view } = chain(3)
     ask("c1", write("v1"))
     run.settle()
@@ -106,7 +106,7 @@ describe("chain replication", () => {
     expect(run.states.get("s1").sessions.object).toBe("v1")
   })
 
-  it("says again what a new tail has missed, also when the next view comes before the tail is known to have the state", () => {
+  it("resends missed updates to a new tail that is not yet known to have the state", () => {
     const { answer, ask, run, view } = chain(3)
     const settle = (isLost: (tag: string, to: string) => boolean) => {
       run.deliverAll(({ message, to }) => isLost((message as { _tag: string })._tag, to))
@@ -115,7 +115,7 @@ describe("chain replication", () => {
     run.restart("s1")
     settle((tag) => tag === "Complete")
     ask("c1", write("v1"))
-    // It comes when the tail is in the next view, and hears of the earlier one no more.
+    // Losing the update is equivalent to delivering it after the tail has entered the next view.
     settle((tag, to) => tag === "Update" && to === "s1")
     expect(run.replies).toEqual([])
     run.timeout("views", "s2")
@@ -125,7 +125,7 @@ describe("chain replication", () => {
     expect(run.states.get("s1").sessions.object).toBe("v1")
   })
 
-  it("gives a server that was no member the state, and the updates that came meanwhile", () => {
+  it("gives a joining server the state and any concurrent updates", () => {
     const { answer, ask, run, view } = chain(3, undefined, ["s1", "s2"])
     expect(view()).toEqual({ number: 1, members: ["s1", "s2"], complete: ["s1", "s2"] })
     expect(run.inTransit.map(({ from, message }) => [from, message._tag])).toEqual([["s3", "Join"]])
@@ -145,7 +145,7 @@ describe("chain replication", () => {
     })
     const head = chainServer({ self: "s1", views: "views", view: firstView(members, members), object: register("v0") })
     type Message = MessageOf<typeof head>
-    /** The tail has three updates, as far as the head knows, which has passed on two more. */
+    /** Three updates are acknowledged, and the head has forwarded two more. */
     const state = { view, sessions: at(3), count: 3, sent: [update(4), update(5)] }
     const told = (given: typeof state | { readonly sessions: null }, message: Message, from = "s3") => {
       const reaction = react("s1", head, { ...state, ...given }, { _tag: "Message", message }, { now: 0, from })
@@ -155,7 +155,7 @@ describe("chain replication", () => {
     }
 
     it.each([[2, "v3"], [3, "v3"], [4, "v4"], [5, "v5"]])(
-      "reads as of the %i updates that the tail had, unless it knows by now that the tail has more",
+      "reads at the tail's version %i, or at a later acknowledged one",
       (count, value) => {
         const query = { client: "c2", sequence: 1, operation: READ }
         expect(told(state, { _tag: "Version", view: 3, count, query })).toMatchObject({
@@ -164,14 +164,14 @@ describe("chain replication", () => {
       },
     )
 
-    it("says again in their order what the next one has missed", () => {
+    it("resends its sent list in order to a new successor", () => {
       const without = { number: 4, members: ["s1", "s3"], complete: ["s1", "s3"] }
       expect(told(state, { _tag: "NewView", view: without } as Message, "views")).toMatchObject({
         sent: [["s3", { _tag: "Update", count: 4 }], ["s3", { _tag: "Update", count: 5 }]],
       })
     })
 
-    it("takes the update after those that it has sent, and none of an earlier view", () => {
+    it("accepts the next update in sequence, but not from an earlier view", () => {
       const update = {
         _tag: "Update",
         view: 3,
@@ -184,18 +184,18 @@ describe("chain replication", () => {
       expect(told(state, { ...update, view: 2 } as Message)).toBe("Ignored")
     })
 
-    it("says nothing again when it hears of its view once more", () => {
+    it("ignores a duplicate NewView", () => {
       expect(told(state, { _tag: "NewView", view } as Message, "views")).toBe("Ignored")
     })
 
-    it("takes no state of an earlier view, nor of its own", () => {
+    it("ignores a History of its current or an earlier view", () => {
       for (const number of [2, 3]) {
         const history = { _tag: "History", view: { ...view, number }, count: 1, sessions: at(1) }
         expect(told({ sessions: null }, history as Message, "s2")).toBe("Ignored")
       }
     })
 
-    it("joins again if it has lost the state, and the view service takes it for complete", () => {
+    it("rejoins if it has lost the state but the view lists it as complete", () => {
       const next = { ...view, number: 4 }
       expect(told({ sessions: null }, { _tag: "NewView", view: next } as Message, "views")).toMatchObject({
         sent: [["views", { _tag: "Join", view: 4 }]],
@@ -203,7 +203,7 @@ describe("chain replication", () => {
     })
   })
 
-  it("remembers in a crash which view it was in", () => {
+  it("keeps a server's view across a crash", () => {
     const { run } = chain(3)
     run.timeout("views", "s3")
     run.settle()
@@ -212,7 +212,7 @@ describe("chain replication", () => {
     expect(run.states.get("s1")).toMatchObject({ view: { number: 3 }, sessions: null })
   })
 
-  it("refuses a server that is in the chain twice", () => {
+  it("rejects a duplicate server", () => {
     expect(() => definitionOf(["s1", "s2", "s2"])).toThrow(InvalidReplicaSet)
   })
 })

@@ -50,7 +50,7 @@ const settleWithout = (run: HandDriven, server: string): number => {
 }
 
 describe("failover", () => {
-  it.each([[2, 4], [4, 8]])("costs %i servers %i messages and 4 delays for each request", (servers, messages) => {
+  it.each([[2, 4], [4, 8]])("with %i servers costs %i messages and 4 delays per request", (servers, messages) => {
     const { answer, ask, run } = service(servers)
     ask("c1", write("v1"))
     expect([run.settle(), run.sent, answer()]).toEqual([4, messages, { _tag: "WriteOk" }])
@@ -59,15 +59,15 @@ describe("failover", () => {
     expect([run.settle(), run.sent, answer()]).toEqual([4, messages, { _tag: "ReadOk", value: "v1" }])
   })
 
-  it.each([2, 4])("of %i servers goes on with the one that asks first when the primary has failed", (servers) => {
+  it.each([2, 4])("with %i servers promotes the first replica that suspects the failed primary", (servers) => {
     const { answer, ask, run, view } = service(servers)
     ask("c1", write("v1"))
     run.settle()
     run.countAnew()
     run.timeout("s2", "s1")
-    // With two servers, there is nobody left who needs the state.
+    // With two servers, no replica is left that needs a state transfer.
     expect(settleWithout(run, "s1")).toBe(servers === 2 ? 2 : 4)
-    // Two more tell the clients.
+    // Two more messages notify the clients.
     expect(run.sent).toBe(3 * (servers - 1) + 2)
     expect(view().members).toEqual(names("s", servers).slice(1))
     ask("c2", READ)
@@ -75,7 +75,7 @@ describe("failover", () => {
     expect(answer()).toEqual({ _tag: "ReadOk", value: "v1" })
   })
 
-  it("refuses who is too late, and takes the old primary back as a replica", () => {
+  it("rejects the second candidate, and readmits the old primary as a replica", () => {
     const { run, view } = service(3)
     run.timeout("s2", "s1")
     run.timeout("s3", "s1")
@@ -84,7 +84,7 @@ describe("failover", () => {
     expect(new Set(names("s", 3).map((server) => run.states.get(server).view.number))).toEqual(new Set([3]))
   })
 
-  it("moves the lead to a replica, and not to a server that has nothing", () => {
+  it("switches over to a replica, but not to a server without the state", () => {
     const { ask, answer, promote, run, view } = service(2, 2, { waitsForCopies: false })
     ask("c1", write("v1"))
     promote("s2")
@@ -100,7 +100,7 @@ describe("failover", () => {
     expect(other.view().number).toBe(1)
   })
 
-  it("answers once, also before its replicas have the request, or while it has none", () => {
+  it("responds exactly once without waitsForCopies, with or without replicas", () => {
     const { ask, run } = service(2, 2, { waitsForCopies: false })
     ask("c1", write("v1"))
     run.settle()
@@ -112,7 +112,7 @@ describe("failover", () => {
     expect(alone.run.inTransit).toMatchObject([{ to: "c1", message: { _tag: "Response" } }])
   })
 
-  it("moves the lead as often as the operator may ask, which is never unless that is said", () => {
+  it("limits switchovers to the promotions budget, which defaults to 0", () => {
     const run = new HandDriven(definitionOf(["s1", "s2"], ["s1", "s2"], {}, 2))
     const promote = () => run.happens("operator", { _tag: "Input", input: "promote", args: { server: "s2" } })
     expect([promote(), promote(), promote()]).toEqual([true, true, false])
@@ -120,7 +120,7 @@ describe("failover", () => {
     expect(definition.processes.map(({ name }) => name)).toEqual(["manager", "s1", "s2", "c1", "c2"])
   })
 
-  it.each([true, false])("leaves the lead to a primary that the operator names (handsOver: %j)", (handsOver) => {
+  it.each([true, false])("ignores a switchover to the current primary (handsOver: %j)", (handsOver) => {
     const { promote, run, view } = service(2, 2, { handsOver })
     promote("s1")
     run.settle()
@@ -139,17 +139,17 @@ describe("failover", () => {
     expect(hears(run, "s2", "s1", { _tag: "TakeOver", view: 1 })).toBe(false)
   })
 
-  it("gives a server the state once, however often that has asked for it", () => {
+  it("ignores a duplicate Join", () => {
     const { run, view } = service(3)
     run.timeout("s1", "s3")
     run.settle()
     expect(view()).toMatchObject({ number: 3, members: ["s1", "s2", "s3"] })
     expect(hears(run, "manager", "s3", { _tag: "Join", view: 2 })).toBe(false)
-    // Nor does a server watch anew when it hears of a view once more.
+    // A duplicate NewView does not restart the monitoring timers either.
     expect(hears(run, "s3", "manager", { _tag: "NewView", view: view() })).toBe(false)
   })
 
-  it("has a manager that knows the last view after a crash", () => {
+  it("keeps the manager's view across a crash", () => {
     const { run, view } = service(2)
     run.timeout("s2", "s1")
     run.deliver()
@@ -157,7 +157,7 @@ describe("failover", () => {
     expect(view().number).toBe(2)
   })
 
-  it("asks once for a view without a silent server, whatever else arrives", () => {
+  it("does not resume monitoring a suspected server within the same view", () => {
     const { ask, run } = service(2)
     run.timeout("s1", "s2")
     run.timeout("s2", "s1")
@@ -167,7 +167,7 @@ describe("failover", () => {
     expect([...run.timers]).toEqual([])
   })
 
-  it("does without one safeguard, and keeps all else", () => {
+  it("keeps its other rules when a safeguard is off", () => {
     const silent = service(2, 2, { tellsRefused: false })
     expect(hears(silent.run, "manager", "s2", { _tag: "Lead", view: 0, without: "s1" })).toBe(false)
     const unfenced = service(2, 2, { fences: false })
@@ -184,7 +184,7 @@ describe("failover", () => {
     expect(answer()).toEqual({ _tag: "ReadOk", value: "v1" })
   })
 
-  it("by heartbeats watches the primary, or the replicas; and a server that restarts is heard of again", () => {
+  it("by heartbeats monitors between the primary and its replicas, and resumes heartbeats after a restart", () => {
     const faults = { crashRecovery: 1 }
     const { definition } = failoverByHeartbeats({
       ...given(["s1", "s2", "s3"]),
@@ -205,7 +205,7 @@ describe("failover", () => {
     expect(timersOf("s3")).toEqual(["s3: beat"])
   })
 
-  it("says what is wrong with its servers, its clients and its times", () => {
+  it("rejects invalid servers, budgets and timeouts", () => {
     expect(() => definitionOf(["s1", "s2", "s1"])).toThrow(
       new InvalidReplicaSet({ reason: "s1 is in the replica set twice; give each server a unique name" }),
     )

@@ -14,7 +14,7 @@ const watched = (timeout: number, clock: HeartbeatClock = {}, period = 2, server
   heartbeats({ servers, period, timeout, network, clock }).definition
 
 describe("heartbeats", () => {
-  it("let a server be suspected that is not heard of, until it is", () => {
+  it("mark a silent server as suspected until its next heartbeat", () => {
     const run = new HandDriven(watched(4))
     expect(run.after.get("watcher: s1")).toBe(4)
     run.settle()
@@ -28,20 +28,20 @@ describe("heartbeats", () => {
   })
 
   it.each([[3, {}, 4], [8, { rate: { min: 1, max: 2 }, late: 1 }, 9]])(
-    "refuse a time-out of %i ticks with the clock %j",
+    "reject a timeout of %i ticks with the clock %j",
     (timeout, clock, least) => {
       expect(() => watched(timeout, clock)).toThrow(new TimeoutTooShort({ period: 2, timeout, least }))
       expect(watched(least, clock).name).toBe("heartbeats")
     },
   )
 
-  it("may suspect a server that is up only where that is said", () => {
+  it("accept a too short timeout only with mayBeWrong", () => {
     const short = { period: 2, timeout: 3 }
     expect(() => heartbeatTiming(short, {}, network.delay)).toThrow(TimeoutTooShort)
     expect(heartbeatTiming({ ...short, mayBeWrong: true }, {}, network.delay)).toEqual(short)
   })
 
-  it("say what is wrong with a time-out, a period and a server", () => {
+  it("reject an invalid timeout, period or server list", () => {
     expect(() => watched(1)).toThrow("give a timeout of 4 or more")
     expect(() => watched(1.5)).toThrow(InvalidDefinition)
     expect(() => watched(4, {}, 0)).toThrow(InvalidDefinition)

@@ -29,7 +29,7 @@ const withoutServer = (server: string) => ({ from, to }: { readonly from: string
 
 describe("primary-backup replication", () => {
   it.each([[1, 2, 2], [2, 4, 4], [4, 8, 4]])(
-    "costs %i servers %i messages and %i delays for each request, and no forced write",
+    "with %i servers costs %i messages, %i delays and no forced write per request",
     (servers, messages, delays) => {
       const { answer, ask, run } = service(servers)
       for (
@@ -46,7 +46,7 @@ describe("primary-backup replication", () => {
     },
   )
 
-  it.each([2, 4])("of %i servers goes on with the next one when the primary has failed", (servers) => {
+  it.each([2, 4])("with %i servers promotes the next backup when the primary fails", (servers) => {
     const { answer, ask, run, view } = service(servers)
     ask("c1", write("v1"))
     run.settle()
@@ -54,7 +54,7 @@ describe("primary-backup replication", () => {
     run.timeout("views", "s1")
     const isLost = withoutServer("s1")
     run.deliverAll(isLost)
-    // Two more tell the clients.
+    // Two more messages notify the clients.
     expect(run.sent).toBe(2 * (servers - 1) + 2)
     expect(view().members).toEqual(names("s", servers).slice(1))
     ask("c2", READ)
@@ -62,31 +62,31 @@ describe("primary-backup replication", () => {
     expect(answer()).toEqual({ _tag: "ReadOk", value: "v1" })
   })
 
-  it("answers nobody from an earlier view, and takes the old primary back without what it had alone", () => {
+  it("completes no request at a deposed primary, which rejoins without its unreplicated updates", () => {
     const { answer, ask, run, view } = service(2)
     run.timeout("views", "s1")
-    // The new primary hears of it first.
+    // Only the new primary receives the view.
     run.deliver(({ to }) => to !== "s2")
     ask("c1", write("v1"))
     ask("c2", READ)
     run.settle()
     expect(run.replies).toEqual([])
     expect(run.states.get("s1").sessions.object).toBe("v1")
-    // Now the old one does.
+    // Now the old primary receives it.
     const message: { readonly _tag: string } = Object.assign({ _tag: "NewView" }, { view: view() })
     run.happens("s1", { _tag: "Message", message }, "views")
     run.settle()
     expect(view()).toEqual({ number: 3, members: ["s2", "s1"], complete: ["s2", "s1"] })
-    // The clients hear of the new view, and ask again.
+    // The clients learn of the new view, and retry.
     expect(run.replies.map(({ from }) => from).toSorted()).toEqual(["c1", "c2"])
     expect(run.states.get("s1").sessions).toEqual(run.states.get("s2").sessions)
     expect(answer()).toBeDefined()
   })
 
-  it("executes once what a client has asked for twice", () => {
+  it("executes a retried request once", () => {
     const { ask, run } = service(2)
     ask("c1", write("v1"))
-    // The answer is lost with the primary, when the backup has the request.
+    // The primary fails after the backup has the request, but before it responds.
     for (const _ of [1, 2]) run.deliver()
     run.inTransit = []
     ask("c2", write("v2"))
@@ -97,26 +97,26 @@ describe("primary-backup replication", () => {
     expect(run.states.get("s2").sessions.object).toBe("v2")
   })
 
-  it("gives a server that joins the state, before it may come first", () => {
+  it("does not promote a joining server until it has the state", () => {
     const { ask, run, view } = service(2, ["s1"])
     ask("c1", write("v1"))
     run.deliver()
     expect(view()).toEqual({ number: 2, members: ["s1", "s2"], complete: ["s1"] })
     run.timeout("views", "s1")
-    // Nobody else has the state: the view stays, and the service watches on.
+    // No other server has the state, so the view stays and monitoring continues.
     expect(view().number).toBe(2)
     expect([...run.timers].toSorted()).toEqual(["views: s1", "views: s2"])
     run.settle()
     expect(view().complete).toEqual(["s1", "s2"])
     expect(run.states.get("s2").sessions.object).toBe("v1")
-    // The view service knows that now, and hears no more of it.
+    // Complete is not sent again with later requests.
     run.countAnew()
     ask("c2", READ)
     run.settle()
     expect(run.sent).toBe(4)
   })
 
-  it("knows what a backup has, also when confirmations overtake each other", () => {
+  it("tracks a backup's progress despite reordered confirmations", () => {
     const { ask, run } = service(2)
     ask("c1", write("v1"))
     ask("c2", write("v2"))
@@ -129,7 +129,7 @@ describe("primary-backup replication", () => {
     expect(run.inTransit).toMatchObject([{ to: "c2", message: { _tag: "Response" } }])
   })
 
-  it("takes requests in their order, also after a server was given the state", () => {
+  it("applies requests in order after a state transfer", () => {
     const { run } = service(2)
     const { sessions } = run.states.get("s1")
     const view = { number: 2, members: ["s1", "s2"], complete: ["s1"] }
@@ -143,7 +143,7 @@ describe("primary-backup replication", () => {
     expect([copy(5), copy(4), copy(5)]).toEqual([false, true, true])
   })
 
-  it("has a view service that knows the last view after a crash, and takes nobody into it twice", () => {
+  it("ignores a stale Join, and keeps the view across a crash of the view service", () => {
     const { run, view } = service(2)
     run.timeout("views", "s1")
     run.settle()
@@ -153,18 +153,18 @@ describe("primary-backup replication", () => {
     expect(view()).toEqual({ number: 3, members: ["s2", "s1"], complete: ["s2", "s1"] })
   })
 
-  it("has clients that ask once in each view", () => {
+  it("sends a client's request only once per view", () => {
     const { ask, run, view } = service(2)
     ask("c1", READ)
     const message: { readonly _tag: string } = Object.assign({ _tag: "NewView" }, { view: view() })
     expect(run.happens("c1", { _tag: "Message", message }, "views")).toBe(false)
   })
 
-  it("suspects servers as its detector does", () => {
+  it("uses the given failure detector", () => {
     expect(definitionOf(["s1"]).detector).toBe("perfect")
   })
 
-  it("gives a server that has crashed the state again", () => {
+  it("transfers the state to a restarted server", () => {
     const { ask, run, view } = service(2)
     ask("c1", write("v1"))
     run.settle()
@@ -176,7 +176,7 @@ describe("primary-backup replication", () => {
     expect(run.states.get("s1").sessions.object).toBe("v1")
   })
 
-  it("stands still when all who had the state have lost it", () => {
+  it("blocks if every copy of the state is lost", () => {
     const { ask, run, view } = service(1)
     ask("c1", write("v1"))
     run.settle()
@@ -194,11 +194,11 @@ describe("a replica set", () => {
     [["s1", "s2"], ["s2", "s2"], "s2 is in the replica set twice; give each server a unique name"],
     [["s1", "s2"], ["s1", "s3"], "there is no replica s3; expected one of: s1, s2"],
     [["s1", "s2"], [], "the first view has no members; give at least one"],
-  ])("of %j that begins with %j is refused", (servers, members, message) => {
+  ])("of %j with the initial members %j is rejected", (servers, members, message) => {
     expect(() => definitionOf(servers, members)).toThrow(new InvalidReplicaSet({ reason: message }))
   })
 
-  it("has clients that ask some number of times", () => {
+  it("rejects an invalid request budget", () => {
     expect(() => definitionOf(["s1"], ["s1"], -1)).toThrow(InvalidBudget)
   })
 })

@@ -11,7 +11,7 @@ describe("a client of Raft that finds the leader itself", () => {
   const reaction = (client: any, state: any, event: any): any =>
     react("c1", client, state, event, { now: 0, from: "s1" })
 
-  it("asks the first server, and sets 1,000 numbers aside before that", () => {
+  it("reserves 1,000 sequence numbers, and sends to the first server", () => {
     const client = made()
     const { commands, state } = reaction(client, client.start.state, ask)
     expect(state.reserved).toBe(1_000)
@@ -21,7 +21,7 @@ describe("a client of Raft that finds the leader itself", () => {
     ])
   })
 
-  it("asks for the next thing with the next number, and sets none aside while there are some", () => {
+  it("numbers requests consecutively, and reserves a new block only when needed", () => {
     const client = made({ numbers: 2 })
     const second = reaction(
       client,
@@ -34,13 +34,13 @@ describe("a client of Raft that finds the leader itself", () => {
     expect(reaction(client, reaction(client, third.state, answer(3)).state, ask)._tag).toBe("Ignored")
   })
 
-  it("waits for the answer as long as it is told to", () => {
+  it("uses the configured retry timeout", () => {
     const client = made({ patience: 50 })
     expect(reaction(client, client.start.state, ask).commands[1]).toMatchObject({ after: 50 })
   })
 
   it.each([["patience", "the patience of a client"], ["numbers", "the numbers that a client reserves"]])(
-    "refuses a %s that is no whole number from 1",
+    "rejects the option %s unless it is a positive integer",
     (option, named) => expect(() => made({ [option]: 0 })).toThrow(`${named} is 0; expected`),
   )
 })

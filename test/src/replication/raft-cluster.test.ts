@@ -50,7 +50,7 @@ const cluster = (servers: number, options: Parameters<typeof definitionOf>[3] = 
 
 const isRead = ({ _tag }: { readonly _tag: string }) => _tag === "Read"
 
-/** The first of three servers leads, and reads without writing. */
+/** Three servers led by s1, with reads that bypass the log. */
 const led = (reads: RaftReads) => {
   const made = cluster(3, { reads })
   for (const server of ["s2", "s3"]) made.run.states.get(server).isLoyal = false
@@ -82,7 +82,7 @@ describe("a Raft cluster", () => {
     }
   })
 
-  it.each([2, 3, 5])("of %i servers reads without writing, and with a lease without asking", (servers) => {
+  it.each([2, 3, 5])("of %i servers reads without a forced write, and under a lease without a confirmation round", (servers) => {
     const { answer, ask, run } = cluster(servers, { reads: { isRead, lease: 2 } })
     for (const server of names("s", servers)) if (server !== "s1") run.states.get(server).isLoyal = false
     run.timeout("s1", "election")
@@ -93,24 +93,24 @@ describe("a Raft cluster", () => {
       expect(run.settle()).toBe(delays)
       expect([answer(), run.sent, run.forced()]).toEqual([{ _tag: "ReadOk", value: "v0" }, messages, 0])
     }
-    // Whoever has confirmed the leader helps nobody else, until its own time-out is over.
+    // A follower that granted the lease rejects votes until its own election timer fires.
     run.timeout("s2", "election")
     run.deliverAll(["s1"])
     expect(run.states.get("s2").role._tag).toBe("Candidate")
   })
 
-  it("replaces what an old leader has alone, and executes once what its client asks for again", () => {
+  it("overwrites an old leader's uncommitted entry, and executes the retried request once", () => {
     const { answer, ask, run } = cluster(3)
     run.timeout("s1", "election")
     run.settle()
-    // The leader is cut off: it takes the request, and nobody else has it.
+    // The leader is partitioned: it appends the request, but cannot replicate it.
     ask("c1", write("v1"))
     run.deliver()
     run.inTransit = []
     expect(run.states.get("s1").log).toHaveLength(1)
     run.timeout("s2", "election")
     run.deliverAll(["s1"])
-    // The client has heard of the new leader, and was answered by that.
+    // The client has learned of the new leader, and retried there.
     expect(answer()).toEqual({ _tag: "WriteOk" })
     ask("c2", write("v2"))
     run.deliverAll(["s1"])
@@ -122,7 +122,7 @@ describe("a Raft cluster", () => {
     expect(run.states.get("s2").sessions.object).toBe("v2")
   })
 
-  it("brings a follower up to date that has missed several entries, one step back at a time", () => {
+  it("catches up a lagging follower by backtracking one entry at a time", () => {
     const { ask, run } = cluster(3)
     run.timeout("s1", "election")
     run.settle()
@@ -132,12 +132,12 @@ describe("a Raft cluster", () => {
     }
     run.timeout("s2", "election")
     run.settle()
-    // The new leader knows nothing of the follower's log, and begins at the end of its own.
+    // The new leader knows nothing of the follower's log, and starts at the end of its own.
     expect(run.states.get("s3").log).toEqual(run.states.get("s2").log)
     expect(run.states.get("s3").log).toHaveLength(2)
   })
 
-  it("gives who has fallen behind its snapshot, in which it is remembered who was answered", () => {
+  it("sends a lagging follower a snapshot that includes the client sessions", () => {
     const { ask, run } = cluster(3, { takesSnapshots: true })
     run.timeout("s1", "election")
     run.settle()
@@ -155,7 +155,7 @@ describe("a Raft cluster", () => {
       log: [],
       sessions: { object: "v2", answers: { c1: { sequence: 2, result: { _tag: "WriteOk" } } } },
     })
-    // It goes on from there, also after a crash.
+    // The follower continues from the snapshot, even after a crash.
     ask("c2", write("v1"))
     run.settle()
     run.crash("s3")
@@ -173,7 +173,7 @@ describe("a Raft cluster", () => {
     run.timeout("s1", "election")
     run.settle()
     expect(change("s3")).toBe(true)
-    // That is not committed yet.
+    // The first change is not committed yet.
     expect(change("s2")).toBe(false)
     run.settle()
     expect(run.states.get("s3").log).toEqual(run.states.get("s1").log)
@@ -181,7 +181,7 @@ describe("a Raft cluster", () => {
     ask("c1", write("v1"))
     run.deliverAll(["s2"])
     expect(run.answers).toEqual([{ _tag: "WriteOk" }])
-    // A leader that removes itself leads until the others have that.
+    // A leader that removes itself leads until the change is committed.
     expect(change("s1")).toBe(true)
     expect(run.states.get("s1").role._tag).toBe("Leader")
     run.settle()
@@ -193,14 +193,14 @@ describe("a Raft cluster", () => {
     expect(run.states.get("s2").role._tag).toBe("Leader")
   })
 
-  it("keeps its last member, which needs nobody's vote", () => {
+  it("elects a sole member immediately, and never removes it", () => {
     const { run } = cluster(1, { changes: 1 })
     run.timeout("s1", "election")
     expect(run.states.get("s1").role._tag).toBe("Leader")
     expect(run.happens("s1", { _tag: "Input", input: "change", args: { server: "s1" } })).toBe(false)
   })
 
-  it("elects nobody whose log lacks what is committed", () => {
+  it("does not elect a candidate that lacks a committed entry", () => {
     const { ask, run } = cluster(3)
     run.timeout("s1", "election")
     run.settle()
@@ -212,7 +212,7 @@ describe("a Raft cluster", () => {
     expect(run.states.get("s1").role._tag).toBe("Follower")
   })
 
-  it("remembers term, vote and log in a crash, and applies the log anew", () => {
+  it("keeps term, vote and log across a crash, and reapplies the log", () => {
     const { ask, run } = cluster(3)
     run.timeout("s1", "election")
     run.settle()
@@ -235,7 +235,7 @@ describe("a Raft cluster", () => {
 })
 
 describe("reads of a Raft cluster", () => {
-  it("are confirmed each time, unless there is a lease, and bind nobody", () => {
+  it("without a lease are each confirmed, and do not restrict voting", () => {
     const { ask, run } = led({ isRead })
     for (const client of ["c1", "c2", "c1"]) {
       run.countAnew()
@@ -265,7 +265,7 @@ describe("reads of a Raft cluster", () => {
     expect(run.replies.map(({ from }) => from).toSorted()).toEqual(["c1", "c2"])
   })
 
-  it("are confirmed again when the lease is over, however short it was", () => {
+  it("are confirmed again once the lease expires", () => {
     const { ask, run } = led({ isRead, lease: 1 })
     const cost = () => {
       run.countAnew()
@@ -322,7 +322,7 @@ describe("a server of Raft", () => {
     leaderCommit: 0,
   } as const
 
-  describe("of five", () => {
+  describe("in a cluster of five", () => {
     const servers = names("s", 5)
     const isRead = ({ _tag }: { readonly _tag: string }) => _tag === "Read"
     const member = raftServer({ ...definition, servers, reads: { isRead }, changes: 1 })
@@ -335,14 +335,14 @@ describe("a server of Raft", () => {
       return react("s1", member, before, { _tag: "Message", message }, { now: 0, from })
     }
 
-    it("counts who votes for it twice once", () => {
+    it("counts a duplicate vote once", () => {
       const role = { _tag: "Candidate", votes: ["s1", "s2"] } as const
       expect(reacts({ role }, { _tag: "Vote", term: 3, voteGranted: true })._tag).toBe("Ignored")
       expect(reacts({ role }, { _tag: "Vote", term: 3, voteGranted: true }, "s3"))
         .toMatchObject({ state: { role: { _tag: "Leader" } } })
     })
 
-    it("counts who confirms a read twice once, and nobody who has done so in an earlier term", () => {
+    it("ignores read confirmations that are duplicates or from an earlier term", () => {
       const role = { ...asked, confirmed: ["s1", "s2"] }
       expect(reacts({ role }, { _tag: "Confirmed", term: 3, asked: 1 })._tag).toBe("Ignored")
       expect(reacts({ role }, { _tag: "Confirmed", term: 2, asked: 1 }, "s3")._tag).toBe("Ignored")
@@ -350,7 +350,7 @@ describe("a server of Raft", () => {
         .toMatchObject({ commands: [{ _tag: "Send", to: "c1" }] })
     })
 
-    it("does not take what a follower had in an earlier term for what it has", () => {
+    it("ignores an acknowledgement from an earlier term", () => {
       const role = { ...leader, asked: 0, confirmed: [] }
       const log = [entry(2, 1), entry(3, 2)]
       expect(reacts({ role, log }, { _tag: "Appended", term: 2, success: true, index: 2 })._tag).toBe("Ignored")
@@ -358,7 +358,7 @@ describe("a server of Raft", () => {
         .toMatchObject({ state: { role: { matchIndex: { s2: 2 } } } })
     })
 
-    it("does not go back for a late answer of a follower", () => {
+    it("does not lower nextIndex or matchIndex for a stale response", () => {
       const role = { ...leader, asked: 0, confirmed: [], nextIndex: others(4), matchIndex: { ...others(0), s2: 3 } }
       const state = { role, log: [entry(3, 1), entry(3, 2), entry(3, 3), entry(3, 4)] }
       const appended = { _tag: "Appended", term: 3 } as const
@@ -370,7 +370,7 @@ describe("a server of Raft", () => {
         .toMatchObject({ state: { role: { nextIndex: { s3: 3 } } } })
     })
 
-    it("has no lease when the time is over, although its timer has not fired yet", () => {
+    it("treats its lease as expired when the timer is due but has not fired", () => {
       const leased = raftServer({ ...definition, servers, reads: { isRead, lease: 2 } })
       const late = (role: Server["role"], message: MessageOf<typeof server>, from: string) => {
         const before = { ...leased.start.state, currentTerm: 3, log: [entry(3, 1)], commitIndex: 1, role }
@@ -385,7 +385,7 @@ describe("a server of Raft", () => {
         .toMatchObject({ state: { role: { reads: [], lease: "over" } } })
     })
 
-    it("changes no members before it has committed something of its own term", () => {
+    it("rejects membership changes until it has committed an entry of its own term", () => {
       const role = { ...leader, asked: 0, confirmed: [] }
       const log = [entry(2, 1), entry(3, 2)]
       const change = (commitIndex: number) => {
@@ -397,7 +397,7 @@ describe("a server of Raft", () => {
     })
   })
 
-  it("sends a heartbeat each tick, unless it is told otherwise", () => {
+  it("sends a heartbeat every tick by default", () => {
     const alone = raftServer({ ...definition, servers: ["s1"] })
     const reaction = react("s1", alone, alone.start.state, { _tag: "Timer", timer: "election" }, { now: 0 })
     expect(reaction).toMatchObject({ state: { role: { _tag: "Leader" } } })
@@ -405,29 +405,29 @@ describe("a server of Raft", () => {
       .toContainEqual({ _tag: "SetTimer", timer: "heartbeat", after: 1 })
   })
 
-  it("changes no members and takes no snapshots, unless it is asked to", () => {
+  it("has no change or compact input by default", () => {
     expect(server.inputs).toEqual({})
     expect(server.start.commands).toEqual([{ _tag: "SetTimer", timer: "election", after: 2 }])
   })
 
-  it("says when nothing but its last term keeps it from leading", () => {
+  it("is exhausted if it is not the leader and has used up its terms", () => {
     const { exhausted, start: { state } } = raftServer({ ...definition, terms: 2 })
     const isExhausted = (currentTerm: number, role: Server["role"]) => exhausted?.({ ...state, currentTerm, role })
     expect([1, 2, 3].map((term) => isExhausted(term, { _tag: "Follower" }))).toEqual([false, true, true])
     const leader = led({ isRead }).run.states.get("s1").role
     expect(isExhausted(2, leader)).toBe(false)
-    // Who never asks for votes is not kept from it by any term.
+    // A server that may never campaign is never exhausted.
     expect(raftServer({ ...definition, terms: 0 }).exhausted?.(state)).toBe(false)
     expect(raftServer({ ...definition, terms: 1 }).exhausted?.({ ...state, currentTerm: 1 })).toBe(true)
   })
 
-  it("votes for who has the later log, and not for who has the longer one", () => {
+  it("compares candidates' logs by last term before length", () => {
     const log = [entry(1, 1), entry(2, 2)]
     const candidate = (lastLogTerm: number, lastLogIndex: number) =>
       ({ _tag: "RequestVote", term: 3, lastLogTerm, lastLogIndex }) as const
     expect(told({ log }, candidate(2, 2))).toMatchObject({
       sent: [{ _tag: "Vote", term: 3, voteGranted: true }],
-      // It waits anew.
+      // Granting a vote resets the election timer.
       commands: [{ _tag: "Send" }, { _tag: "SetTimer", timer: "election" }],
     })
     expect(told({ log }, candidate(3, 1)).sent).toHaveLength(1)
@@ -435,12 +435,12 @@ describe("a server of Raft", () => {
     expect(() => told({ log }, candidate(2, 1))).toThrow("it does nothing")
   })
 
-  it("follows the leader of its term, although it was a candidate", () => {
+  it("abandons its candidacy on a heartbeat of its term", () => {
     const role = { _tag: "Candidate", votes: ["s1"] } as const
     expect(told({ role }, heartbeat)).toMatchObject({ state: { role: { _tag: "Follower" } } })
   })
 
-  it("refuses entries after one that it has of another term, be that earlier or later", () => {
+  it("rejects entries if its previous entry has a different term, earlier or later", () => {
     for (const [own, term] of [[1, 2], [2, 1]] as const) {
       const entries = [entry(3, 2)]
       const message = { ...heartbeat, prevLogIndex: 1, prevLogTerm: term, entries }
@@ -451,7 +451,7 @@ describe("a server of Raft", () => {
     }
   })
 
-  it("replaces its log from the first entry that differs, and keeps it where nothing does", () => {
+  it("truncates its log at the first conflict, and only then", () => {
     const log = [entry(1, 1), entry(2, 2), entry(2, 3)]
     const given = (...entries: typeof log) => told({ log }, { ...heartbeat, entries }).state.log
     expect(given(entry(1, 1), entry(1, 2))).toEqual([entry(1, 1), entry(1, 2)])
@@ -459,12 +459,12 @@ describe("a server of Raft", () => {
     expect(given(entry(1, 1), entry(2, 2))).toEqual(log)
   })
 
-  it("finds its entries also where a snapshot stands for the first ones", () => {
+  it("indexes its log correctly after a snapshot", () => {
     const state = { snapshot: snapshot(2, 1), commitIndex: 2, sessions: after(2), log: [entry(2, 3), entry(2, 4)] }
-    // It applies what is committed, and no more.
+    // It applies only the committed entries.
     expect(told(state, { ...heartbeat, prevLogIndex: 4, prevLogTerm: 2, leaderCommit: 3 }))
       .toMatchObject({ state: { commitIndex: 3, sessions: after(3), log: state.log } })
-    // What comes again from before the end of the snapshot is known.
+    // Retransmitted entries that the snapshot covers count as matching.
     for (const prevLogIndex of [0, 1, 2]) {
       const entries = [entry(1, 1), entry(1, 2), entry(2, 3), entry(3, 4)].slice(prevLogIndex)
       const message = { ...heartbeat, prevLogIndex, prevLogTerm: prevLogIndex === 0 ? 0 : 1, entries }
@@ -475,12 +475,12 @@ describe("a server of Raft", () => {
     }
   })
 
-  it("tells a leader of an earlier term that its snapshot comes too late", () => {
+  it("rejects a snapshot from an earlier term", () => {
     const { before, sent, state } = told({}, { _tag: "InstallSnapshot", term: 2, snapshot: snapshot(2, 1) })
     expect([sent, state]).toEqual([[{ _tag: "Appended", term: 3, success: false, index: 0 }], before])
   })
 
-  it("takes a snapshot that is ahead of it, and keeps the entries after that if they are the leader's", () => {
+  it("installs a newer snapshot, and keeps its later entries only if its log matches", () => {
     const install = { _tag: "InstallSnapshot", term: 3, snapshot: snapshot(2, 2) } as const
     const rest = (...log: Server["log"]) => {
       const { sent, state } = told({ log }, install)
@@ -494,7 +494,7 @@ describe("a server of Raft", () => {
     expect(rest(entry(1, 1), entry(3, 2), entry(3, 3))).toEqual([])
   })
 
-  it("says of a snapshot that is not ahead of it only that it has that", () => {
+  it("acknowledges an outdated snapshot without installing it", () => {
     for (const commitIndex of [2, 3]) {
       const log = [entry(1, 1), entry(2, 2), entry(2, 3)]
       const own = { log, commitIndex, sessions: after(commitIndex) }
@@ -504,7 +504,7 @@ describe("a server of Raft", () => {
     }
   })
 
-  it("has in its snapshot the members that are committed, and not those that are to be", () => {
+  it("stores the committed configuration in a snapshot, not a pending one", () => {
     const { run } = cluster(3, { members: ["s1", "s2"], changes: 3, takesSnapshots: true })
     const happens = (input: string, args: object) => run.happens("s1", { _tag: "Input", input, args: { ...args } })
     run.timeout("s1", "election")
@@ -524,7 +524,7 @@ describe("a server of Raft", () => {
 })
 
 describe("the timing of a Raft cluster", () => {
-  it("is that of its definition", () => {
+  it("follows the timing option", () => {
     const timers = (options: Parameters<typeof cluster>[1]) => {
       const { run } = cluster(3, options)
       run.timeout("s1", "election")
@@ -536,16 +536,16 @@ describe("the timing of a Raft cluster", () => {
   })
 })
 
-describe("a Raft cluster that is refused", () => {
+describe("a Raft cluster rejects", () => {
   it.each([
     [["s1", "s2", "s1"], undefined, "s1 is in the replica set twice; give each server a unique name"],
     [["s1", "s2"], { s3: 1 }, "there is no replica s3; expected one of: s1, s2"],
     [[], undefined, "the first view has no members; give at least one"],
-  ])("has the servers %j and the terms %j", (servers, terms, message) => {
+  ])("the servers %j with the terms %j", (servers, terms, message) => {
     expect(() => definitionOf(servers, terms)).toThrow(new InvalidReplicaSet({ reason: message }))
   })
 
-  it("waits for less than a heartbeat, or trusts a lease for longer than others do", () => {
+  it("a too short election timeout, and a too long lease", () => {
     const refused = (options: Parameters<typeof definitionOf>[3]) => () => definitionOf(["s1"], {}, 1, options)
     expect(refused({ timing: { heartbeat: 3, election: 3 } }))
       .toThrow(new TimeoutTooShort({ period: 3, timeout: 3, least: 4 }))
@@ -568,11 +568,11 @@ describe("a Raft cluster that is refused", () => {
     [["s1", "s4"], "there is no replica s4; expected one of: s1, s2, s3"],
     [["s1", "s1"], "s1 is in the replica set twice; give each server a unique name"],
     [[], "the first view has no members; give at least one"],
-  ])("has the members %j", (members, message) => {
+  ])("the members %j", (members, message) => {
     expect(() => definitionOf(names("s", 3), {}, 1, { members })).toThrow(new InvalidReplicaSet({ reason: message }))
   })
 
-  it("has a number of terms or requests that is none", () => {
+  it("an invalid budget of terms or requests", () => {
     expect(() => definitionOf(["s1"], { s1: -1 })).toThrow(InvalidBudget)
     expect(() => definitionOf(["s1"], {}, 0.5)).toThrow(InvalidBudget)
   })

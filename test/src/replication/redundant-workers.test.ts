@@ -22,7 +22,7 @@ const team = (workers: number, keyOf?: KeyOf, attempts?: Budget) =>
   })
 
 describe("redundant workers", () => {
-  it.each([1, 2, 5])("cost 2 messages each, 2 delays and one forced write of the service: %i of them", (workers) => {
+  it.each([1, 2, 5])("cost 2 messages each, 2 delays and one forced write of the service, with %i workers", (workers) => {
     const run = team(workers, "task")
     expect(run.settle()).toBe(2)
     expect(run.sent).toBe(2 * workers)
@@ -31,7 +31,7 @@ describe("redundant workers", () => {
   })
 
   it.each([["task", 1], ["worker", 2], ["attempt", 4], ["nothing", 4]] as const)(
-    "whose keys name the %s do a task %i times, when two are started twice",
+    "with keyOf %s perform the task %i times if two workers each start twice",
     (keyOf, times) => {
       const run = team(2, keyOf)
       for (const name of ["w1", "w2"]) run.timeout(name, "restart")
@@ -40,7 +40,7 @@ describe("redundant workers", () => {
     },
   )
 
-  it("do a task once, and wait a tick for each restart, unless told otherwise", () => {
+  it("by default perform the task once, and wait one tick before each restart", () => {
     const run = team(2)
     for (const _ of [1, 2]) {
       for (const name of ["w1", "w2"]) {
@@ -52,12 +52,12 @@ describe("redundant workers", () => {
     expect(run.states.get("service")).toMatchObject({ performed: 1 })
   })
 
-  it("know after a crash that the task is done, and how often they were started", () => {
+  it("keep their attempt count and completion across a crash", () => {
     const run = team(1, "attempt", 2)
     run.inTransit = []
     run.crash("w1")
     run.restart("w1")
-    // This was the last time, and nobody waits for another one.
+    // This was the last attempt, so no restart timer is set.
     expect([run.inTransit.length, run.timers.size]).toEqual([1, 0])
     run.crash("w1")
     run.restart("w1")
@@ -70,13 +70,13 @@ describe("redundant workers", () => {
     expect(done.inTransit).toEqual([])
   })
 
-  it("have given up when they were started as often as they may be, and do not know that it is done", () => {
+  it("are exhausted after their last attempt unless the task is done", () => {
     const { exhausted } = supervisedWorker({ self: "w1", service: "service", attempts: 1 })
     const cases = [[0, false], [1, false], [1, true]] as const
     expect(cases.map(([attempts, isDone]) => exhausted?.({ attempts, isDone }))).toEqual([false, true, false])
   })
 
-  it("are as many as one asks for", () => {
+  it("are created in the requested number", () => {
     const { definition } = redundantWorkers({ workers: 2, keyOf: "task", attempts: 1, network: unordered() })
     expect(definition.processes.map(({ name }) => name)).toEqual(["service", "w1", "w2"])
   })
@@ -93,7 +93,7 @@ describe("redundant workers", () => {
     expect(waits).toEqual([[10], [20], [40], [60], [60]])
   })
 
-  it("refuse a back-off and a number of attempts that make no sense", () => {
+  it("reject an invalid backoff or attempt budget", () => {
     const given = { self: "w1", service: "service" }
     expect(() => supervisedWorker({ ...given, attempts: -1 })).toThrow(InvalidBudget)
     expect(() => supervisedWorker({ ...given, backOff: { min: 0, max: 5 } })).toThrow(InvalidDefinition)

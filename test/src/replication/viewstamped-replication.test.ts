@@ -43,7 +43,7 @@ const service = (replicas: number, recovery?: ViewstampedRecovery) => {
 const tagOf = ({ message }: Envelope) => (message as { readonly _tag: string })._tag
 
 describe("Viewstamped Replication", () => {
-  it.each([3, 5])("costs %i replicas 2 n messages and 4 delays for each request, and no forced write", (replicas) => {
+  it.each([3, 5])("costs 2 n messages, 4 delays and no forced write per request, with %i replicas", (replicas) => {
     const { answer, ask, run } = service(replicas)
     for (const [operation, result] of [[write("v1"), { _tag: "WriteOk" }], [READ, { _tag: "ReadOk", value: "v1" }]]) {
       run.countAnew()
@@ -53,7 +53,7 @@ describe("Viewstamped Replication", () => {
     }
   })
 
-  it("tells backups with the next request what is committed, or after a while without one", () => {
+  it("sends the commit-number with the next request, or after an idle period", () => {
     const { ask, at, run } = service(3)
     ask("c1", write("v1"))
     run.settle()
@@ -66,7 +66,7 @@ describe("Viewstamped Replication", () => {
     expect(["r2", "r3"].map(at)).toEqual([[1, "Normal", 2, 2], [1, "Normal", 2, 2]])
   })
 
-  it.each([3, 5])("of %i replicas goes on with the next primary, and answers what was under way, once", (replicas) => {
+  it.each([3, 5])("with %i replicas changes view, and completes an in-flight request once", (replicas) => {
     const { answer, ask, at, run } = service(replicas)
     ask("c1", write("v1"))
     // The backups have the request, and the primary stops.
@@ -83,7 +83,7 @@ describe("Viewstamped Replication", () => {
   })
 
   it.each(["published", "viewOnDisk", "crashVectors"] as const)(
-    "gives a replica that restarts the state again, with 2 (n − 1) messages and a forced write (%s)",
+    "recovers a restarted replica with 2 (n − 1) messages and one forced write (%s)",
     (recovery) => {
       const { ask, at, restart, run } = service(3, recovery)
       ask("c1", write("v1"))
@@ -97,7 +97,7 @@ describe("Viewstamped Replication", () => {
     },
   )
 
-  it("has a former primary say nothing more, also if it hears of the next view only when that has begun", () => {
+  it("stops a former primary's commit timer, even if it receives only the StartView", () => {
     const { ask, at, run } = service(3)
     ask("c1", write("v1"))
     run.settle()
@@ -108,9 +108,9 @@ describe("Viewstamped Replication", () => {
     expect([...run.timers].filter((timer) => timer.startsWith("r1"))).toEqual(["r1: r2"])
   })
 
-  it("takes the log of the last view, and not the longest one", () => {
+  it("chooses the log of the latest view over a longer one", () => {
     const { ask, at, run } = service(3)
-    // Two requests that nobody but r1 hears of.
+    // Two requests reach only r1.
     ask("c1", write("v1"))
     ask("c2", write("v2"))
     run.deliver()
@@ -124,7 +124,7 @@ describe("Viewstamped Replication", () => {
     expect(run.states.get("r1").log).toEqual(run.states.get("r2").log)
   })
 
-  it("takes no answers to an earlier recovery", () => {
+  it("ignores responses to an earlier recovery", () => {
     const { at, restart, run } = service(3)
     restart("r3")
     run.deliver()
@@ -139,10 +139,10 @@ describe("Viewstamped Replication", () => {
     ["published", [1, "Normal", 0, 0]],
     ["crashVectors", [1, "Normal", 0, 0]],
     ["viewOnDisk", [2, "ViewChange", 0, 0]],
-  ])("%s: a replica that has left its view and restarts is at %j", (recovery, expected) => {
+  ])("%s: a replica that crashes during a view change recovers to %j", (recovery, expected) => {
     const { at, restart, run } = service(3, recovery as ViewstampedRecovery)
     run.timeout("r2", "r1")
-    // Nobody hears of it.
+    // Its StartViewChange messages are lost.
     run.loseAll()
     restart("r2")
     run.deliver()
@@ -151,7 +151,7 @@ describe("Viewstamped Replication", () => {
   })
 
   it.each([["published", "Normal"], ["crashVectors", "ViewChange"]])(
-    "%s: a new primary that was given the log of somebody who has crashed since is in status %s",
+    "%s: a DoViewChange from before its sender's crash leaves the new primary in status %s",
     (recovery, status) => {
       const { at, restart, run } = service(3, recovery as ViewstampedRecovery)
       run.timeout("r2", "r1")
@@ -176,7 +176,7 @@ describe("Viewstamped Replication", () => {
 describe("five replicas of Viewstamped Replication", () => {
   const backups = ["r2", "r3", "r4", "r5"]
 
-  it("commit what two backups have, in whatever order these say so", () => {
+  it("commit an entry once two backups acknowledge it, in any order", () => {
     const said = [["r2", 1], ["r2", 2], ["r3", 1], ["r3", 2]] as const
     const orders = said.flatMap((one) =>
       said.flatMap((two) => said.flatMap((three) => said.map((four) => [one, two, three, four] as const)))
@@ -198,7 +198,7 @@ describe("five replicas of Viewstamped Replication", () => {
     }
   })
 
-  it("give the new primary their logs when two others have left the view, and not when one has said so twice", () => {
+  it("send DoViewChange after StartViewChange from two distinct replicas", () => {
     const { run } = service(5)
     const message = { _tag: "StartViewChange", view: 2 }
     const leaves = (from: string) => run.happens("r3", { _tag: "Message", message }, from)
@@ -213,7 +213,7 @@ describe("five replicas of Viewstamped Replication", () => {
   })
 
   it.each([["r4", "r5"], ["r5", "r4"]])(
-    "begin a view with the log of the last one, given by %s and then %s",
+    "start a view with the latest log, given DoViewChange from %s and then %s",
     (...order) => {
       const { run } = service(5)
       const requests = [1, 2].map((sequence) => ({ client: "c1", sequence, operation: READ }))
@@ -262,7 +262,7 @@ describe("a replica of Viewstamped Replication that recovers", () => {
     return { ...made, hears }
   }
 
-  it("takes the state of the last view, and not that of a primary that has been left", () => {
+  it("adopts the state of the latest view, not that of a deposed primary", () => {
     for (const order of [["r1", "r2"], ["r2", "r1"]]) {
       const { at, hears } = recovering()
       for (const from of order) {
@@ -273,7 +273,7 @@ describe("a replica of Viewstamped Replication that recovers", () => {
     }
   })
 
-  it("waits for the primary of the last view, if that has answered as the primary of an earlier one", () => {
+  it("waits for a new response if the latest primary responded in an earlier view", () => {
     const { at, hears } = recovering()
     hears("r1", 1, { log: [], committed: 0 })
     hears("r2", 4, null)
@@ -282,7 +282,7 @@ describe("a replica of Viewstamped Replication that recovers", () => {
     expect(at("r3")).toEqual([4, "Normal", 1, 1])
   })
 
-  it("learns who else has crashed", () => {
+  it("learns the others' crash vectors", () => {
     const { restart, run } = service(3, "crashVectors")
     restart("r2")
     run.settle()
@@ -298,11 +298,11 @@ describe("the replicas of Viewstamped Replication", () => {
     [[], "a replica set of 0 has no majority after one failure; give an odd number of replicas, at least 3"],
     [["r1", "r2"], "a replica set of 2 has no majority after one failure; give an odd number of replicas, at least 3"],
     [["r1", "r2", "r3", "r4"], "4 replicas tolerate no more failures than 3; give an odd number"],
-  ])("are not %j", (replicas, message) => {
+  ])("cannot be %j", (replicas, message) => {
     expect(() => definitionOf(replicas)).toThrow(new InvalidReplicaSet({ reason: message }))
   })
 
-  it("wait for the primary at least as long as it may be silent", () => {
+  it("require a timeout that covers the gap between heartbeats", () => {
     const definition = (timeout: number) =>
       viewstampedReplicationByHeartbeats({
         object: register("v0"),
@@ -317,12 +317,12 @@ describe("the replicas of Viewstamped Replication", () => {
     expect(() => definition(3)).toThrow(new TimeoutTooShort({ period: 2, timeout: 3, least: 4 }))
     const run = new HandDriven(definition(4))
     expect([run.after.get("r1: commit"), run.after.get("r2: r1")]).toEqual([2, 4])
-    // The primary speaks again, whether it has news or not.
+    // The primary sends a heartbeat even if nothing new is committed.
     run.timeout("r1", "commit")
     expect([run.sent, run.timers.has("r1: commit")]).toEqual([2, true])
   })
 
-  it("know each other", () => {
+  it("reject an unknown replica name", () => {
     const replicas = ["r1", "r2", "r3"]
     const r4 = { self: "r4", replicas, clients: [], object: register("v0"), recovery: "viewOnDisk" } as const
     expect(() => viewstampedReplica(r4)).toThrow(

@@ -11,13 +11,13 @@ import { models } from "../../replay.ts"
 import { dice } from "../balance/dice.ts"
 import { pass, running, simulated } from "./simulated.ts"
 
-/** What a clock shows in place of the milliseconds that have passed. */
+/** Maps the true time to a clock's reading, in milliseconds. */
 type Shows = (milliseconds: number) => number
 
-/** Some day in 2026. A clock that is read for real never shows 0. */
+/** A day in 2026, since a real clock never reads 0. */
 const TODAY = 1.79e12
 
-/** Lets something run by a clock that shows something else than others do. */
+/** Runs a program with a skewed clock, whose timers fire `late` milliseconds late. */
 const byClock = <A, E, R>(shows: Shows, late: number, program: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
   Effect.gen(function*() {
     const clock = yield* Clock.Clock
@@ -43,7 +43,7 @@ const payments = (life = 30) =>
     faults: { crashRecovery: "unbounded" },
   })
 
-/** What the processes of a payment record in half a minute, each by its own clock. */
+/** The traces of half a minute of payments, in which each process has its own clock. */
 const paid = (
   seed: number,
   clocks: { readonly [name: string]: Shows } = {},
@@ -77,7 +77,7 @@ const paid = (
 }
 
 describe("processes with clocks", () => {
-  it("do what their model can do, whatever is lost, repeated or crashes, and whenever they begin", async () => {
+  it("conform to their model despite loss, duplication, crashes and staggered starts", async () => {
     for (let seed = 1; seed <= models(5); seed++) {
       expect(judgeTrace(payments().model(), await paid(seed))).toMatchObject({ verdict: { verdict: "consistent" } })
     }
@@ -94,7 +94,7 @@ describe("processes with clocks", () => {
       (now) => now > TODAY + 9_000 ? now - 5_000 : now,
     ],
   ])(
-    "are judged by how far clocks may run apart: that of the service %s",
+    "are validated against the drift bound if the service's clock %s",
     async (_, verdict, because, service) => {
       const judged = judgeTrace(payments().model(), await paid(1, { service }))
       expect(judged).toMatchObject({ verdict: { verdict } })
@@ -102,19 +102,19 @@ describe("processes with clocks", () => {
     },
   )
 
-  it("are found out where a timer fires too late", async () => {
+  it("fail trace validation if a timer fires too late", async () => {
     const { message, verdict } = judgeTrace(payments().model(), await paid(1, {}, 2_000))
     expect(verdict.verdict).toBe("inconsistent")
     expect(message).toContain("the timer work of service is too late: it was due at 17900000003")
   })
 
-  it("are found out where the service forgets a key too soon", async () => {
+  it("fail trace validation if the service expires a key too soon", async () => {
     const { message, verdict } = judgeTrace(payments().model(), await paid(1, {}, 0, payments(1)))
     expect(verdict.verdict).toBe("inconsistent")
     expect(message).toContain("until")
   })
 
-  it("are found out where a lease ends too soon, though nobody reads a clock", async () => {
+  it("fail trace validation if a lease ends too soon, although no handler reads a clock", async () => {
     const lock = (lease: number) =>
       pessimisticLock({
         clients: 2,
@@ -144,7 +144,7 @@ describe("processes with clocks", () => {
     const model = lock(11).model()
     const right = await locked(11)
     expect(judgeTrace(model, right)).toMatchObject({ verdict: { verdict: "consistent" } })
-    // Who does not want to measure time may leave open how much has passed.
+    // Alternatively, ticks can be treated as unlogged steps, so that time need not be measured.
     const timeless = { unlogged: 12, unloggedActions: ["tick"] }
     expect(judgeTrace(model, right, timeless)).toMatchObject({ verdict: { verdict: "consistent" } })
     const { message, verdict } = judgeTrace(model, await locked(5))
@@ -152,7 +152,7 @@ describe("processes with clocks", () => {
     expect(message).toContain("timeout(timer: Timer{process: server, timer: expire}) is not enabled")
   })
 
-  it("say how long a message may take", async () => {
+  it("fail trace validation if a message exceeds the maximum delay", async () => {
     const calls = callsWithDeadline({
       timeouts: [80, 40],
       network: unordered({ delay: { min: 0, max: 1 } }),

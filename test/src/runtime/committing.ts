@@ -1,6 +1,6 @@
 /**
- * A process of two-phase commit in a program of its own, as `processes.test.ts` starts it: it begins the transactions that it is sent, and tells how far
- * they are.
+ * A two-phase commit node in a child process of `processes.slow.test.ts`. It starts the transactions that its parent
+ * sends, and reports their progress.
  *
  * @module
  */
@@ -21,6 +21,6 @@ const node = await run(transfer, {
   reply: (transaction, outcome) => tell({ transaction, outcome }),
 })
 process.on("message", (transaction) => void node.begin(String(transaction)))
-// Without whoever started it, nobody would stop it.
+// Exit with the parent, so that no orphan is left.
 process.on("disconnect", () => process.exit())
 tell("ready")

@@ -75,7 +75,7 @@ describe("a message arrives", () => {
     ["with a secret", { secret }, { secretFile }],
     ["with certificates", { tls: ours }, { tls: ours }],
   ])(
-    "%s, and cannot be read on the way",
+    "%s, and is encrypted in transit",
     (_, ofA, ofB) =>
       onLoopback(({ log, mock, node, say }) =>
         Effect.gen(function*() {
@@ -96,7 +96,7 @@ describe("a message arrives", () => {
   )
 })
 
-describe("a stranger changes nothing, and both sides log why", () => {
+describe("a rejected peer changes nothing, and both sides log why", () => {
   it.each<readonly [string, Options, Options, string, string]>([
     [
       "wrong secret",
@@ -155,7 +155,7 @@ describe("a stranger changes nothing, and both sides log why", () => {
       })
     ))
 
-  it("a server with a certificate is sent nothing in place of one with the secret", () =>
+  it("a client with a secret sends nothing to a server that presents a certificate", () =>
     onLoopback(({ log, mock, say }) =>
       Effect.gen(function*() {
         let received = 0
@@ -167,8 +167,8 @@ describe("a stranger changes nothing, and both sides log why", () => {
     ))
 })
 
-describe.concurrent("a peer that is gone", () => {
-  it("is reported once, and so is its return", () =>
+describe.concurrent("a peer outage", () => {
+  it("is logged once, and so is the recovery", () =>
     onLoopback(({ log, node, port, say }) =>
       Effect.gen(function*() {
         yield* say({})
@@ -185,7 +185,7 @@ describe.concurrent("a peer that is gone", () => {
     ["while connecting", { secret }, "", "no connection after 2000 ms"],
     ["on an established connection", {}, "\n", "no heartbeat for 2000 ms"],
   ])(
-    "is noticed by its silence %s",
+    "is detected by a timeout %s",
     (_, options, written, reason) =>
       onLoopback(({ log, mock, say }) =>
         Effect.gen(function*() {
@@ -196,7 +196,7 @@ describe.concurrent("a peer that is gone", () => {
       ),
   )
 
-  it("is not suspected of a server of release 0.3.0, which never writes", () =>
+  it("is not reported for a server of release 0.3.0, which sends no heartbeats", () =>
     onLoopback(({ log, mock, network }) =>
       Effect.gen(function*() {
         let received = ""

@@ -23,7 +23,7 @@ const leftOver = (kept: ReadonlyMap<string, Kept>) =>
   [...kept.values()].flatMap((store) => [...store.keys()].filter((key) => /^(state|ended|trace)\//.test(key)))
 
 describe("forgetful processes", () => {
-  it("agree, do what their model can do, and leave nothing, whatever is lost, repeated or crashes", async () => {
+  it("agree, conform to their model and leave no state, despite loss, duplication and crashes", async () => {
     const outcomes = new Set<boolean>()
     for (let seed = 1; seed <= models(4); seed++) {
       const roll = dice(seed)
@@ -69,7 +69,7 @@ describe("forgetful processes", () => {
     expect(outcomes.size).toBeGreaterThanOrEqual(models(4) >= 4 ? 2 : 1)
   })
 
-  it("run more transactions than they may have instances, and reject one too many at a time", async () => {
+  it("apply the instance limit only to concurrent transactions", async () => {
     const { kept, run } = running(commit)
     await simulated(Effect.gen(function*() {
       const options = { instances: 1, trace: false }
@@ -85,7 +85,7 @@ describe("forgetful processes", () => {
     }))
   })
 
-  it("answer a message for an instance that they never opened, and write nothing of it", async () => {
+  it("respond to a message for an unopened instance without storing it", async () => {
     const { kept, run } = running(commit)
     await simulated(Effect.gen(function*() {
       yield* run("p1", yes, { trace: false })

@@ -2,10 +2,7 @@ import { randomInt } from "node:crypto"
 import { once } from "node:events"
 import { type AddressInfo, createServer, type Server } from "node:net"
 
-/**
- * Ports of this machine on which nobody listens. They lie below those that the system gives to connections, so that none of these takes one before it is
- * used.
- */
+/** Free loopback ports. They are below the ephemeral range, so no outgoing connection takes one before it is used. */
 export const freePorts = async (count: number): Promise<ReadonlyArray<number>> => {
   const servers: Array<Server> = []
   while (servers.length < count) {

@@ -17,7 +17,7 @@ import { type Kept, pass, simulated } from "./simulated.ts"
 
 type Send = Transport["Service"]["send"]
 
-/** Runs `b`, and lets a test run the senders on stores of its choice. `via` stands between all of them. */
+/** Runs `b`, and lets a test run the senders on stores of its choice. `via` intercepts all their frames. */
 const withReceiver = async <A, E>(
   system: RunnableSystem,
   test: (world: Effect.Success<ReturnType<typeof worldOf>>) => Effect.Effect<A, E>,
@@ -41,7 +41,7 @@ const worldOf = (system: RunnableSystem, via: (send: Send) => Send) =>
       })
     const keptOfB: Kept = new Map()
     let b = yield* run("b", keptOfB)
-    /** One life of a sender. Gives the reason why it stopped. */
+    /** Runs a sender from start to crash, and returns why it stopped. */
     const life = (name: string, kept: Kept, numbers: ReadonlyArray<number>, options = {}) =>
       Effect.gen(function*() {
         const node = yield* run(name, kept, options)
@@ -95,7 +95,7 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
   })
 
   it.each([0, 1, 2])(
-    "a copy of a store is stale after one more life of the original, and %i idle ones",
+    "a copy of a store is stale once the original has run again, even after %i idle runs of the copy",
     async (idle) => {
       await withReceiver(notes(network), ({ life, received }) =>
         Effect.gen(function*() {
@@ -173,7 +173,7 @@ it("an acknowledgement for an earlier store acknowledges nothing of a new one", 
   expect(result).toEqual([1, 2])
 })
 
-describe("beside release 0.3.0, whose frames have no stamps", () => {
+describe("with peers of release 0.3.0, whose frames have no stamps", () => {
   const upgradable = () => {
     const release = { isOld: true }
     const via = (send: Send): Send => (from, to, text) =>
@@ -181,7 +181,7 @@ describe("beside release 0.3.0, whose frames have no stamps", () => {
     return { release, via }
   }
 
-  it("an upgrade is no loss, and a new store is noticed before it and with it", async () => {
+  it("an upgrade does not count as data loss, and a new store is detected before and during it", async () => {
     const { release, via } = upgradable()
     const { logged, result } = await withReceiver(notes(), ({ life, received }) =>
       Effect.gen(function*() {

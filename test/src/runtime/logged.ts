@@ -1,5 +1,5 @@
 /**
- * What the runtime logs, for tests.
+ * Captures the runtime's log messages in tests.
  *
  * @module
  */

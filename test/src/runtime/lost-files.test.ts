@@ -29,7 +29,7 @@ const copied = (from: string, endings: ReadonlyArray<string>, to = newFile()): s
 const ALL = ["", "-wal", "-marker"]
 const put = (key: string, size = 1) => new Map([[key, "x".repeat(size)]])
 
-/** A store that was closed after `a`, and what a kill leaves of it after `b` and `c`; and the same, closed again. */
+/** One store at three points: closed after `a` (`older`), killed after `b` and `c` (`killed`), and then `closed`. */
 const [closed, older, killed] = [newFile(), newFile(), newFile()]
 using(closed, ({ write }) => write(put("a", 20_000), true))
 copied(closed, [""], older)
@@ -41,7 +41,7 @@ using(
 
 const cut = (file: string, bytes: number): void => fs.truncateSync(file, fs.statSync(file).size - bytes)
 
-describe("a store opens whole", () => {
+describe("a store opens with all its data", () => {
   it.each([
     ["after a kill", killed, ALL],
     ["after a kill, without its marker", killed, ["", "-wal"]],
@@ -91,7 +91,7 @@ describe("a store that has lost data is rejected, until the loss is accepted", (
   ])("%s", (_, from, endings, damage, reason, left) => {
     const file = copied(from, endings)
     damage(file)
-    // A second attempt finds no more than the first.
+    // A failed open changes nothing, so a second attempt gives the same error.
     for (const message of [opened(file), opened(file)]) expect(message).toContain(`${file} ${reason}`)
     expect(opened(file, { acceptDataLoss: true })).toEqual(left)
     expect(log.lines.at(-1)).toContain(`${file} ${reason}`)
@@ -99,14 +99,14 @@ describe("a store that has lost data is rejected, until the loss is accepted", (
     expect(fs.readdirSync(join(file, "..")).some((name) => name.includes(".lost-"))).toBe(left.length === 0)
   })
 
-  it("and opens whole when the missing file is brought", () => {
+  it("and opens with all its data once the missing file is restored", () => {
     const file = copied(killed, [""])
     expect(opened(file)).toContain(`${file}-wal`)
     expect(opened(copied(killed, ["-wal"], file))).toEqual(["a", "b", "c"])
   })
 })
 
-it("a foreign database is left exactly as it was, also where a loss is accepted", () => {
+it("a foreign database is left unchanged, even with acceptDataLoss", () => {
   const file = newFile()
   const foreign = new DatabaseSync(file)
   foreign.exec("CREATE TABLE users (name TEXT)")

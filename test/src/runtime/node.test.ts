@@ -27,15 +27,15 @@ const RegisterAsked = Schema.Union([Read, Schema.TaggedStruct("Write", { value: 
 
 const all = ["coordinator", "p1", "p2"] as const
 
-/** A store that does something else than the one in memory. */
+/** An in-memory store with some methods overridden. */
 const changed = (change: (store: Store["Service"]) => Partial<Store["Service"]>) => (_: string, kept: Kept) =>
   Layer.provide(
     Layer.effect(Store)(Effect.map(Store, (store) => ({ ...store, ...change(store) }))),
     inMemoryStore(kept),
   )
 
-describe("a process that runs", () => {
-  it("does what its model can do, whatever is lost, repeated or crashes", async () => {
+describe("a running process", () => {
+  it("conforms to its model despite loss, duplication and crashes", async () => {
     const outcomes = new Set<unknown>()
     for (let seed = 1; seed <= Math.max(5, models(5)); seed++) {
       const roll = dice(seed)
@@ -74,7 +74,7 @@ describe("a process that runs", () => {
     expect([...outcomes].toSorted()).toEqual(["aborted", "committed"])
   })
 
-  /** The first participant votes, and crashes when the coordinator has heard it. Nobody has decided yet. */
+  /** The first participant votes, and crashes after the coordinator has received the vote but before any decision. */
   const voteAndCrash = (storeOf?: Parameters<typeof running>[2]) =>
     simulated(Effect.gen(function*() {
       const { run } = running(
@@ -94,11 +94,11 @@ describe("a process that runs", () => {
       return judgeTrace(transfer.model(), yield* Effect.forEach([coordinator, p1, p2], ({ trace }) => trace("t1")))
     }))
 
-  it("keeps its vote over a crash", async () => {
+  it("keeps its vote across a crash", async () => {
     expect(await voteAndCrash()).toMatchObject({ verdict: { verdict: "consistent" } })
   })
 
-  it("is found out by its traces where it sends before it writes", async () => {
+  it("fails trace validation if it sends before it writes", async () => {
     const late = changed(({ write }) => {
       let last: Parameters<typeof write>[0] = new Map()
       return {
@@ -114,7 +114,7 @@ describe("a process that runs", () => {
     expect(message).toContain("Yes")
   })
 
-  it("is found out by its traces where it forgets a durable field", async () => {
+  it("fails trace validation if it loses a durable field", async () => {
     const forgetful = changed(({ write }) => ({
       write: (changes, forced) =>
         write(
@@ -137,7 +137,7 @@ describe("a process that runs", () => {
     expect(message).toContain("restart")
   })
 
-  it("stops where its disk is full, has said nothing then, and goes on when there is room", async () => {
+  it("stops without sending its vote if its disk is full, and recovers once there is space", async () => {
     let isFull = false
     const full = changed(({ write }) => ({
       write: (changes, forced) =>
@@ -165,7 +165,7 @@ describe("a process that runs", () => {
       yield* run("p1", { inputs: { vote } })
       yield* until(Effect.sync(() => outcomes.length > 0))
     }))
-    // It had promised nothing, so it aborts.
+    // Its vote was never persisted, so it aborts.
     expect(outcomes).toEqual(["aborted"])
   })
 
@@ -199,7 +199,7 @@ describe("a process that runs", () => {
   })
 })
 
-describe("where a system loses no message", () => {
+describe("with a lossless network model", () => {
   const Word = Schema.TaggedStruct("Word", { word: Schema.Int })
   const { input, next, process, send } = machine({
     durable: { heard: Schema.Array(Schema.Int), said: Schema.Int },
@@ -228,7 +228,7 @@ describe("where a system loses no message", () => {
     })
 
   it.each([fifo(), unordered()])(
-    "each arrives once, over a network that does, and whatever its receiver forgets: $order",
+    "each message arrives exactly once, despite a lossy transport and receiver crashes: $order",
     async (network) => {
       const dictation = dictationOver(network)
       const roll = dice(7)
@@ -253,7 +253,7 @@ describe("where a system loses no message", () => {
     },
   )
 
-  it("a receiver whose machine forgets what it had taken is told what comes next", async () => {
+  it("a receiver that loses its sequence number resynchronises with the sender", async () => {
     const { kept, run } = running(dictationOver(unordered()))
     const heard = await simulated(Effect.gen(function*() {
       const speaker = yield* run("speaker")
@@ -272,7 +272,7 @@ describe("where a system loses no message", () => {
     expect(heard).toEqual([1, 2, 3])
   })
 
-  it("what had not left its sender when that crashed is lost, as in the model, and holds up nothing", async () => {
+  it("a message unsent at a crash is lost, as in the model, and does not block later ones", async () => {
     const dictation = dictationOver(fifo())
     let isCut = false
     const [heard, traces] = await simulated(Effect.gen(function*() {
@@ -292,14 +292,14 @@ describe("where a system loses no message", () => {
       return [(yield* listener.state())?.heard, [yield* speaker.trace(), yield* listener.trace()]] as const
     }))
     expect(heard).toEqual([1, 3])
-    // That it never left is a step that nobody sees.
+    // The loss is a step of the model that no trace records.
     const unlogged = { unlogged: 1, unloggedActions: ["loseUnsent"] }
     expect(judgeTrace(dictation.model(), traces, unlogged)).toMatchObject({ verdict: { verdict: "consistent" } })
     expect(judgeTrace(dictation.model(), traces)).toMatchObject({ verdict: { verdict: "inconsistent" } })
   })
 })
 
-it("a register that Raft replicates has another leader when its first one is gone, and forgets nothing", async () => {
+it("a Raft register elects a new leader after a crash, and keeps its value", async () => {
   const [write, read] = [{ _tag: "Write", value: 1 }, { _tag: "Read" }] as const
   const cluster = raftCluster({
     object: register(0),
@@ -338,7 +338,7 @@ describe("an application", () => {
     messages: Schema.TaggedStruct("None", {}),
     replies: Schema.String,
   })
-  /** It answers two at a time, the later one first. */
+  /** Replies to requests in pairs, the later one first. */
   const desk = process({
     initial: { waiting: [] },
     inputs: {
@@ -356,7 +356,7 @@ describe("an application", () => {
   })
   const office = system({ name: "office", processes: [named("desk", desk)], network: unordered() })
 
-  it("is given the reply to its request, and to no other", async () => {
+  it("receives the reply that matches its request", async () => {
     const answers = await simulated(Effect.gen(function*() {
       const { request, begin } = yield* running(office).run("desk")
       yield* begin()
@@ -367,7 +367,7 @@ describe("an application", () => {
     expect(answers).toEqual(["answer 1", "answer 2"])
   })
 
-  it("is told what is wrong with what it asks", async () => {
+  it("gets a specific error for each invalid call", async () => {
     const said = await simulated(Effect.gen(function*() {
       const { run } = running(office)
       const { begin, choose, end, request, state } = yield* run("desk")
@@ -397,7 +397,7 @@ describe("an application", () => {
     ])
   })
 
-  it("does its work under a lock, which is released when that is done", async () => {
+  it("does its work under a lock, and releases the lock afterwards", async () => {
     const lock = pessimisticLock({
       clients: 2,
       lease: { term: 100, lease: 101 },
@@ -420,7 +420,7 @@ describe("an application", () => {
           })
         const client = yield* run(name, { inputs: { release } }, { milliseconds: 10 })
         yield* client.begin()
-        // Whoever is refused asks again.
+        // A rejected client retries.
         const asks = Effect.andThen(client.choose("acquire"), Effect.sleep(30))
         yield* Effect.forkChild(Effect.repeat(asks, { until: () => done.includes(`${name} ends`) }))
       }
@@ -430,7 +430,7 @@ describe("an application", () => {
     expect(done.slice(0, 4)).toEqual([`${first} begins`, `${first} ends`, `${second} begins`, `${second} ends`])
   })
 
-  it("may give any value for which the model has samples", async () => {
+  it("may pass any value of a sampled domain", async () => {
     const clients = [{
       operations: sampled(RegisterAsked, [{ _tag: "Write", value: 1 }]),
       requests: "unbounded",
@@ -463,7 +463,7 @@ describe("an application", () => {
     expect(judgeTrace(cluster.model(), forged)).toMatchObject({ verdict: { verdict: "inconsistent" } })
   })
 
-  it("ends an instance, of which its name is left", async () => {
+  it("ends an instance, leaving only a tombstone", async () => {
     const { kept, run } = running(transfer)
     await simulated(Effect.gen(function*() {
       const p1 = yield* run("p1", { inputs: { vote: () => ({ yes: false }) } })
@@ -471,7 +471,7 @@ describe("an application", () => {
       yield* coordinator.begin("t1")
       yield* until(Effect.map(p1.state("t1"), (state) => state?.decision === "aborted"))
       yield* p1.end("t1")
-      // The coordinator asks again after a crash: that is late.
+      // After a crash the coordinator resends, and its message arrives after the instance has ended.
       yield* coordinator.crash
       yield* run("coordinator")
       yield* pass()
@@ -484,7 +484,7 @@ describe("an application", () => {
     ])
   })
 
-  it("is not given what another process or another version has kept", async () => {
+  it("cannot start on the store of another process or version", async () => {
     const said = await simulated(Effect.gen(function*() {
       const { kept, run } = running(transfer)
       const p1 = yield* run("p1")
@@ -507,7 +507,7 @@ describe("an application", () => {
     }
   })
 
-  it("goes on with what version 1 of the store has kept", async () => {
+  it("recovers from a store in format 1", async () => {
     const { kept, run } = running(transfer)
     kept.set(
       "p1",

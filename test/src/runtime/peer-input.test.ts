@@ -71,7 +71,7 @@ const told = (network: typeof networks[number], texts: ReadonlyArray<string>, na
 const frame = (message: unknown, number = 1, instance = "i") =>
   JSON.stringify({ _tag: "Message", instance, epoch: 1, number, since: 1, message })
 
-describe.each(networks)("on a network with loss $loss, a node goes on", (network) => {
+describe.each(networks)("on a network with loss $loss, a node keeps running", (network) => {
   it("after a name that is cut inside a surrogate pair", async () => {
     const name = "order 😀".slice(0, 7)
     expect(await told(network, [frame({ _tag: "Store", value: 1 }, 1, name)], [name, "order 😀", 7]))

@@ -31,7 +31,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true })
 })
 
-it("three processes of the operating system commit, are killed at any moment, and do what their model can do", async () => {
+it("three OS processes run two-phase commit, and conform to the model despite random kills", async () => {
   const ports = await freePorts(names.length)
   const peers = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]))
   const outcomes = new Map<string, Set<string>>()
@@ -49,12 +49,12 @@ it("three processes of the operating system commit, are killed at any moment, an
         outcomes.set(said.transaction, (outcomes.get(said.transaction) ?? new Set()).add(said.outcome))
         if (outcomes.size === transactions.length) over.resolve()
       } else if (name === "coordinator") {
-        // It may have been killed before it had begun them. What it has begun, it does not begin again.
+        // The coordinator may have been killed before it started these. Starting one twice has no effect.
         for (const transaction of begun) child.send(transaction)
       }
     })
   }
-  /** How many steps of this transaction have changed something, as far as is known. */
+  /** The number of state changes reported during the current transaction. */
   let changes = 0
   names.forEach(begin)
 
@@ -64,7 +64,7 @@ it("three processes of the operating system commit, are killed at any moment, an
     begun.push(transaction)
     children.get("coordinator")?.send(transaction)
     changes = 0
-    // A transaction that nothing disturbs has eight. If one waits in vain for a message, there are no more.
+    // A transaction without faults has eight changes. One that lost a message may have fewer, so the wait is bounded.
     const most = Math.floor(roll() * 8)
     const isMoment = () => changes >= most
     for (let waited = 0; waited < 500 && !isMoment(); waited++) await pause(1)
@@ -75,7 +75,7 @@ it("three processes of the operating system commit, are killed at any moment, an
   await over.promise
   await Promise.all(names.map(end))
 
-  // Whoever is told twice is told the same.
+  // Repeated replies report the same outcome.
   expect([...outcomes.values()].filter(({ size }) => size !== 1)).toEqual([])
   for (const transaction of transactions) {
     const logs = await Promise.all(

@@ -26,7 +26,7 @@ const restored = (): string => {
   return directory
 }
 
-it("logs of release 0.3.0 open whole, and the processes finish what was in doubt", async () => {
+it("logs of release 0.3.0 open with all their data, and an in-doubt transaction completes", async () => {
   const options = { peers, directory: restored(), milliseconds: 100, trace: true }
   for (const decision of ["none", "committed"]) {
     const p1 = await run(transfer, { name: "p1", ...options })

@@ -15,7 +15,7 @@ const [one, other] = await freePorts(2)
 const peers = { coordinator: `127.0.0.1:${other}`, p1: `127.0.0.1:${one}`, p2: `127.0.0.1:${other}` }
 const options = { name: "p1", directory: join(folder, "data"), peers, milliseconds: 1_000 } as const
 
-it("a process that cannot run says why, and leaves nothing behind", async () => {
+it("a process that cannot start reports why, and releases its port and log", async () => {
   const refusal = (changed: Partial<RunOptions<"p1" | "p2">>) =>
     run(transfer, { ...options, ...changed }).then(() => "it runs", ({ message }: Error) => message)
   const p1 = await run(transfer, options)
@@ -40,7 +40,7 @@ it("a process that cannot run says why, and leaves nothing behind", async () => 
   await again.close()
 })
 
-it("a system that assumes what no machine keeps does not run", async () => {
+it("rejects a system whose assumptions the runtime cannot satisfy", async () => {
   const lock = queueLock({ clients: 2, entries: 1, network: connections() })
   await expect(run(lock, { ...options, name: "c1", peers: {} })).rejects.toThrow(
     "assumes notifications of closed connections",

@@ -1,5 +1,5 @@
 /**
- * Processes that run in memory, in a time that the test moves.
+ * Runs processes in memory, on a test clock.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import {
 
 export type Kept = Map<string, string>
 
-/** Processes of a system in one program, with a clock that the test moves. Each can crash, and start again with what it has kept. */
+/** Runs the processes of a system in one program. Each can crash, and restart from its store. */
 export const running = (
   runnable: RunnableSystem,
   copies?: () => number,
@@ -39,14 +39,14 @@ export const running = (
   return { run, kept }
 }
 
-/** Runs a program whose time the test moves. */
+/** Runs a program on a test clock. */
 export const simulated = <A, E>(program: Effect.Effect<A, E>): Promise<A> =>
   Effect.runPromise(Effect.provide(program, TestClock.layer()))
 
-/** Lets some tenths of a second pass. */
+/** Advances the test clock by 100 ms, `times` times. */
 export const pass = (times = 1) => Effect.forEach(Array(times), () => TestClock.adjust("100 millis"), { discard: true })
 
-/** Lets what is under way go on until something is so, in a moment. */
+/** Advances the test clock until a condition holds, for at most one second. */
 export const until = (isSo: Effect.Effect<boolean>): Effect.Effect<void> =>
   Effect.gen(function*() {
     for (let tries = 0; !(yield* isSo); tries++) {

@@ -16,7 +16,7 @@ const refusal = (file: string): string =>
   Effect.runSync(Effect.flip(Effect.provide(Store.use(({ read }) => read("")), sqliteStore(file)))).message
 
 describe("a store in SQLite", () => {
-  it("reads what begins with a prefix, in order, and nothing that was removed", () => {
+  it("reads the keys with a prefix in order, without deleted ones", () => {
     const file = join(folder, "read.sqlite")
     using(
       file,
@@ -26,9 +26,9 @@ describe("a store in SQLite", () => {
     expect(using(file, ({ read }) => read("b/"))).toEqual([["b/1", "x"], ["b/2", "ü"]])
   })
 
-  it("has all of a write or nothing, where the machine fails while it writes", () => {
+  it("rolls back a torn write completely", () => {
     const [file, after] = [join(folder, "torn.sqlite"), join(folder, "after.sqlite")]
-    // What is on the disk while the process still runs, the end of the last write missing, and something else in its place.
+    // Simulate a power failure: copy the open files, and replace the end of the last write with garbage.
     using(file, ({ write }) =>
       Effect.gen(function*() {
         yield* write(new Map([["a", "1"], ["b", "1"]]), true)
@@ -48,7 +48,7 @@ describe("a store in SQLite", () => {
     )
   })
 
-  it("is not opened where it is something else", () => {
+  it("rejects a file that is not a database, is foreign, or has a later version", () => {
     const [text, foreign, later] = ["text", "foreign", "later"].map((name) => join(folder, `${name}.sqlite`)) as [
       string,
       string,

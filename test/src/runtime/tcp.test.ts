@@ -11,7 +11,7 @@ const greeting = (from: string, system = "two-phase commit") =>
 const message = (said: object) =>
   `${JSON.stringify({ _tag: "Message", instance: "t1", epoch: 1, number: 1, since: 1, message: said })}\n`
 
-/** Says something, and waits until the other end has closed the connection. */
+/** Sends data, and waits until the other end closes the connection. */
 const sayAndBeLeft = (port: number, ...said: ReadonlyArray<string | Buffer>): Effect.Effect<void> =>
   Effect.promise(async () => {
     const socket = connect(port, "127.0.0.1").on("error", () => {}).resume()
@@ -19,7 +19,7 @@ const sayAndBeLeft = (port: number, ...said: ReadonlyArray<string | Buffer>): Ef
     await once(socket, "close")
   })
 
-it("a process goes on, whatever it is told, and does what makes sense", async () => {
+it("a process survives malformed input, and still handles valid messages", async () => {
   const [port, other] = await freePorts(2) as [number, number]
   const logged: Array<string> = []
   const votes = Effect.gen(function*() {
@@ -55,7 +55,7 @@ it("a process goes on, whatever it is told, and does what makes sense", async ()
   expect(logged.every((line) => line.startsWith("p1 closes a connection: "))).toBe(true)
 })
 
-it("what is sent while nobody listens is lost, and what is sent later arrives", async () => {
+it("drops messages while the peer is not listening, and delivers later ones", async () => {
   const [one, other] = await freePorts(2)
   const peers = { a: `127.0.0.1:${one}`, b: `127.0.0.1:${other}` }
   const heard = await Effect.runPromise(Effect.provide(
@@ -65,7 +65,7 @@ it("what is sent while nobody listens is lost, and what is sent later arrives", 
       yield* send("a", "b", "early")
       yield* Effect.sleep("50 millis")
       yield* listen("b", (from, text) => Queue.offer(inbox, `${from}: ${text}`))
-      // It is tried again after a while.
+      // The sender reconnects after a backoff.
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(send("a", "b", "late"), Effect.sleep("50 millis"))))
       return yield* Queue.take(inbox)
     })),

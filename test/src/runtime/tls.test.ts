@@ -30,7 +30,7 @@ it("a secret gives the same key from every source, and an option overrides the e
   expect(new Set([key, keyOf({ secret: `not ${secret}` }), keyOf({ secret }, {}, "cluster"), keyOf({})]).size).toBe(4)
 })
 
-it("a client with a secret accepts no certificate, whoever has signed it", () => {
+it("a client with a secret accepts no certificate from any authority", () => {
   const { client } = tlsSettings("runtime", { secret })!
   expect([client.rejectUnauthorized, client.checkServerIdentity?.("host", {} as never)]).toEqual([
     true,
@@ -55,12 +55,12 @@ it.each<readonly [any, NodeJS.ProcessEnv, string]>([
   expect(() => tlsSettings("runtime", options, environment)).toThrow(reason)
 })
 
-it("loopback is told from other addresses", () => {
+it("distinguishes loopback from other addresses", () => {
   const hosts = ["127.0.0.1", "127.0.1.1", "::1", "::ffff:127.0.0.1", "LocalHost"]
   expect([...hosts, "0.0.0.0", "::", "192.0.2.1", "127.0.0.1.example"].filter(isLoopback)).toEqual(hosts)
 })
 
-it("listening beyond loopback without a secret is warned of", () => {
+it("warns when listening beyond loopback without a secret", () => {
   // The process has no port in `peers`, so it fails after the warning, and nothing is ever bound.
   const warnings = (options: Partial<TcpOptions>) => {
     const { layer, lines } = collectedLog()

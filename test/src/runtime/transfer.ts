@@ -1,7 +1,7 @@
 import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
 import { unordered } from "../../../src/index.ts"
 
-/** Two-phase commit as it runs for real: anything may happen, as often as it likes. */
+/** Two-phase commit as deployed, with unbounded loss, duplication and crashes. */
 export const transfer = twoPhaseCommit({
   participants: 2,
   maxDecisionRequests: "unbounded",
