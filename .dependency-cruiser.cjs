@@ -202,7 +202,7 @@ module.exports = {
       name: "declared-dependencies",
       severity: "error",
       from: { path: "^(src|spec|model-check)/" },
-      // A peer is among the development dependencies too.
+      // Peer dependencies are also listed as development dependencies.
       to: { dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "unknown"], dependencyTypesNot: ["npm-peer"] },
     },
   ],

@@ -22,7 +22,7 @@ const compile = (...flags: ReadonlyArray<string>): void => {
   execFileSync("tsc", ["-p", "tsconfig.build.json", "--noCheck", ...flags], options)
 }
 
-/** The declaration files that one imports. */
+/** The declaration files that a declaration file imports. */
 const importsOf = (declaration: string): ReadonlyArray<string> =>
   Array.from(
     readFileSync(declaration, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.[jt]s"/g),

@@ -90,7 +90,7 @@ export class Cluster implements AsyncDisposable {
       freePorts(names.length),
     ])
     const portOf = (name: string) => ports[names.indexOf(name)] as number
-    // Clients do not speak with each other.
+    // Clients need no links to each other.
     const pairs = names.flatMap((from) =>
       names.filter((to) => to !== from && !(clients.includes(from) && clients.includes(to)))
         .map((to) => ({ from, to }))

@@ -14,9 +14,9 @@ import type { Whole } from "./whole.ts"
 /** A seeded bug of the lock server. */
 export type LockSabotage = keyof typeof pessimisticLockSabotage
 
-/** So many milliseconds a tick takes. */
+/** The length of a tick, in milliseconds. */
 const TICK = 10
-/** For so many ticks a client relies on its lease. */
+/** The number of ticks for which a client relies on its lease. */
 const TERM = 100
 
 /** A lock server and its clients, with an optional seeded bug. */
@@ -36,13 +36,13 @@ export const lock = (
   const processes = definition.processes.map(({ name, process }) =>
     named(name, sabotage && name === "server" ? changed(process, pessimisticLockSabotage[sabotage]) : process)
   )
-  /** Is told each state of the client. */
+  /** Called with each new state of the client. */
   let heard: ((state: { readonly phase: string; readonly requests: number }) => void) | undefined
   return {
     system: { definition: { ...definition, processes } },
     servers: ["server"],
     clients: names("c", clients),
-    // A client that is paused relies on its lock for longer than it has it; then another one may have it, and that is right.
+    // A paused client may outlive its lease, so the specification must let another client acquire the expired lock.
     object: leased(mutex(), { milliseconds: TERM * TICK }),
     options: () => ({
       milliseconds: TICK,

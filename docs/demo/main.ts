@@ -13,7 +13,7 @@ import { page, parts, type Shown } from "./page.ts"
 import type { Chosen } from "./settings.ts"
 import { storeSabotage } from "./store.ts"
 
-/** So long a run takes; then another one begins, with other troubles. */
+/** The length of a run, in milliseconds. The next run uses a new seed. */
 const RUN = 60_000
 
 const rules = {
@@ -89,7 +89,7 @@ for (let seed = 1;; seed++) {
   tell()
   const { answered, verdict } = observed
   console.log(`run ${seed}: ${answered} operations completed: ${verdict.verdict}`)
-  // What was found stays on the page.
+  // Stop, so that the result stays on the page.
   if (verdict.verdict !== "consistent") break
   before = { runs: before.runs + 1, answered: before.answered + answered }
 }

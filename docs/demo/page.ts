@@ -24,7 +24,7 @@ export interface Shown {
   readonly before: { readonly runs: number; readonly answered: number }
 }
 
-/** So many operations are drawn while all is right, and so many troubles listed. */
+/** The number of operations drawn while the history is consistent, and the number of faults listed. */
 const [DRAWN, LISTED] = [24, 12]
 
 const STYLE = `${THEME}

@@ -24,13 +24,13 @@ const node: RunningNode = await run(whole.system, {
   ...whole.options(name, () => own.node as RunningNode),
 })
 own.node = node
-// A shop begins each day anew, and a store only once.
+// The shop starts a new instance each day; the other systems start a single one here.
 if (whole.steady === undefined) await node.begin()
 void node.stopped.then(({ message }) => {
   console.error(message)
   process.exit(1)
 })
-// Without whoever started it, nobody would stop it.
+// Exit with the parent, to avoid leaving an orphan.
 process.on("disconnect", () => process.exit())
 process.send?.("ready")
 
@@ -45,7 +45,7 @@ if (whole.clients.includes(name)) {
     try {
       await whole.turn({ node, client, random, call })
     } catch {
-      // The history has why. Who asks again at once asks in vain.
+      // The outcome is already in the history. Back off, because an immediate retry would fail too.
       await pause(50)
     }
   }

@@ -19,7 +19,7 @@ const Result = Schema.Literals(["ordered", "refused"])
 type Order = { readonly _tag: "Order"; readonly day: string }
 type OrderOk = { readonly _tag: "OrderOk"; readonly result: typeof Result.Type }
 
-/** What the shop looks like on a day: it sells each book once, and may refuse an order at any time. */
+/** The specification of one day: the shop sells its book at most once, and may reject any order. */
 const sale: NondeterministicObject<number, Order, OrderOk> = {
   initial: 1,
   part: ({ day }) => day,
@@ -29,7 +29,7 @@ const sale: NondeterministicObject<number, Order, OrderOk> = {
   ],
 }
 
-/** It opens every so many milliseconds, and for so long its processes remember the day. */
+/** The length of a day, and how long processes retain a day's state, in milliseconds. */
 const [DAY, MEMORY] = [3_000, 15_000]
 
 const raft: ReplicatedStore = (service) =>

@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { draw } from "../../model-check/engine/walk/draw.ts"
 import type { Cluster } from "./cluster.ts"
 
-/** So much is recorded of an operation, about. */
+/** The approximate size of one operation in the history file. */
 const BYTES = 200
 
 /** A fault of one process. */
@@ -22,7 +22,7 @@ export interface Trouble {
   readonly milliseconds: number
 }
 
-/** Waits until about so many operations more were answered; for two seconds at most, since all may be stuck. */
+/** Waits for roughly this many more operations, or for at most two seconds in case the cluster is stuck. */
 const progress = async ({ history }: Cluster, operations: number): Promise<void> => {
   const size = () => statSync(history, { throwIfNoEntry: false })?.size ?? 0
   const enough = size() + operations * BYTES
@@ -52,7 +52,7 @@ export const troubles = async (
   while (true) {
     await progress(cluster, 5 + below(20))
     if (isOver()) break
-    // Clients are as many as servers, and it matters more what happens to these.
+    // Favour servers, whose faults matter more.
     const among = below(4) === 0 ? clients : servers
     const trouble: Trouble = {
       what: kinds[below(kinds.length)] as Trouble["what"],

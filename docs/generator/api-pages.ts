@@ -169,7 +169,7 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
       url: urlOf(entry),
       text: textOf(summary(entry)),
     },
-    // Options are what readers look up by name.
+    // Readers look up options by name, so each gets an entry.
     ...(entry.name.endsWith("Options") ? entry.declarations.flatMap(({ members }) => members) : []).map((
       member,
     ): SearchEntry => ({

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs"
 import ts from "typescript"
 
-/** A function, and what is said of it. */
+/** A function with its doc comment. */
 export interface DocumentedFunction {
   readonly name: string
   readonly exported: boolean
@@ -16,7 +16,7 @@ export interface DocumentedFunction {
   readonly code: string
 }
 
-/** A row of a suite, `holds("crash", …)` say, and what is said of it. */
+/** A row of a suite, such as `holds("crash", …)`, with its comment. */
 export type DocumentedRow = Omit<DocumentedFunction, "exported">
 
 /** A row of a `| property | meaning | formula |` table in a doc comment. The cells are Markdown. */
@@ -37,12 +37,12 @@ export interface DocumentedFile {
   /** The rest of the module's doc comment, as Markdown. */
   readonly prose: string
   readonly functions: ReadonlyArray<DocumentedFunction>
-  /** What is made in lists by calls that begin with a name. */
+  /** The calls inside array literals whose first argument is a name. */
   readonly rows: ReadonlyArray<DocumentedRow>
   readonly properties: ReadonlyArray<DocumentedProperty>
   /** The names of the values that it exports. */
   readonly exported: ReadonlyArray<string>
-  /** The names that it imports, from wherever. */
+  /** The names that it imports from any module. */
   readonly imported: ReadonlyArray<string>
 }
 
@@ -76,13 +76,16 @@ const functionsOf = (statement: ts.Statement): ReadonlyArray<DocumentedFunction>
     }))
 }
 
-/** The name with which a call begins, or that call which is its first argument. */
+/** The string literal that is a call's first argument, looking through nested calls. */
 const calledWith = ({ arguments: [first] }: ts.CallExpression): string | undefined => {
   if (first === undefined) return undefined
   return ts.isCallExpression(first) ? calledWith(first) : ts.isStringLiteral(first) ? first.text : undefined
 }
 
-/** Of a row without a comment that names what it checks, `violated("late", constants, late, …)` say, that speaks for it. */
+/**
+ * The rows of a suite. An uncommented row such as `violated("late", constants, late, …)` uses the declaration of its
+ * model.
+ */
 const rowsOf = (source: ts.SourceFile): ReadonlyArray<DocumentedRow> => {
   const declared = new Map(
     source.statements.filter(ts.isVariableStatement).flatMap((statement) =>

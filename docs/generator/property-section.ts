@@ -119,7 +119,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
     // Some tables describe a property in words under the heading "formula".
     const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
     const meaning = page?.claims?.[name] ?? row?.meaning ?? words
-    // A claim may say less than the suite's property of the same name, so the badge stands with the claim's own words.
+    // The proved statement may be weaker than the suite's property of the same name, so the badge quotes the statement.
     const claim = proved.get(name)
     const written = page?.formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
     const derived = written === undefined && property !== undefined ? formulaOf(property) : undefined

@@ -24,7 +24,7 @@ export interface Subject {
   /** The file of the suite: its functions say how the variants are broken. */
   readonly suiteFile: DocumentedFile | undefined
   readonly checked: ReadonlyArray<Checked>
-  /** What is proved for any size. */
+  /** The summary of its proof for any size. */
   readonly proof?: ReturnType<Proof["summary"]> | undefined
   /** The names of the suites that use it, if it belongs to none. */
   readonly users?: ReadonlyArray<string>
@@ -44,7 +44,7 @@ export const modelOf = (configuration: Configuration): Model<any> => {
   return models.get(configuration)!
 }
 
-/** Where a suite comes from that has a namesake among our own protocols. */
+/** Title suffixes for third-party suites, which may share a name with one of our protocols. */
 const ORIGINS: { readonly [folder: string]: string } = {
   stateright: "Stateright",
   tla: "TLA+",
@@ -54,7 +54,7 @@ const ORIGINS: { readonly [folder: string]: string } = {
 /** `redis-lock` as words. */
 export const inWords = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("-", " ")
 
-/** The title of a subject, which no other has: that of its protocol, and where it comes from if it is not our own. */
+/** The unique title of a subject: that of its protocol, plus its origin if it is third-party. */
 export const titleOf = ({ files, name }: Pick<Subject, "files" | "name">): string => {
   const [folder = "", own = name] = name.split("/")
   const named = ["src", "spec"].flatMap((folder) => files.filter(({ path }) => path === `${folder}/${name}.ts`))
@@ -62,7 +62,7 @@ export const titleOf = ({ files, name }: Pick<Subject, "files" | "name">): strin
   return Object.hasOwn(ORIGINS, folder) ? `${title} (${ORIGINS[folder]})` : title
 }
 
-/** Where links lead: the titles of the pages by the names of their subjects, and the page of each exported function. */
+/** The link targets: page titles by subject name, and the page of each exported function. */
 export interface Links {
   readonly titles: ReadonlyMap<string, string>
   readonly functions: ReadonlyMap<string, string>
@@ -73,9 +73,9 @@ export interface Links {
 }
 
 /**
- * Markdown whose links lead to pages: `[Paxos Commit](commit/paxos-commit)`, and those of doc comments to functions.
+ * Resolves links to pages in Markdown: `[Paxos Commit](commit/paxos-commit)`, and doc comments' links to functions.
  *
- * @throws where a link leads to no page.
+ * @throws if a link has no target page.
  */
 export const linked = (markdown: string, { api, functions, titles }: Links): string =>
   markdown

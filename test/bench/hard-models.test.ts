@@ -4,7 +4,7 @@ import { ChangRoberts, CoffeeCan, GameOfLife, ReadersWriters } from "./hard-mode
 import { LamportMutex } from "./lamport-mutex.ts"
 import { EWD840, EWD998 } from "./termination-detection.ts"
 
-// Of the two in the middle TLC reports 501,500 / 2,000,002 / 1 for 1,000 beans, and 65,536 / 131,072 / 1 for a grid of 4 × 4.
+// At full size TLC reports 501,500 / 2,000,002 / 1 for CoffeeCan(1,000), and 65,536 / 131,072 / 1 for GameOfLife(4).
 it.each([
   { model: ReadersWriters(3), counts: [21_527, 59_674, 13] },
   { model: CoffeeCan(100), counts: [(100 * 103) / 2, 2 * 100 ** 2 + 2, 1] },

@@ -1,7 +1,7 @@
 /**
- * Models that are hard for decision trees: their actions read much, or values of which there are many.
+ * Models that are hard for decision trees: their actions read many variables, or variables with many values.
  *
- * They follow public specifications of `tlaplus/Examples`, in whose terms they are told, and have the counts that TLC reports for these.
+ * They follow the specifications and terminology of `tlaplus/Examples`, and match TLC's state counts.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { Schema } from "effect"
 import { type Model, range, record, set, variables } from "../../src/index.ts"
 
 /**
- * Readers and writers who wait in one queue (`ReadersWriters`): the queue is one value, of which there are very many.
+ * Readers and writers that wait in one queue (`ReadersWriters`). The queue is a single variable with very many values.
  *
  * @param actors - 3 have 21,527 states, 4 have 2,192,020.
  */
@@ -53,8 +53,8 @@ export const ReadersWriters = (actors: number): Model<any> => {
 }
 
 /**
- * A can of black and white beans, of which two are picked again and again (`CoffeeCan`): two numbers, which every action reads, and
- * every pair of which is a state.
+ * A can of black and white beans, from which two are drawn repeatedly (`CoffeeCan`). The actions read two counters, and
+ * every pair of counts is a state.
  */
 export const CoffeeCan = (most: number): Model<any> => {
   const { action, model, step } = variables({ black: Schema.Int, white: Schema.Int })
@@ -103,7 +103,7 @@ export const GameOfLife = (size: number): Model<any> => {
 }
 
 /**
- * The election of a leader on a ring (`ChangRoberts`), the state of a node being one value, of which every step reads two.
+ * Leader election on a ring (`ChangRoberts`). Each node's state is one value, and a step reads up to two nodes.
  *
  * @param nodes - 3 have 137 states.
  */

@@ -1,7 +1,7 @@
 /**
  * `npm run bench:kernel [-- NAME…]`: the seconds that one thread takes with the kernel and without it.
  *
- * The two searches take turns in short slices, so whatever else the machine does disturbs both alike.
+ * The two searches take turns in short slices, so that background load affects both equally.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search
 import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 
-/** Milliseconds of a turn. */
+/** The length of a time slice, in milliseconds. */
 const TURN = 60
 
-/** A search ends after so many states. */
+/** The state limit of a search. */
 const MOST = 11_000_000
 
 const row = async (name: string): Promise<ReadonlyArray<string>> => {

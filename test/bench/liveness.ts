@@ -24,7 +24,7 @@ import {
   variant,
 } from "../../src/index.ts"
 
-/** A model without the refinements, and what must happen in it in the end if all its actions are weakly fair. */
+/** A model without its refinements, and the liveness properties to check under weak fairness. */
 interface Promised {
   readonly name: string
   readonly model: Model<any>

@@ -39,7 +39,7 @@ if (!/^[1-9]\d*$/.test(flags.operations)) throw new Error("--operations must be 
 console.log(`${longHistories(Number(flags.operations), flags.release, flags.only)}\n`)
 if (flags.only !== undefined) process.exit()
 
-/** What replicas answer that send their changes to each other, one operation after the other. A change waits for those that were before it. */
+/** A sequential history of replicas that exchange their updates by causal broadcast. */
 const replicated = (
   object: SequentialObject<any, any, any>,
   count: number,
@@ -74,7 +74,7 @@ const replicated = (
   return history.operations
 }
 
-/** Seconds that a process of another program takes for some tests of Porcupine, compiled into `binary`. */
+/** The CPU seconds of some of Porcupine's tests, which are compiled into `binary`. */
 const secondsOf = (binary: string, porcupine: string, tests: string): number => {
   const { status, stdout } = spawnSync("sh", ["-c", "\"$0\" -test.run \"$1\" > /dev/null && times", binary, tests], {
     cwd: porcupine,
@@ -158,7 +158,7 @@ if (porcupine !== undefined) {
         () => [read(join(porcupine, `test_data/kv/${name}-${result}.txt`), "key-value-store", { format: "jepsen" })]
       const tests = `${clients}Client${clients === "1" ? "" : "s"}${end}$`
       measured(`${name}-${result}`, whole, histories, { theirs: theirs(`^TestKv${tests}`) })
-      // Of 50 clients that would take forever, either way.
+      // Without partitioning, 50 clients are intractable for both checkers.
       if (clients === "10") {
         measured(`${name}-${result}, all keys together`, undivided, histories, {
           theirs: theirs(`^TestKvNoPartition${tests}`),

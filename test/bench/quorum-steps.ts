@@ -1,10 +1,11 @@
 /**
- * `npm run bench:quorums`: how much less there would be to explore if a process took the messages of a quorum in one step. After Bokor, Kinder, Serafini and
- * Suri, *Efficient Model Checking of Fault-Tolerant Distributed Protocols* (DSN 2011).
+ * `npm run bench:quorums`: estimates the state-space reduction if a process consumed a quorum's messages in one step.
+ * After Bokor, Kinder, Serafini and Suri, *Efficient Model Checking of Fault-Tolerant Distributed Protocols* (DSN
+ * 2011).
  *
- * A delivery is *silent* if it changes nothing but its receiver: an answer is counted. It can be put off until that process does something else. So it is followed at
- * once by the next steps of the same process, and the states in between are not kept. The figures are the best that there can be: a real search would have to keep those
- * states in between at which a property looks.
+ * A delivery is *silent* if it changes only its receiver, for example by counting a response. It can be postponed until
+ * that process's next step, so the two are merged and the intermediate state is not stored. The figures are a best
+ * case: a real search would have to store the intermediate states that a property observes.
  *
  * @module
  */
@@ -27,11 +28,11 @@ const NAMES = [
   "replication/viewstamped-replication/five-next-view",
 ]
 
-/** The states that are kept, and the steps that are taken; with quorum steps or without. */
+/** The numbers of stored states and of steps, with or without quorum steps. */
 const explored = (model: Model<any>, isReduced: boolean): { readonly states: number; readonly steps: number } => {
   const compiled = new CompiledModel(model)
   const { layout } = compiled
-  /** The variables that a step changes, but for what it takes out of the network. */
+  /** The variables that a step changes, ignoring removals from the network. */
   const changed = (before: CompiledState, { state }: CompiledStep): ReadonlyArray<string> => {
     const variables: Array<string> = []
     for (let field = 0; field < state.length; field++) {
@@ -43,7 +44,7 @@ const explored = (model: Model<any>, isReduced: boolean): { readonly states: num
   }
   const receiverOf = ({ action, parameters: { channel, envelope = channel } }: CompiledStep): unknown =>
     action === "deliver" ? Object(envelope).to : undefined
-  /** Whether a variable is of a process, or a channel that leads to it. */
+  /** Whether a variable belongs to a process or to one of its incoming channels. */
   const isOf = (process: unknown, variable: string) =>
     variable.endsWith(`.${process}`) || variable.endsWith(` → ${process}`)
   const kept = new Map(

@@ -1,7 +1,7 @@
 /**
- * `npm run bench:start`: the processor time that `touchstone check` takes for a model of twelve states, which is all start.
+ * `npm run bench:start`: the startup cost of `touchstone check`, as its CPU time on a model of twelve states.
  *
- * It takes turns with a Node that does nothing, so the ratio holds where the speed of the machine varies.
+ * Runs alternate with an empty Node process, so the ratio is stable even if the machine's speed varies.
  *
  * @module
  */
@@ -13,7 +13,6 @@ import { fileURLToPath } from "node:url"
 import { median } from "simple-statistics"
 import { columns } from "../../model-check/report/text.ts"
 
-/** Times that each is measured. */
 const ROUNDS = 41
 
 const CLOCK = `import { Schema } from "effect"
@@ -29,7 +28,7 @@ export const clock = model({
 })
 `
 
-/** The seconds of all threads of a Node, in its own code and in the system's. */
+/** The user and system CPU seconds of a Node process, over all threads. */
 const secondsOf = (args: ReadonlyArray<string>): number => {
   const timed = `TIMEFORMAT="%U %S"; time "$@" > /dev/null`
   const { status, stderr } = spawnSync("bash", ["-c", timed, "-", process.execPath, ...args], {
@@ -48,7 +47,7 @@ try {
   ]
   writeFileSync(file, CLOCK)
   const programs = [["node alone", ["--eval", ""]], ["touchstone check", [main, "check", file]]] as const
-  // In the first round Node compiles what it keeps for the others.
+  // Discard the first round, which fills Node's compile cache.
   const rounds = Array.from({ length: 1 + ROUNDS }, () => programs.map(([, args]) => secondsOf(args))).slice(1)
   const rows = programs.map(([name], index) => {
     const seconds = rounds.map((round) => round[index] as number)

@@ -1,8 +1,8 @@
 /**
- * How fast the replicated store is, beside etcd: `npm run bench:store [SECONDS] [CLIENTS]`.
+ * Compares the replicated store's speed with etcd's: `npm run bench:store [SECONDS] [CLIENTS]`.
  *
- * Both have servers of the same number, each a process that writes to the same disk, and clients in this process that write one value after the other. They take turns, since a
- * machine may have other things to do.
+ * Both run the same number of server processes on the same disk. The clients run in this process, and each writes
+ * sequentially. Rounds alternate between the stores to even out background load.
  *
  * `npm run bench:store growth [WRITES] [memory]` measures instead whether the cost of a write grows with the store:
  * see `store-growth.ts`.
@@ -29,7 +29,7 @@ type Write = (client: number, key: string, value: string) => Promise<unknown>
 
 const VALUE = "x".repeat(100)
 
-/** How long writes take for so many seconds, in milliseconds. */
+/** Writes for `seconds`, and returns the latencies in milliseconds. */
 const measured = async (write: Write): Promise<ReadonlyArray<number>> => {
   const taken: Array<number> = []
   const end = performance.now() + seconds * 1_000
@@ -93,7 +93,7 @@ for (const servers of [3, 5]) {
   await using own = await touchstone(servers)
   await using other = await etcd(servers)
   const stores = [["touchstone", own.write], ["etcd", other.write]] as const
-  // Nobody leads at first, and code that has not run is slow.
+  // Warm up: wait for leader election and the JIT compiler.
   for (const [, write] of stores) await measured(write)
   const taken = new Map<string, ReadonlyArray<number>>()
   for (let round = 0; round < ROUNDS; round++) {

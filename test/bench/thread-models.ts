@@ -1,5 +1,5 @@
 /**
- * The models that several threads search when they are measured: `load` makes one by its name, in each thread.
+ * The models of the multi-threaded benchmarks. Each thread builds its own copy by name, with `load`.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { type Model, variables } from "../../src/index.ts"
 
-/** The largest configurations of the suites, and a model whose steps are quickly made. */
+/** The largest configurations of the suites, and a model with cheap steps. */
 export const names = [
   "TwoPhase, 9 RMs",
   "TwoPhase, 9 RMs, violated late",

@@ -1,7 +1,7 @@
 /**
- * `npm run bench:threads [-- NAME…]`: the seconds that one thread and two take for the same search.
+ * `npm run bench:threads [-- NAME…]`: the time of the same search on one thread and on two.
  *
- * Each search has a process of its own. They take turns, and the least time of each counts: that is the one which other programs have disturbed
+ * Each search runs in its own process. Runs alternate, and the minimum is reported, since background load affected it
  * least.
  *
  * @module
@@ -13,7 +13,6 @@ import { check } from "../../model-check/check/check.ts"
 import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 
-/** Times that each is measured. */
 const ROUNDS = 3
 
 interface Measured {

@@ -1,5 +1,5 @@
 /**
- * `node test/bench/transactions.ts`: how long it takes to judge 100,000 transactions, in seconds of processor time.
+ * `node test/bench/transactions.ts`: the CPU seconds to check 100,000 transactions.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { dice } from "../src/balance/dice.ts"
 
 const levels = ["read-committed", "snapshot-isolation", "serializable", "strict-serializable"] as const
 
-/** What a strict serializable database has answered 20 clients. */
+/** The history of 20 clients of a strictly serializable database. */
 const history = (isList: boolean): ReadonlyArray<RecordedTransaction> => {
   const throwDice = dice(1)
   const choose = (choices: number): number => Math.floor(throwDice() * choices)

@@ -37,7 +37,7 @@ const WEIGHTS: ReadonlyArray<Weights> = [
   ...Array.from({ length: 5 }, random),
 ]
 
-/** A real balancer before backends that answer with their names. */
+/** Starts a real balancer in front of backends that respond with their names. */
 const started = async (start: typeof nginxServer, weights: Weights) => {
   await using stack = new AsyncDisposableStack()
   const backends = new Map<string, Backend>()
@@ -53,14 +53,14 @@ const started = async (start: typeof nginxServer, weights: Weights) => {
   const { port } = stack.use(await start(listening))
   const all = stack.move()
   return {
-    /** Who has served a request; `null` if nobody has. */
+    /** Sends a request, and returns the name of the backend that served it, or `null` if it failed. */
     ask: async (): Promise<string | null> => {
       try {
         const response = await fetch(`http://127.0.0.1:${port}`)
         const text = await response.text()
         return response.ok ? text : null
       } catch (error) {
-        // Where a backend dies with a connection that was used before, HAProxy hangs up, and gives no status.
+        // If a backend dies on a reused connection, HAProxy closes the client's connection without a status.
         if (Object(error).cause?.code === "UND_ERR_SOCKET") return null
         throw error
       }
@@ -75,7 +75,7 @@ const started = async (start: typeof nginxServer, weights: Weights) => {
   }
 }
 
-/** Whom our function chooses. */
+/** The backends that our implementation chooses for `count` requests. */
 const chosen = (balancer: Balancer<any, null>, weights: Weights, count: number): ReadonlyArray<string | null> => {
   const candidates = backendsOf(weights)
   let state = balancer.start(candidates)
@@ -87,7 +87,7 @@ const chosen = (balancer: Balancer<any, null>, weights: Weights, count: number):
 }
 
 test.each(BALANCERS.flatMap((one) => WEIGHTS.map((weights) => ({ ...one, weights }))))(
-  "$name chooses as $balancer.name does: $weights",
+  "$name chooses the same backends as $balancer.name: $weights",
   async ({ balancer, start, weights }) => {
     await using real = await started(start, weights)
     const names = []
@@ -97,7 +97,7 @@ test.each(BALANCERS.flatMap((one) => WEIGHTS.map((weights) => ({ ...one, weights
 )
 
 test.each(BALANCERS)(
-  "the log of $name is that of $balancer.name, also when a backend dies",
+  "the history of $name conforms to $balancer.name, even if a backend dies",
   async ({ balancer, start }) => {
     const weights = { a: 3, b: 2, c: 1 }
     await using real = await started(start, weights)

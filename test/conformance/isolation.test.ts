@@ -38,14 +38,14 @@ beforeEach(async () => {
     INSERT INTO lists (key) VALUES ('x'), ('y'), ('z')`)
 })
 
-/** A transaction gives up what it has read, since another one has changed it. */
+/** The optimistic version check failed: another transaction changed the row after it was read. */
 class Outdated extends Error {}
 
-/** 40: the database takes the transaction back, since it does not fit with the others. */
+/** Whether the transaction lost a conflict. SQLSTATE class 40 covers serialization failures and deadlocks. */
 const isRefusal = (error: unknown): boolean =>
   error instanceof Outdated || (error instanceof DatabaseError && error.code?.startsWith("40") === true)
 
-/** A transaction that is recorded, whatever becomes of it. */
+/** Starts a transaction, which is recorded whether it commits or aborts. */
 const begin = async (client: number, level: Level) => {
   const session = sessions[client] as Client
   const steps: Array<TransactionStep> = []
@@ -56,7 +56,7 @@ const begin = async (client: number, level: Level) => {
   return {
     session,
     steps,
-    /** Does the rest, and commits. Says whether that has worked. */
+    /** Runs the remaining work and commits. Returns false if the transaction lost a conflict. */
     end: async (work: () => Promise<void>): Promise<boolean> => {
       try {
         await work()
@@ -73,13 +73,17 @@ const begin = async (client: number, level: Level) => {
   }
 }
 
-/** Reads all of `reads`, and writes to `writes` what follows from them. */
+/** A transaction that reads all of `reads`, then writes the key `writes`. */
 interface Plan {
   readonly reads: ReadonlyArray<string>
   readonly writes: string
 }
 
-/** @returns what does the second half. */
+/**
+ * Runs the reads of a plan, and returns a function that writes and commits.
+ *
+ * @returns what does the second half.
+ */
 const read = async (client: number, level: Level, { reads, writes }: Plan, checksVersion: boolean) => {
   const { end, session, steps } = await begin(client, level)
   const versions = new Map<string, number>()
@@ -113,8 +117,8 @@ test.each<[Level, "" | " and a version column", string, ReadonlyArray<Plan>, Rea
   ["REPEATABLE READ", "", "write skew", WRITE_SKEW, ["write skew"]],
   ["SERIALIZABLE", "", "lost update", LOST_UPDATE, []],
   ["SERIALIZABLE", "", "write skew", WRITE_SKEW, []],
-])("%s%s: where a %s threatens, the judge finds what has happened", async (level, guard, _, plans, anomalies) => {
-  // All have read before one writes. Who is refused tries again.
+])("%s%s: reports a provoked %s exactly if it occurs", async (level, guard, _, plans, anomalies) => {
+  // All transactions read before any writes. Aborted ones are retried.
   const halves = []
   for (const [client, plan] of plans.entries()) halves.push(await read(client, level, plan, guard !== ""))
   for (const [client, plan] of plans.entries()) {
@@ -130,7 +134,7 @@ test.each<[Level, IsolationLevel]>([
   ["READ COMMITTED", "read-committed"],
   ["REPEATABLE READ", "snapshot-isolation"],
   ["SERIALIZABLE", "serializable"],
-])("PostgreSQL keeps the promise of %s among clients that do what they like", async (level, promise) => {
+])("PostgreSQL provides the guarantees of %s under a random workload", async (level, promise) => {
   const roll = dice(42)
   const work = async (client: number): Promise<void> => {
     for (let transaction = 0; transaction < 50; transaction++) {

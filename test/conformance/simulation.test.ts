@@ -43,7 +43,7 @@ const transactions = (level: string, body: Transaction, total: number): Scenario
         } catch (error) {
           if (Object(error).code !== "40001") throw error
           await db.query("rollback")
-          // Without a pause, the retry could conflict with the same open transaction for ever.
+          // Without a pause, the retry could conflict with the same open transaction indefinitely.
           await new Promise((resolve) => setTimeout(resolve, 10 + id))
         }
       }

@@ -9,7 +9,7 @@ import { emptyFolder, install, installNode, pack } from "../packed-package.ts"
 import { transcribe } from "./transcript.ts"
 
 const root = new URL("../..", import.meta.url).pathname
-/** What `tsc --init` writes, and the types of Node. */
+/** The options that `tsc --init` generates, plus Node's types. */
 const AS_INITIALIZED = {
   noEmit: true,
   allowImportingTsExtensions: true,
@@ -37,7 +37,9 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
 }, () => {
   const parent = emptyFolder()
 
-  /** What readers have written whenever they run something, each time in a folder of its own, and which files of it are new. */
+  /**
+   * A snapshot of the reader's files before each command, in a folder of its own, and the changed files to type-check.
+   */
   const written = new Map<string, string>()
   const asked: Array<string> = []
   let moments = 0
@@ -53,13 +55,13 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
     copyFileSync(tarball, join(parent, "touchstone", basename(tarball)))
   })
 
-  it("the tutorial, on the oldest Node that it promises, unless TOUCHSTONE_NODE is another version", async () => {
+  it("the tutorial, on the oldest supported Node or on TOUCHSTONE_NODE", async () => {
     const node = await installNode(process.env["TOUCHSTONE_NODE"] ?? "22.19.0")
     const told = await transcribe(read("docs/tutorial.md"), { folder: parent, node, onChange })
     await expect(told).toMatchFileSnapshot(join(root, "docs/tutorial.md"))
   })
 
-  /** The folder in which all other pages play: that of the tutorial, if it has been played, since to install the package takes long. */
+  /** The project for all other pages. Installation is slow, so the tutorial's is reused if it exists. */
   let folder = join(parent, "cache")
   const installed = async (): Promise<string> => {
     if (!existsSync(join(folder, "node_modules/touchstone"))) {
@@ -68,7 +70,7 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
     return folder
   }
 
-  it("with the lowest effect that the package takes", async () => {
+  it("use the lowest supported version of effect", async () => {
     const { peerDependencies } = JSON.parse(read("package.json")) as { peerDependencies: { effect: string } }
     const { version } = JSON.parse(
       readFileSync(join(await installed(), "node_modules/effect/package.json"), "utf8"),
@@ -81,7 +83,7 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
     await expect(actual).toMatchFileSnapshot(join(root, page))
   })
 
-  it("compiles whenever a reader runs something", async () => {
+  it("have code that compiles before each command", async () => {
     const problems = problemsOf(await installed(), written, AS_INITIALIZED, asked)
     const told = Array.from(problems).flatMap(([path, found]) =>
       found.map(({ message, start }) => ({ message, in: path, at: written.get(path)?.slice(start).split("\n", 1)[0] }))

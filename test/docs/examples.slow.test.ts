@@ -50,7 +50,7 @@ describe("an example", () => {
     ])
   })
 
-  it("that tests nothing is refused", () => {
+  it("is rejected if it asserts nothing", () => {
     expect(() => tested({ name: "a", code: "f(1)\n" })).toThrow("without a value")
     expect(() => tested({ name: "a", code: "const a = 1 // => 1\n" })).toThrow("no expression")
   })

@@ -1,8 +1,8 @@
 /**
  * The examples in doc comments and on the pages about limits and state explosion, as modules that can be run.
  *
- * In an example `expression // => value` says what the expression gives. The value may stand below the expression, and
- * take several lines.
+ * In an example `expression // => value` asserts the expression's value. The value may be written below the expression,
+ * and span several lines.
  *
  * @module
  */
@@ -15,7 +15,7 @@ const root = new URL("../..", import.meta.url).pathname
 
 /** A block of code in the doc comment of a declaration, or on a page. */
 export interface Example {
-  /** The file, the declaration if it is one's, and, where there are several, the number of the example. */
+  /** The file, the declaration if any, and the example's number if there are several. */
   readonly name: string
   readonly code: string
 }
@@ -58,7 +58,7 @@ const examplesOnPage = (page: string): ReadonlyArray<Example> =>
     .filter((code) => code.startsWith("import "))
     .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
-/** The examples of all that the package exports, and of what it cannot do. */
+/** The examples of all doc comments, and of the pages on fuzzing, limits and state explosion. */
 export const examples: ReadonlyArray<Example> = [
   ...["src", "spec", "model-check"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -70,7 +70,7 @@ export const examples: ReadonlyArray<Example> = [
   ...["docs/fuzzing.md", "docs/limits.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
-/** The value that the comment behind an expression says that it has. */
+/** The expected value in the comment after a statement, if any. */
 const promised = (code: string, statement: ts.Statement): string | undefined => {
   const [, comment] = /^\s*((?:\/\/.*\n[^\S\n]*)+)/.exec(code.slice(statement.end)) ?? []
   const lines = (comment ?? "").trimEnd().split("\n").map((line) => line.trimStart())
@@ -82,9 +82,9 @@ const promised = (code: string, statement: ts.Statement): string | undefined => 
 }
 
 /**
- * An example with its comments turned into tests: a module.
+ * Converts an example to a module in which its value comments are assertions.
  *
- * @throws when nothing is tested, or a comment stands behind something that has no value.
+ * @throws if it asserts nothing, or a value comment follows a statement that is not an expression.
  */
 export const tested = ({ code, name }: Example): string => {
   const source = ts.createSourceFile(`${name}.ts`, code, ts.ScriptTarget.Latest, true)

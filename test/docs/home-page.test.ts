@@ -14,7 +14,7 @@ describe("the home page", async () => {
     expect(body).toMatch(/class="says">c1 [^]*class="says">c2 /)
   })
 
-  it("is not written without its diagram or its code", () => {
+  it("fails to build without its diagram or its code", () => {
     expect(() => homePage([{ ...subject, checked: [] }], readme)).toThrow(`needs the counterexample of ${SHOWN.suite}/`)
     expect(() => homePage([subject], "# Nothing")).toThrow("quotes a sh block of README.md, but there is none")
   })

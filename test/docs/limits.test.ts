@@ -7,7 +7,7 @@ import { clock, list, record, set, subsets, unordered, variables } from "../../s
 
 const page = readFileSync(new URL("../../docs/limits.md", import.meta.url), "utf8").replaceAll("\n", " ")
 
-/** Lets a test say what the compiler would refuse. */
+/** Bypasses the type checker. */
 const untyped = (value: unknown): any => value
 
 const { action, model } = variables({ n: Schema.Int })

@@ -13,7 +13,7 @@ it("gives every algorithm the same requests, and accounts for each", () => {
     .toEqual(runs.map(() => [requests, requests]))
 })
 
-it("shows a queue at a slow backend under round robin, but not under the algorithms that count", () => {
+it("shows a queue at a slow backend under round robin, but not under load-aware algorithms", () => {
   const queue = (name: string): number => run(name, { incident: "slow" }).load[0]![INCIDENT[1]]!
   expect(queue("round-robin")).toBeGreaterThan(2 * Math.max(queue("least-connections"), queue("power-of-two-choices")))
 })
@@ -25,7 +25,7 @@ it("shows that a failing backend attracts requests under least connections, unti
   expect(run("least-connections").failed).toBe(0)
 })
 
-it("follows the weights where the algorithm does", () => {
+it("distributes by weight under a weighted algorithm", () => {
   const [heavy = 0, light = 0] = run("smooth-weighted-round-robin", { weights: [3, 1] }).routed
   expect(heavy / light).toBeCloseTo(3, 1)
 })

@@ -1,6 +1,4 @@
-/**
- * Pages of specifications in a real browser, from disk: by keyboard, on a phone, and as those hear them who do not see them.
- */
+/** Tests specification pages from disk in a real browser: with a keyboard, on a phone, and for screen readers. */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
@@ -22,7 +20,7 @@ import { links, subjectOf } from "./subjects.ts"
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
-/** A read that misses what was written before it. */
+/** A history with a stale read. */
 const STALE = operationsOf<RegisterOperation, RegisterResult>([
   { process: "a", _tag: "Invoked", operation: { _tag: "Write", value: 1 } },
   { process: "a", _tag: "Ok", result: { _tag: "WriteOk" } },
@@ -30,7 +28,7 @@ const STALE = operationsOf<RegisterOperation, RegisterResult>([
   { process: "b", _tag: "Ok", result: { _tag: "ReadOk", value: 0 } },
 ])
 
-it("can be read and stepped through by everybody", { timeout: 120_000 }, async () => {
+it("pages are accessible, and work by keyboard, in print and on a phone", { timeout: 120_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-pages-"))
   const subjects = await Promise.all([
     subjectOf("commit/two-phase-commit", ["nothing-fails-2", "blocked-2", "sabotage-impatient-abort"]),
@@ -40,7 +38,7 @@ it("can be read and stepped through by everybody", { timeout: 120_000 }, async (
   const files = {
     ...await assets(pages.flatMap(({ search = [] }) => search)),
     ...Object.fromEntries(pages.map((page) => [page.path, sitePage(page, navigation({}))])),
-    // What the command writes.
+    // The reports that the CLI writes.
     "results.html": [...page([{ outcome: renderOutcome(subjects[0]!.checked[1]!.outcome, withDiagrams(inWords)) }], [])]
       .join(""),
     "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),
@@ -52,7 +50,7 @@ it("can be read and stepped through by everybody", { timeout: 120_000 }, async (
   const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
 
   await inBrowser(async ({ open, press, resize, showAs, until, value }) => {
-    // `npm run docs` puts the other kinds of pages to the same test.
+    // `npm run docs` runs the same checks on the other kinds of pages.
     const names = ["results.html", "history.html", "specifications/commit-two-phase-commit.html"]
     const seen: Array<object> = []
     for (const file of names) {

@@ -29,7 +29,7 @@ const object = register("v0")
 const clients = [{ operations: [WRITE, READ], requests: 2 }]
 const lossless = { object, clients, network: fifo(), detector: "perfect" } as const
 
-/** Each with so many servers, and the server that must be elected before it works. */
+/** Builds each system with `n` servers, and names the leader to elect first, if any. */
 const systems: { readonly [row: string]: (n: number) => { readonly processes: Processes; readonly leader?: string } } =
   {
     "ABD register": (n) =>
@@ -70,7 +70,7 @@ const systems: { readonly [row: string]: (n: number) => { readonly processes: Pr
     "chain replication": (n) => chainReplication({ ...lossless, servers: names("s", n) }).definition,
   }
 
-/** What `2 *n* + 1` is for an `n`. */
+/** Evaluates a formula such as `2 *n* + 1`. */
 const value = (formula: string, n: number): number => {
   const parts = /^(\d+)?\s*(\*n\*)?(?:\s*([+−])\s*(\d+))?$/.exec(formula)
   if (parts === null) throw new Error(`this is no number of messages or delays: ${formula}`)
@@ -81,13 +81,13 @@ const value = (formula: string, n: number): number => {
 describe("the comparison of replication protocols", () => {
   const costs = rowsWith("read: messages")
 
-  it("has the costs of all that it compares", () => {
+  it("lists the costs of every protocol that it compares", () => {
     expect(costs.map(([name]) => name)).toEqual(Object.keys(systems))
     expect(new Set(rowsWith("available while").map(([name]) => name)))
       .toEqual(new Set(Object.keys(systems).map((name) => name.replace(/, .*/, ""))))
   })
 
-  it.each(costs)("says what %s costs", (name, ...formulas) => {
+  it.each(costs)("states the measured messages and delays of %s", (name, ...formulas) => {
     for (const n of [3, 5]) {
       const { leader, processes } = systems[name]!(n)
       const run = new HandDriven({ processes })
@@ -106,7 +106,7 @@ describe("the comparison of replication protocols", () => {
     }
   })
 
-  it("names configurations that hold for what is promised, and for what to look out for others that do not", () => {
+  it("cites passing configurations for guarantees, and violated ones for pitfalls", () => {
     const verdicts = new Map<string, string>(
       suites.flatMap(({ configurations, name: suite }) =>
         configurations.map(({ expected, name }) =>

@@ -7,7 +7,7 @@ const configurations = new Set(
   suites.flatMap(({ configurations, name: suite }) => configurations.map(({ name }) => `${suite}/${name}`)),
 )
 
-/** What a page names in the column `shown by` of its tables. */
+/** The configurations in the `shown by` columns of a page's tables. */
 const shownBy = (page: string): ReadonlyArray<string> =>
   Array.from(page.matchAll(/^ \* \|.*\| shown by \|\n \* \|[-|]+\n((?: \* \|.*\n)+)/gm)).flatMap(([, rows = ""]) =>
     rows.trimEnd().split("\n").flatMap((row) =>
@@ -20,12 +20,12 @@ const pages = globSync("src/{balance,commit,consensus,lock,replication,service}/
   return names.length === 0 ? [] : [{ path, names }]
 })
 
-describe("a configuration by which a page shows what it says", () => {
-  it("is named on most pages", () => {
+describe("the configurations that pages cite as evidence", () => {
+  it("appear on most pages", () => {
     expect(pages.length).toBeGreaterThan(20)
   })
 
-  it.each(pages)("is there: $path", ({ names, path }) => {
+  it.each(pages)("exist: $path", ({ names, path }) => {
     const family = basename(dirname(path))
     const unknown = names.filter((name) =>
       !configurations.has(`${family}/${basename(path, ".ts")}/${name}`) && !configurations.has(`${family}/${name}`)

@@ -22,7 +22,7 @@ const pageOf = async (name: string, ...configurations: ReadonlyArray<string>) =>
 
 const words = (text: string): number => text.split(/\s+/).filter((word) => word !== "").length
 
-/** What is on a page before anything is unfolded, without what only a script shows. */
+/** The text that is visible before anything is expanded, without diagrams, controls and properties. */
 const shown = (document: ReturnType<typeof documentOf>): string => {
   for (
     const hidden of document.querySelectorAll("details:not([open]) > :not(summary), [hidden], svg, form, .properties")
@@ -33,7 +33,7 @@ const shown = (document: ReturnType<typeof documentOf>): string => {
 }
 
 describe("the page of a specification", () => {
-  it("shows along a trace what the suite can show, where it has no words of its own", async () => {
+  it("annotates traces with the suite's show expressions if it has no narration", async () => {
     const subject = await subjectOf("tla/paxos", ["sabotage-two-values"])
     const { page: _, ...untold } = subject.suite!
     const page = documentOf(specificationPage({ ...subject, suite: untold }, links))
@@ -42,13 +42,13 @@ describe("the page of a specification", () => {
     expect(steps.at(-1)).toContain("» votes = {0: {v1: [a1, a2], v2: [a1, a2]}}")
   })
 
-  it("says of a sabotaged variant what was changed, as its row in the suite does", async () => {
+  it("quotes the suite's code for a seeded bug", async () => {
     const page = await pageOf("commit/two-phase-commit", "sabotage-impatient-abort")
     const story = page.querySelector("#one-aborts-one-commits")
     expect(story?.querySelector("pre")?.textContent).toContain(`broken("sabotage-impatient-abort"`)
   })
 
-  it("says why a behaviour that goes on for ever is fair", async () => {
+  it("explains why a lasso is fair", async () => {
     const page = await pageOf("tla/simple-allocator", "weakly-fair-2")
     expect(page.body.textContent).toMatch(/Steps \d to \d repeat forever/)
     expect(page.body.textContent).toMatch(/Allocate\(c: c\d\) is only weakly fair, and not enabled after/)
@@ -66,7 +66,7 @@ describe("the page of a specification", () => {
     ])
   })
 
-  it("tells a story in rounds, with the fault as late as possible", async () => {
+  it("orders a story's steps in rounds, with the fault as late as possible", async () => {
     const page = await pageOf("commit/two-phase-commit", "blocked-2")
     const steps = [...page.querySelectorAll("#everybody-waits .trace .says")].map(({ textContent }) => textContent)
     expect(steps.slice(0, 6)).toEqual([
@@ -93,7 +93,7 @@ describe("the page of a specification", () => {
     expect(claims.some(({ verdict }) => verdict === "false")).toBe(true)
   })
 
-  it("labels a seeded bug apart from a limitation", async () => {
+  it("labels seeded bugs and limitations differently", async () => {
     const page = await pageOf("commit/two-phase-commit", "blocked-2", "sabotage-impatient-abort")
     expect([...page.querySelectorAll(".story summary .badge")].map(({ textContent }) => textContent))
       .toEqual(["Limitation", "Seeded bug"])
@@ -151,7 +151,7 @@ describe("the page of a specification", () => {
   )
 })
 
-describe("what suites say of their protocols", () => {
+describe("the page text of the suites", () => {
   const pages = suites.flatMap(({ name, page }) => page === undefined ? [] : [[name, page] as const])
 
   it.each(pages)("%s is short", (_, page) => {
@@ -166,23 +166,23 @@ describe("what suites say of their protocols", () => {
     expect(new Set(stories.map(({ id }) => id)).size).toBe(stories.length)
   })
 
-  it.each(pages)("%s is about configurations that exist", (name, { configurations, good }) => {
+  it.each(pages)("%s refers only to existing configurations", (name, { configurations, good }) => {
     const all = suites.find((suite) => suite.name === name)?.configurations.map(({ name }) => name) ?? []
     const told = [...Object.keys(configurations), ...good === undefined ? [] : [good.configuration]]
     expect(told.filter((name) => !all.includes(name))).toEqual([])
   })
 
-  it.each(pages)("%s says in words what may happen in each configuration that holds", (name, { configurations }) => {
+  it.each(pages)("%s describes the scenario of each passing configuration", (name, { configurations }) => {
     const holding = suites.find((suite) => suite.name === name)?.configurations
       .filter(({ expected }) => expected.verdict === "holds") ?? []
     expect(holding.flatMap(({ name }) => configurations[name]?.fails === undefined ? [name] : [])).toEqual([])
   })
 
-  it("is said of all", () => {
+  it("exists for every suite", () => {
     expect(suites.filter(({ page }) => page === undefined).map(({ name }) => name)).toEqual([])
   })
 
-  it("calls each trouble as the index does", () => {
+  it("uses only symptoms that the index lists", () => {
     const troubles = pages.flatMap(([, { configurations }]) =>
       Object.values(configurations).flatMap(({ story }) => story?.troubles ?? [])
     )
@@ -190,7 +190,7 @@ describe("what suites say of their protocols", () => {
   })
 })
 
-it("a link to something that has no page is its name, whatever module that is in", () => {
+it("a link without a target page renders as its name, without the module", () => {
   const types = "{@link touchstone!InvalidDefinition | InvalidDefinition} {@link touchstone/balance!EnvoyHealthCheck}"
   expect(linked(types, links)).toBe("InvalidDefinition `EnvoyHealthCheck`")
 })

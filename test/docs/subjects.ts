@@ -1,5 +1,5 @@
 /**
- * Subjects of pages, of whose configurations only some are checked.
+ * Builds page subjects for tests, checking only selected configurations.
  *
  * @module
  */

@@ -8,14 +8,14 @@ import { agrees, patched, transcribe } from "./transcript.ts"
 const stage = () => ({ folder: mkdtempSync(join(tmpdir(), "touchstone-")) })
 const block = (info: string, ...lines: ReadonlyArray<string>): string => ["```" + info, ...lines, "```", ""].join("\n")
 
-describe("what is shown of an output", () => {
-  it("may differ in what is measured, and in nothing else", () => {
+describe("the output shown in a transcript", () => {
+  it("may differ only in measurements", () => {
     expect(agrees(["8 states, 1.50 s, 3 MiB"], "8 states, 0.02 s, 4.5 MiB\n")).toBe(true)
     expect(agrees(["8 states, 1.50 s, 3 MiB"], "9 states, 1.50 s, 3 MiB\n")).toBe(false)
     expect(agrees(["1,023 calls to model functions"], "7 calls to model functions")).toBe(true)
   })
 
-  it("may leave lines out where it says so", () => {
+  it("may omit lines at an ellipsis", () => {
     expect(agrees(["one", "…", "four"], "one\ntwo\nthree\nfour\n")).toBe(true)
     expect(agrees(["…", "two"], "one\ntwo\n")).toBe(true)
     expect(agrees(["one", "four"], "one\ntwo\nfour\n")).toBe(false)
@@ -24,7 +24,7 @@ describe("what is shown of an output", () => {
 })
 
 describe("a diff", () => {
-  it("replaces lines that are there exactly once", () => {
+  it("replaces lines that occur exactly once", () => {
     expect(patched("a\nb\nc\n", " a\n-b\n+B\n c")).toBe("a\nB\nc\n")
     expect(() => patched("a\na\n", "-a\n+b")).toThrow("exactly once")
     expect(() => patched("a\n", "-b\n+c")).toThrow("exactly once")
@@ -32,7 +32,7 @@ describe("a diff", () => {
 })
 
 describe("a document", () => {
-  it("that tells the truth stays as it is", async () => {
+  it("is unchanged if its outputs are accurate", async () => {
     const document = [
       "Some *prose*.\n\n",
       block("console", "$ mkdir in && cd in"),
@@ -43,7 +43,7 @@ describe("a document", () => {
     expect(await transcribe(document, stage())).toBe(document)
   })
 
-  it("that does not is corrected", async () => {
+  it("is corrected if an output differs", async () => {
     const document = block("console", "$ echo yes", "no", "$ echo more", "…")
     expect(await transcribe(document, stage())).toBe(block("console", "$ echo yes", "yes", "$ echo more", "…"))
   })
@@ -71,7 +71,7 @@ describe("a document", () => {
     expect(await transcribe(document, { ...stage(), instead })).toBe(document)
   })
 
-  it("fails with a command that fails silently", async () => {
+  it("fails if a command without shown output fails", async () => {
     await expect(transcribe(block("console", "$ exit 3"), stage())).rejects.toThrow("exit 3 ended with 3")
   })
 })

@@ -1,12 +1,12 @@
 /**
- * Documents that are true: the files and the commands of a Markdown document, written and run in their order.
+ * Executable documentation: writes the files and runs the commands of a Markdown document, in order.
  *
  * - A block ` ```ts cache.ts ` is the content of a file.
- * - A block ` ```diff cache.ts ` changes that file: its lines without `+`, which must be there exactly once, give way to
- *   its lines without `-`.
- * - A block ` ```console ` is a transcript: commands behind `$ `, each followed by what it printed. A line `…` stands for
- *   any lines; timings, memory and calls of the model's functions may differ, and progress lines are ignored. A command whose output is not shown must
- *   succeed.
+ * - A block ` ```diff cache.ts ` changes that file: its lines without `+`, which must occur exactly once, are replaced
+ *   by its lines without `-`.
+ * - A block ` ```console ` is a transcript: commands after `$ `, each followed by its output. A line `…` stands for
+ *   any lines; timings, memory and calls of the model's functions may differ, and progress lines are ignored. A command
+ *   whose output is not shown must succeed.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { PROGRESS } from "../model-check/touchstone.ts"
 
-/** What differs from run to run, and from machine to machine, and the spaces before it that keep it in its column. */
+/** Matches the measurements that vary between runs and machines, with their padding. */
 const MEASURED = / *(?:\b\d+(?:\.\d+)? ?(?:ms|s|[KMG]iB)\b|\b\d+\.\d\d\b|\b[\d,]+(?= calls))/g
 const ANYTHING = "…"
 
@@ -32,7 +32,7 @@ const exchanges = (transcript: string): ReadonlyArray<Exchange> =>
     return { command, output }
   })
 
-/** The pattern of an output as it is shown. */
+/** Compiles a documented output to a pattern. */
 const pattern = (shown: ReadonlyArray<string>): RegExp =>
   new RegExp(
     `^${
@@ -44,11 +44,11 @@ const pattern = (shown: ReadonlyArray<string>): RegExp =>
 
 const normal = (output: string): ReadonlyArray<string> => output.trimEnd().split("\n").map((line) => line.trimEnd())
 
-/** Whether an output is the one that is shown. */
+/** Whether an actual output matches the documented one. */
 export const agrees = (shown: ReadonlyArray<string>, output: string): boolean =>
   pattern(shown).test(normal(output).map((line) => `${line.replaceAll(MEASURED, "#")}\n`).join(""))
 
-/** A file after a change. */
+/** Applies a diff to a file's text. */
 export const patched = (file: string, diff: string): string => {
   const lines = diff.split("\n")
   const side = (other: string): string =>
@@ -61,11 +61,11 @@ export const patched = (file: string, diff: string): string => {
 /** Where a document's commands run, and which of them are replaced. */
 export interface Stage {
   readonly folder: string
-  /** The Node that runs them, if it is another one than that of the tests. */
+  /** The Node executable; by default, the one that runs the tests. */
   readonly node?: string
   /** A command to run instead, or `undefined` to take the output on trust. */
   readonly instead?: ReadonlyMap<string, string | undefined>
-  /** Called when files have changed, before the next command: with all of them, and the names of those that have changed. */
+  /** Called before a command if files have changed, with all files and the names of the changed ones. */
   readonly onChange?: (files: ReadonlyMap<string, string>, changed: ReadonlyArray<string>) => void
 }
 
@@ -76,7 +76,7 @@ interface Run {
   readonly folder: string
 }
 
-/** To start npx takes longer than most of what it starts, and a command of the folder's own is started the same way without it. */
+/** Runs local binaries directly, as npx would: starting npx takes longer than most of the commands. */
 const npx = `npx() { if [ -x "node_modules/.bin/$1" ]; then "node_modules/.bin/$@"; else command npx "$@"; fi; }`
 
 const run = (command: string, folder: string, node: string): Promise<Run> =>
@@ -100,7 +100,7 @@ const run = (command: string, folder: string, node: string): Promise<Run> =>
 /**
  * Writes a document's files and runs its commands.
  *
- * @returns the document as it would be if it told the truth: the same, unless an output differs from what is shown.
+ * @returns the document with each inaccurate output replaced by the actual one.
  */
 export const transcribe = async (
   document: string,

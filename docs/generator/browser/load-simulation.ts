@@ -46,7 +46,10 @@ export interface Scenario {
   readonly weights: ReadonlyArray<number>
   /** The offered load, as a fraction of the total capacity. */
   readonly utilisation: number
-  /** What happens to the first backend during the {@link INCIDENT}: it runs at a quarter of its speed, or fails every request. */
+  /**
+   * The first backend's behaviour during the {@link INCIDENT}: it runs at a quarter of its speed, or fails every
+   * request.
+   */
   readonly incident: "none" | "slow" | "failed"
   readonly seed: number
 }

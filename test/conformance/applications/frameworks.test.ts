@@ -56,7 +56,7 @@ describe.each<[string, (add: Add) => FetchHandler]>([
     expect(logs).toEqual(["10", "5"])
   })
 
-  it("goes on after a timeout", async () => {
+  it("keeps handling a request after the client times out", async () => {
     const logs = await logsOf({ late: 1 }, (world, log) => {
       world.fetch(create(async ({ amount }) => (await sleep(1), log(`added@${world.now}`), { sum: amount })))
       world.process("a", () => add().catch(({ name }) => log(name)))
@@ -84,7 +84,7 @@ it("decodes the response of a compression middleware", async () => {
   expect(logs).toEqual(["gzip,2000"])
 })
 
-it.each([true, false])("never sends a delete of Drizzle without its condition (ordered: %s)", async (ordered) => {
+it.each([true, false])("never sends a Drizzle delete without its where clause (ordered: %s)", async (ordered) => {
   const account = pgTable("account", { id: integer() })
   const logs = await logsOf({ lost: 1, crash: 1 }, (world, log) => {
     const db = world.remote("db", drizzle(async (sql) => (log(sql), { rows: [] })), { ordered })

@@ -180,13 +180,13 @@ it("times queries out in virtual time, although they may take effect", async () 
     .toMatchObject({ verdict: "holds", outcomes: ["51,50", "52,50"] })
 })
 
-it("names the atomicity of statements only if they could overlap", async () => {
+it("mentions statement atomicity in the report only if statements could overlap", async () => {
   const increment = () => add(pool, 0, 1)
   expect((await explore([increment, increment])).report).toContain("A statement of postgres is atomic")
   expect((await explore([() => increment().then(increment)])).report).toMatch(/^holds.*$/)
 })
 
-it("counts the connections of a process, and in the final check those of all that have not crashed", async () => {
+it("counts connections per process, and across all surviving processes in the final check", async () => {
   const own = newPool({ max: 1 })
   const counts = () => [own.totalCount, own.idleCount, own.waitingCount].join()
   const sums = new Set<string>()
@@ -245,7 +245,7 @@ it("ends a cycle of lock waits by a timeout that is shorter than deadlock_timeou
   expect((await explore([crossing])).violation?.error).toMatchObject({ code: "55P03" })
 })
 
-it("names a timeout that expires on the server's clock", async () => {
+it("reports a timeout that expires on the server's real clock", async () => {
   const slow = () => pool.query("set local statement_timeout = 1; select pg_sleep(60)").catch(() => {})
   expect((await explore([slow])).report).toContain("expired on the server's clock")
 })

@@ -6,7 +6,7 @@ import type { Server } from "../servers/server.ts"
 import { startOwner } from "./owner-process.ts"
 
 let server: Server
-/** A connection of the test itself. */
+/** The test's own connection. */
 let postgres: Client
 const urlOf = (user: string): string => `postgres://${user}@127.0.0.1:${server.port}/postgres`
 beforeAll(async () => {
@@ -20,12 +20,12 @@ afterAll(async () => {
 })
 
 describe("advisory-lock", () => {
-  it("exports no function where a module of Node imports it as its page shows", () => {
+  it("has no callable default export in an ES module, contrary to its README", () => {
     expect(typeof advisoryLock).toBe("object")
     expect(typeof advisoryLock.default).toBe("function")
   })
 
-  it("ends the process, which cannot catch it, when PostgreSQL ends the connection of an owner", async () => {
+  it("crashes the process with an unhandled error when PostgreSQL terminates the holder's connection", async () => {
     using owner = await startOwner(`
       import advisoryLock from "advisory-lock"
       const mutex = advisoryLock.default(${JSON.stringify(urlOf("postgres"))})("some-lock-name")
@@ -43,7 +43,7 @@ describe("advisory-lock", () => {
     expect(errors).toContain("Unhandled 'error' event")
   })
 
-  it("takes a connection for each client that waits, and fails where there is none", async () => {
+  it("uses one connection per waiter, and fails at the connection limit", async () => {
     await postgres.query("CREATE ROLE app LOGIN CONNECTION LIMIT 2")
     const mutex = advisoryLock.default(urlOf("app"))("some-lock-name")
     const unlock = await mutex.lock()

@@ -1,11 +1,11 @@
 /**
- * What becomes of a call.
+ * Waits for a call with a timeout.
  *
  * @module
  */
 import { setTimeout } from "node:timers/promises"
 
-/** Whether a call is over after some time, and how. A call that is still open then may end later: nobody listens any more. */
+/** The status of a call after at most `milliseconds`. If it is still `open`, its later outcome is ignored. */
 export const answerWithin = (milliseconds: number, call: Promise<unknown>): Promise<"done" | "failed" | "open"> =>
   Promise.race([
     call.then(() => "done" as const, () => "failed" as const),

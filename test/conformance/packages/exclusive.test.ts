@@ -1,5 +1,5 @@
 /**
- * Each lock package as it is meant to be used: clients in processes of their own, all of which want the same lock.
+ * Tests each lock package in normal use: clients in separate processes contend for one lock.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 import { LEASE } from "./lock-package.ts"
 
-/** Four clients use what some servers keep for them. */
+/** Starts the servers, and returns the settings of an experiment with four clients. */
 const settings = async (client: string, starts: ReadonlyArray<() => Promise<Server>>, used: AsyncDisposableStack) => {
   const servers = await Promise.all(starts.map(async (start) => used.use(await start())))
   return {
@@ -26,22 +26,22 @@ const three = [redisServer, redisServer, redisServer]
 
 describe.each([
   { name: "redlock", client: "redlock", starts: three },
-  // With three servers, its clients block each other now and then.
+  // With three servers, its clients occasionally block each other.
   { name: "@sesamecare-oss/redlock", client: "sesamecare-redlock", starts: [redisServer] },
   { name: "redlock-universal", client: "redlock-universal", starts: three },
   { name: "redis-semaphore", client: "redis-semaphore", starts: three },
   { name: "ioredis-lock", client: "ioredis-lock", starts: [redisServer] },
 ])("$name", ({ client, starts }) => {
-  it("gives the lock to one of four processes at a time, and that of a paused one to the next when its lease is over", async () => {
+  it("provides mutual exclusion among four processes, and passes on a paused holder's lock when its lease expires", async () => {
     await using used = new AsyncDisposableStack()
     const run = await experiment({
       ...await settings(client, starts, used),
       object: leased(mutex(), { milliseconds: LEASE }),
-      // Whoever has it first. These locks are not fair: a certain client may get its first turn when all others are done.
+      // Pause the first holder. These locks are unfair, so a fixed client might not acquire until the others finish.
       faults: [pause({ turn: 0, after: "Lock", milliseconds: 3 * LEASE })],
     })
     expect(run).toBeLinearizable()
-    // Who was paused still took the lock for his.
+    // The paused client still believed that it held the lock.
     expect(run).not.toBeLinearizable(mutex())
     expect(run.unanswered).toBe(0)
   })
@@ -51,7 +51,7 @@ describe.each([
   { name: "proper-lockfile", client: "proper-lockfile", starts: [] },
   { name: "advisory-lock", client: "advisory-lock", starts: [postgresServer] },
 ])("$name", ({ client, starts }) => {
-  it("gives the lock to one of four processes at a time", async () => {
+  it("provides mutual exclusion among four processes", async () => {
     await using used = new AsyncDisposableStack()
     const run = await experiment({ ...await settings(client, starts, used), object: mutex() })
     expect(run).toBeLinearizable()

@@ -1,5 +1,5 @@
 /**
- * The packages that extend a lease while its owner works, and say when that has failed.
+ * Tests the packages that extend a lease automatically, and signal a failed extension.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { connectTo } from "./redis-connections.ts"
 /** In milliseconds. */
 const LEASE = 5_000
 
-/** Does some work with a lock. The work can ask at any time whether the package says that it still has the lock. */
+/** Runs `work` under a lock. `hasLock` returns whether the package still considers the lock held. */
 type Working = (
   client: Redis,
   lock: { readonly key: string; readonly retries: number },
@@ -57,7 +57,7 @@ beforeAll(async () => {
 })
 afterAll(() => server[Symbol.asyncDispose]())
 
-// They wait most of the time.
+// These tests mostly wait, so they run concurrently.
 describe.concurrent.each(packages)("$name", ({ name, working }) => {
   it("extends a lease while its owner works", async () => {
     const { clients: [ann, bob], end } = await connectTo([server, server])
@@ -74,7 +74,7 @@ describe.concurrent.each(packages)("$name", ({ name, working }) => {
     await end()
   })
 
-  it("does not tell an owner who is cut off that the lease has ended", async () => {
+  it("does not notify a partitioned owner that its lease has expired", async () => {
     using link = await linkTo(server)
     const { clients: [ann, bob], end } = await connectTo([link, server])
     const key = `cut off ${name}`

@@ -1,5 +1,5 @@
 /**
- * Semaphores for one process. Clients that fast-check chooses use them, and lose patience now and then.
+ * Tests in-process semaphores, with random clients from fast-check that sometimes time out.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { models, replay } from "../../replay.ts"
 
 const PERMITS = 2
 
-/** In milliseconds: when a client comes, how long it works, and how long it has patience. */
+/** One acquisition, with its initial delay, hold time and timeout in milliseconds. */
 interface Turn {
   readonly permits: number
   readonly before: number
@@ -40,9 +40,9 @@ const clients = fc.array(
   { minLength: 2, maxLength: 4 },
 )
 
-/** A semaphore, as one run has it. */
+/** A fresh semaphore for one run. */
 interface Tried {
-  /** Does some work with that many permits, unless it loses patience. */
+  /** Acquires the turn's permits and runs the work, unless it times out. */
   readonly use: (turn: Turn, work: { readonly begin: () => void; readonly end: () => void }) => Promise<void>
   readonly allAreBack: () => boolean
 }
@@ -78,7 +78,7 @@ const semaphores: ReadonlyArray<{ readonly name: string; readonly make: () => Tr
   },
 ]
 
-/** Lets clients use a semaphore, and records what they are told. */
+/** Runs the clients against a semaphore, and records their history. */
 const historyOf = async ({ use }: Tried, clients: ReadonlyArray<ReadonlyArray<Turn>>) => {
   const history = new HistoryRecorder<SemaphoreOperation, SemaphoreResult>()
   await Promise.all(clients.map(async (turns, client) => {
@@ -104,7 +104,7 @@ const historyOf = async ({ use }: Tried, clients: ReadonlyArray<ReadonlyArray<Tu
 }
 
 describe.each(semaphores)("$name", ({ make }) => {
-  it("gives no more permits than there are, and loses none when a client waits no longer", async () => {
+  it("never exceeds its permits, and leaks none when a client times out", async () => {
     await fc.assert(
       fc.asyncProperty(clients, async (clients) => {
         const semaphore = make()

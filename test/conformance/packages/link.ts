@@ -1,6 +1,6 @@
 /**
- * A link to a server, which keeps back requests or answers until it is told to let them pass. So a test chooses what arrives first, however fast the
- * machine is. Those of an experiment keep back both.
+ * A TCP proxy that holds back requests or responses on demand, so a test controls the order of arrival on a machine of
+ * any speed. The links of an experiment can only hold both directions together.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Address } from "./lock-package.ts"
 
 export interface Link extends Address, Disposable {
   readonly hold: (what: "requests" | "answers") => void
-  /** Lets all pass, also what was kept back. */
+  /** Resumes both directions, and delivers the held data. */
   readonly pass: () => void
 }
 

@@ -1,34 +1,34 @@
 /**
- * What all lock packages have in common, so that one test can put the same question to each.
+ * A common interface to the lock packages, so that one test can run against all of them.
  *
  * @module
  */
 import { setTimeout } from "node:timers/promises"
 import type { Client } from "../../../model-check/testing/experiment/index.ts"
 
-/** Where a server is, on 127.0.0.1. */
+/** The address of a server on 127.0.0.1. */
 export interface Address {
   readonly port: number
 }
 
-/** A lock, as one client of it has it. */
+/** One client's handle on a lock. */
 export interface Lock extends AsyncDisposable {
-  /** Is over when the package says that the client has the lock, and fails when it says that the client has not. */
+  /** Resolves when the package grants the lock, and rejects if it denies it. */
   readonly take: () => Promise<unknown>
   readonly give: () => Promise<unknown>
 }
 
-/** What a client asks of a lock, in milliseconds where it is a time. */
+/** The options of a lock client. Times are in milliseconds. */
 export interface Wish {
-  /** After so long the lock ends by itself. */
+  /** The time after which the lock expires. */
   readonly lease: number
-  /** Whether to ask again while another client has it; it does, unless given. */
+  /** Whether to retry while another client holds the lock; true by default. */
   readonly waits?: boolean
-  /** How long a server may take to answer; as long as the package says, unless given. */
+  /** The timeout of a server command; the package's own by default. */
   readonly commandTimeout?: number
 }
 
-/** A client of a lock package: connects to its servers, and locks as the documents of the package show. */
+/** Creates a client of a lock package, which connects and locks as the package's documentation shows. */
 export type Locking = (servers: ReadonlyArray<Address>, wish: Wish) => Promise<Lock>
 
 /** The lease in experiments. */

@@ -1,5 +1,5 @@
 /**
- * The process of an owner that works until something ends it.
+ * Runs a lock holder in a child process.
  *
  * @module
  */
@@ -7,16 +7,16 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { text } from "node:stream/consumers"
 
-/** An owner at work. */
+/** A running lock holder. */
 export interface OwnerProcess extends Disposable {
-  /** What becomes of it: the status with which it ends, and what it has written by then. */
+  /** Resolves to its exit status and output when it exits. */
   readonly end: Promise<{ readonly status: number | null; readonly said: string; readonly errors: string }>
 }
 
 /**
- * Starts an owner, and waits until it says something.
+ * Starts a lock holder, and waits for its first output.
  *
- * @param program - a module. It acquires a lock, says so, and goes on for a minute.
+ * @param program - the source of a module that acquires a lock, prints a line, and keeps running for a minute.
  */
 export const startOwner = async (program: string): Promise<OwnerProcess> => {
   const owner = spawn(process.execPath, ["--input-type=module", "--eval", program], {

@@ -1,22 +1,23 @@
 /**
- * Whom a lock package tells that the lock is his.
+ * Records the clients to which a package grants a lock.
  *
  * @module
  */
 import { type HistoryVerdict, judge, mutex, type MutexOperation, recorded } from "../../../model-check/oracle/index.ts"
 
-/** What was recorded of a lock. */
+/** The recorded acquisitions of a lock. */
 export interface Owners<Owner extends string> {
-  /** Is over when the package says that this client has the lock, and fails when it says that the client has not. */
+  /** Resolves when the package grants the lock to this client, and rejects if it denies it. */
   readonly ask: (owner: Owner) => Promise<unknown>
-  /** Whether these answers can all be right. */
+  /** Whether the acquisitions are linearizable for a mutex. */
   readonly verdict: () => HistoryVerdict<unknown, unknown>["verdict"]
 }
 
 /**
- * Records who gets a lock. Nobody gives it back, and a test ends before somebody has had it for longer than he may. So it can be only one.
+ * Records acquisitions of a lock. Clients never release it, and a test ends before a valid lease expires, so at most
+ * one may succeed.
  *
- * @param locks - what each client does to get it.
+ * @param locks - each client's function to acquire the lock.
  */
 export const ownersOf = <Owner extends string>(
   locks: Readonly<Record<Owner, () => Promise<unknown>>>,

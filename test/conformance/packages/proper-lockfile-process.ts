@@ -1,24 +1,24 @@
 /**
- * A process that locks a file by `proper-lockfile`, as https://www.npmjs.com/package/proper-lockfile/v/4.1.2 shows. It does what the test tells it, and says
- * when that is done.
+ * A child process that locks a file with `proper-lockfile`, as in
+ * https://www.npmjs.com/package/proper-lockfile/v/4.1.2. It runs the test's commands, and acknowledges each.
  *
  * @module
  */
 import fs from "node:fs"
 import lockfile from "proper-lockfile"
 
-/** What a test can tell it. */
+/** A command from the test. */
 export type Order =
   | "lock"
-  /** The operating system stops the process when it is about to remove a lock whose owner does not refresh it any more. */
+  /** Suspends the process with SIGSTOP just before it removes a stale lock. */
   | "lock, and stop before removing a stale lock"
-  /** It is busy, and has no time for anything else, such as refreshing its lock, until another process has the lock. Then it releases the lock. */
+  /** Blocks the event loop, which prevents refreshes, until another process holds the lock. Then releases it. */
   | "be busy for too long, and release"
 
 const [file] = process.argv.slice(2) as [string]
-/** Is there when another process has the lock. */
+/** The test creates this file once another process holds the lock. */
 const next = `${file}.next`
-/** In milliseconds; the least that the package takes. */
+/** The minimum staleness threshold that the package accepts, in milliseconds. */
 const STALE = 2_000
 
 const stopping = {

@@ -35,7 +35,7 @@ const start = () => {
 }
 
 describe("proper-lockfile", () => {
-  it("gives the file of a dead owner to two who wait for it", async () => {
+  it("grants a crashed owner's lock to two waiters", async () => {
     const dead = start()
     await dead.told("lock")
     dead.child.kill("SIGKILL")
@@ -55,12 +55,12 @@ describe("proper-lockfile", () => {
     ann.child.kill("SIGCONT")
     await late
     expect(owners.verdict()).toBe("inconsistent")
-    // Both refresh the same lock from now on. The first who finds that the other one has done so is told.
+    // Both now refresh the same lock. The first to notice the other's refresh reports it as compromised.
     const told = await Promise.race([ann, bob].map(({ child }) => once(child, "message")))
     expect(told[0]).toBe("compromised")
   })
 
-  it("lets an owner whose time is over release the lock of the next one", async () => {
+  it("lets an expired owner release its successor's lock", async () => {
     const [slow, ann, bob] = [start(), start(), start()]
     await slow.told("lock")
     const released = slow.told("be busy for too long, and release")

@@ -17,7 +17,7 @@ describe("redis-semaphore", () => {
     await acquired
     await mutex.release()
   })
-  it("ends the process, and does not call `onLockLost`, when a server does not answer in time to an extension", async () => {
+  it("crashes the process without calling `onLockLost` when an extension times out", async () => {
     const { servers: [server] } = place
     using owner = await startOwner(`
       import { Redis } from "ioredis"

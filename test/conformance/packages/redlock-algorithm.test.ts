@@ -1,7 +1,8 @@
 /**
- * The packages that say that they implement the Redlock algorithm, each in situations that its description speaks of:
- * https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/#the-redlock-algorithm. Links that keep messages back and servers that are stopped
- * force each situation, so no run depends on luck. What it means for users stands in `docs/case-studies.md`.
+ * Tests the packages that claim to implement Redlock, in the scenarios of its description:
+ * https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/#the-redlock-algorithm. Proxies that hold
+ * messages and suspended servers force each scenario, so no run depends on timing. `docs/case-studies.md` explains the
+ * consequences for users.
  *
  * @module
  */
@@ -21,7 +22,10 @@ import { threeServers } from "./three-servers.ts"
 const LONG = 60_000
 const PATIENTLY = { timeout: LONG }
 
-/** A client that has used its lock before, so that its scripts are known everywhere. Nothing is left of that, though a package may not wait for its last server. */
+/**
+ * A client that has locked and unlocked once, so that all servers have its scripts. Its connections are drained,
+ * because a package may return before the last server responds.
+ */
 const clientOf = async (locking: Locking, ...[servers, wish]: Parameters<Locking>): Promise<Lock> => {
   const lock = await locking(servers, wish)
   await lock.take()
@@ -31,7 +35,7 @@ const clientOf = async (locking: Locking, ...[servers, wish]: Parameters<Locking
   return lock
 }
 
-/** What each package does, where that is not what the algorithm says. */
+/** The packages, with their deviations from the algorithm. */
 const packages: ReadonlyArray<{
   readonly name: string
   readonly locking: Locking
@@ -48,21 +52,21 @@ const packages: ReadonlyArray<{
 const place = threeServers()
 
 describe.each(packages)("$name", ({ ignoresTime = false, keepsVotes = false, locking, waitsForAll = false }) => {
-  it(`${waitsForAll ? "gives no lock" : "gives the lock"} while one of three servers hangs`, async () => {
+  it(`${waitsForAll ? "grants no lock" : "grants the lock"} while one of three servers hangs`, async () => {
     const { servers, used } = place
     const lock = used.use(await clientOf(locking, servers, { lease: 1_000 }))
     process.kill(servers[2].pid, "SIGSTOP")
     expect(await answerWithin(waitsForAll ? 2_000 : LONG, lock.take())).toBe(waitsForAll ? "open" : "done")
   })
 
-  it("gives the lock while one of three servers hangs, if each has a second to answer", async () => {
+  it("grants the lock while one of three servers hangs, given a one-second command timeout", async () => {
     const { servers, used } = place
     const lock = used.use(await clientOf(locking, servers, { lease: 5_000, commandTimeout: 1_000 }))
     process.kill(servers[2].pid, "SIGSTOP")
     expect(await answerWithin(LONG, lock.take())).toBe("done")
   })
 
-  it(`${ignoresTime ? "gives a lease" : "gives no lease"} that has ended before its answer arrives`, async () => {
+  it(`${ignoresTime ? "grants a lease" : "grants no lease"} that expires before the response arrives`, async () => {
     const { redis, servers, used } = place
     const link = used.use(await linkTo(servers[0]))
     const ann = used.use(await clientOf(locking, [link], { lease: 2_000, waits: false }))
@@ -77,9 +81,9 @@ describe.each(packages)("$name", ({ ignoresTime = false, keepsVotes = false, loc
     expect(owners.verdict()).toBe(ignoresTime ? "inconsistent" : "consistent")
   })
 
-  it(`${keepsVotes ? "blocks all clients" : "lets all clients in"} when each of three has asked another server first`, async () => {
+  it(`${keepsVotes ? "blocks all clients" : "serves all clients"} after a three-way split vote`, async () => {
     const { redis, servers, used } = place
-    // One after the other: who is refused meanwhile may leave a vote behind.
+    // Warm up sequentially: a failed concurrent attempt could leave a vote behind.
     const clients = await Array.fromAsync(servers, async (first) => {
       const links = await Promise.all(servers.map(async (server) => ({ server, link: used.use(await linkTo(server)) })))
       const lock = used.use(await clientOf(locking, links.map(({ link }) => link), { lease: LONG }))
@@ -93,18 +97,18 @@ describe.each(packages)("$name", ({ ignoresTime = false, keepsVotes = false, loc
     expect(new Set(await Promise.all(turns))).toEqual(new Set([keepsVotes ? "open" : "done"]))
   })
 
-  it("gives the lock to two clients when a server has forgotten it, which the algorithm allows", async () => {
+  it("grants the lock to two clients after a server loses its data, which the algorithm allows", async () => {
     const { redis, servers, used } = place
     const [first, second, third] = servers
     const link = await linkTo(third)
     const ann = used.use(await clientOf(locking, [first, second, link], { lease: LONG, commandTimeout: 1_000 }))
     const bob = used.use(await clientOf(locking, servers, { lease: LONG }))
     const owners = ownersOf({ ann: ann.take, bob: bob.take })
-    // The third server never hears of it.
+    // The request never reaches the third server.
     link.hold("requests")
     await owners.ask("ann")
     link[Symbol.dispose]()
-    // The second one is as it would be if it had started again, and kept nothing on disk.
+    // Simulate a restart of the second server without persistence.
     await redis[1].flushall()
     await owners.ask("bob")
     expect(owners.verdict()).toBe("inconsistent")

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { connectTo } from "./redis-connections.ts"
 import { threeServers } from "./three-servers.ts"
 
-/** How long a server is given to answer, in milliseconds: 5,000 unless a program says something else. */
+/** The command timeout in milliseconds. The package's default is 5,000. */
 const PATIENCE = 400
 
 const place = threeServers()
@@ -11,10 +11,10 @@ const place = threeServers()
 const SILENT = { debug: () => {}, warn: () => {}, error: () => {} }
 
 describe("redlock-universal", () => {
-  it("extends a short lease without a pause", async () => {
+  it("extends a short lease continuously", async () => {
     const { redis: [redis] } = place
     const ttl = 1_000
-    /** What was left of the lease whenever it was extended. */
+    /** The remaining time to live at each extension. */
     const left: Array<number> = []
     const logger = {
       ...SILENT,
@@ -25,11 +25,11 @@ describe("redlock-universal", () => {
     await createLock({ adapter: new IoredisAdapter(redis), key: "my-resource", ttl, logger }).using(async () => {
       await expect.poll(() => left.length, { timeout: 60_000 }).toBeGreaterThan(20)
     })
-    // Its documentation says that it does so when a fifth is left.
+    // According to its documentation, it extends only when a fifth of the lease remains.
     expect(left.filter((milliseconds) => milliseconds > ttl / 2).length).toBeGreaterThan(10)
   })
 
-  it("gives no lock while one of three servers hangs, if its lease is shorter than the time that a server is given", async () => {
+  it("grants no lock while one of three servers hangs, if the lease does not outlast the command timeout", async () => {
     const { servers, used } = place
     const { clients, end } = await connectTo(servers)
     used.defer(end)
@@ -46,7 +46,7 @@ describe("redlock-universal", () => {
     used.defer(end)
     const adapters = clients.map((client) => new IoredisAdapter(client, { timeout: PATIENCE }))
     process.kill(servers[2].pid, "SIGSTOP")
-    // Unless a program says something else, a lease is six times as long as a server is given, too.
+    // The defaults have the same ratio of lease to command timeout.
     const lock = createRedlock({ adapters, key: "my-resource", ttl: 6 * PATIENCE })
     await lock.using(async (signal) => {
       await expect.poll(() => signal.aborted, { timeout: 60_000 }).toBe(true)

@@ -7,26 +7,26 @@ import { threeServers } from "./three-servers.ts"
 const place = threeServers()
 
 describe("@sesamecare-oss/redlock", () => {
-  it("never ends the release of a lease that is over, if it may try without a limit", async () => {
+  it("never finishes releasing an expired lease if retries are unlimited", async () => {
     const { redis: [redis] } = place
     const lock = await new Redlock([redis], { retryCount: -1 }).acquire(["job"], 100)
     await setTimeout(200)
     const release = lock.release()
     expect(await answerWithin(2_000, release)).toBe("open")
-    // So that it ends with the test.
+    // Restore the key, so that the retries stop before the test ends.
     await redis.set("job", lock.value)
     await release
   })
 
   it("waits for a server that hangs when the other two do not agree", async () => {
     const { redis, servers } = place
-    // So it is when two clients ask at once, and each is the first at one of them.
+    // Simulate a split vote, in which a concurrent client reached this server first.
     await redis[1].set("job", "another client", "PX", 60_000)
     process.kill(servers[2].pid, "SIGSTOP")
     const lock = new Redlock(redis).acquire(["job"], 1_000)
     expect(await answerWithin(2_000, lock)).toBe("open")
     process.kill(servers[2].pid, "SIGCONT")
-    // By then its time is over, and it says so.
+    // By now the lease has expired, as its `expiration` shows.
     expect((await lock).expiration).toBeLessThan(Date.now())
   })
 })

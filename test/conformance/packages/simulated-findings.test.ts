@@ -125,7 +125,7 @@ describe("in simulation", () => {
     },
   } satisfies Record<string, (server: Redis, work: (isHeld: () => boolean) => Promise<void>) => Promise<unknown>>
 
-  it.each(Object.entries(using))("%s does not tell an owner who is cut off", async (_, run) => {
+  it.each(Object.entries(using))("%s does not notify a partitioned owner", async (_, run) => {
     const scenario = withRedis(1, (world, [server]) => {
       const start = Date.now()
       let isHeld = (): boolean => false
@@ -170,7 +170,7 @@ describe("in simulation", () => {
       expect(await outcomeOf(scenario, { search: "random", faults: { late: 1 } })).toContain("no result in time")
     })
 
-    it("never ends the release of an expired lease", async () => {
+    it("never finishes releasing an expired lease", async () => {
       const scenario = withRedis(1, (world, servers) =>
         world.process("a", async () => {
           const lock = await new SesameRedlock(servers, { retryCount: -1 }).acquire(["job"], 100)
@@ -222,7 +222,7 @@ describe("in simulation", () => {
       expect(await outcomeOf(scenario, LATE)).toContain("no result in time")
     })
 
-    it("ends the process when an extension fails", async () => {
+    it("crashes the process when an extension fails", async () => {
       const scenario = withRedis(
         1,
         (world, [server]) => world.process("a", () => succeeds(using["redis-semaphore"](server!, () => sleep(6_000)))),
@@ -251,7 +251,7 @@ describe("in simulation", () => {
   })
 
   describe("proper-lockfile", () => {
-    /** The lock is a directory. `onRemove` is told whose it is, and who removes it. */
+    /** A fake disk on which the lock is a directory. `onRemove` receives its owner and the process that removes it. */
     const disk = (world: World, onRemove = (_owner: string, _by: string): void => {}) => {
       let directory: { owner: string; mtime: Date } | undefined
       type Done = (error: Error | null, result?: unknown) => void
@@ -296,7 +296,7 @@ describe("in simulation", () => {
       expect(await outcomeOf(scenario, { faults: { crash: 1 } })).toMatch(/TryLock[^]*TryLock/)
     })
 
-    it("lets a paused owner release the lock of the next", async () => {
+    it("lets a paused owner release its successor's lock", async () => {
       const scenario: Scenario = (world) => {
         const releasing = new Set<string>()
         const locker = disk(

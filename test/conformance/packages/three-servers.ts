@@ -1,5 +1,5 @@
 /**
- * Three Redis servers that know nothing of each other, as the Redlock algorithm asks for them.
+ * Three independent Redis servers, as Redlock requires.
  *
  * @module
  */
@@ -11,16 +11,18 @@ import { connectTo } from "./redis-connections.ts"
 
 type Three<T> = readonly [T, T, T]
 
-/** What a test has. */
+/** The fixture of one test. */
 export interface Place {
   readonly servers: Three<Server>
-  /** Connections of the test itself. */
+  /** The test's own connections. */
   readonly redis: Three<Redis>
-  /** What ends with the test. */
+  /** Resources to dispose of after the test. */
   readonly used: AsyncDisposableStack
 }
 
-/** Starts the servers for all tests of a file. A test may stop them: the next one finds them awake, and without any key. */
+/**
+ * Starts the servers for all tests of a file. A test may suspend them: they are resumed and flushed before the next.
+ */
 export const threeServers = (): Place => {
   let servers: Three<Server>
   let redis: Three<Redis>

@@ -1,4 +1,4 @@
-/** Types of what has none. */
+/** Declarations for packages without types. */
 
 declare module "ioredis4" {
   export { Redis as default } from "ioredis"

@@ -1,6 +1,7 @@
 /**
- * A process of two-phase commit in a program of its own. A participant stands for a database: it votes when the database has prepared the transaction, and
- * hands on what was decided. The program can be told to die at any of the moments at which it is about to write, to send or to ask something.
+ * One node of two-phase commit, as an OS process. A participant fronts a database: it votes once the database has
+ * prepared the transaction, and forwards the decision. The test can make the node crash just before any log write, send
+ * or database call.
  *
  * @module
  */
@@ -11,21 +12,21 @@ import type { TransactionOutcome } from "../../../src/commit/index.ts"
 import { environment, sqliteStore, start, Store, tcpTransport, Transport } from "../../../src/runtime/index.ts"
 import { transfer } from "../../src/runtime/transfer.ts"
 
-/** What the program is started with. */
+/** The startup settings of a node. */
 export interface NodeSettings {
   readonly name: "coordinator" | "p1" | "p2"
   readonly directory: string
   readonly peers: Readonly<Record<string, string>>
-  /** Where the database of a participant is, and what a transfer does to the account there. */
+  /** A participant's database, and the amount that each transfer adds to its account. */
   readonly database?: { readonly port: number; readonly amount: number }
 }
 
-/** What the program is told: to take part in a transaction, and at which moment to die, or to forget one. */
+/** A command from the test: join a transaction, optionally crashing at the crash point `death`, or forget one. */
 export type Order =
   | { readonly _tag: "Begin"; readonly transaction: string; readonly death?: number }
   | { readonly _tag: "End"; readonly transaction: string }
 
-/** What the program tells: that it is ready, or what was decided, when that is done. */
+/** A notification to the test: the node is ready, or has applied a decision. */
 export type News =
   | { readonly _tag: "Ready" }
   | { readonly _tag: "Decided"; readonly transaction: string; readonly outcome: TransactionOutcome }
@@ -34,7 +35,7 @@ const { database, directory, name, peers } = JSON.parse(process.argv[2] as strin
 const tell = (news: News): void => void process.send?.(news)
 
 let death = Infinity
-/** A program that dies right after this cannot be told from one that dies right before the next. */
+/** Adds a crash point before an effect. A crash just after it is equivalent to a crash before the next effect. */
 const mortal = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
   Effect.suspend(() => {
     if (death-- === 0) process.kill(process.pid, "SIGKILL")
@@ -44,7 +45,7 @@ const mortal = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
 const connected = async (port: number): Promise<Client> => {
   const client = new Client({ host: "127.0.0.1", port, user: "postgres", application_name: name })
   await client.connect()
-  // What this program had begun before it died must not be prepared after it has come back.
+  // Terminate the previous incarnation's sessions, so that they cannot prepare a transaction after recovery.
   await client.query(
     "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()",
     [name],
@@ -52,7 +53,7 @@ const connected = async (port: number): Promise<Client> => {
   return client
 }
 
-/** What is decided while the database still prepares comes after that. */
+/** Serialises database calls, so that a decision waits for a prepare in progress. */
 let last: Promise<unknown> = Promise.resolve()
 const inOrder = <A>(work: () => Promise<A>): Effect.Effect<A> =>
   mortal(Effect.promise(() => {
@@ -61,7 +62,7 @@ const inOrder = <A>(work: () => Promise<A>): Effect.Effect<A> =>
     return result
   }))
 
-/** The database has answered that it will not do this. */
+/** Whether the database rejected the statement, optionally with a given SQLSTATE. */
 const isRefusal = (error: unknown, code?: string): boolean =>
   error instanceof DatabaseError && (code === undefined || error.code === code)
 
@@ -88,7 +89,7 @@ const participant = (client: Client, amount: number) => ({
       try {
         await client.query(`${decision === "committed" ? "COMMIT" : "ROLLBACK"} PREPARED '${transaction}'`)
       } catch (error) {
-        // It was never prepared, or this was done before the program died.
+        // The transaction was never prepared, or was already resolved before the crash.
         if (!isRefusal(error, "42704")) throw error
       }
     })

@@ -10,10 +10,10 @@ import { freePorts } from "../../src/runtime/free-ports.ts"
 import { postgresServer } from "../servers/postgres.ts"
 import type { News, NodeSettings, Order } from "./node.ts"
 
-/** A program that begins again whenever it has died, until the test is over. */
+/** A node's process, which is restarted after each crash until the test ends. */
 class Program implements AsyncDisposable {
   deaths = 0
-  /** What was decided, as often as it was told. */
+  /** All the outcomes that it has reported, by transaction. */
   readonly outcomes = new Map<string, Set<TransactionOutcome>>()
   readonly #settings: NodeSettings
   readonly #tell: () => void
@@ -33,7 +33,7 @@ class Program implements AsyncDisposable {
       if (news._tag === "Decided") {
         this.outcomes.set(news.transaction, (this.outcomes.get(news.transaction) ?? new Set()).add(news.outcome))
       } else if (this.deaths > 0 && this.#transaction !== undefined) {
-        // It may have died before it had begun. What it has begun, it does not begin again.
+        // It may have crashed before starting the transaction. `Begin` is idempotent, so resend it.
         this.#send({ _tag: "Begin", transaction: this.#transaction })
       }
       this.#tell()
@@ -68,7 +68,7 @@ class Program implements AsyncDisposable {
   }
 }
 
-test("two databases agree on every transfer, at whatever moment the coordinator or a participant is killed", async () => {
+test("two databases agree on every transfer, at every crash point of the coordinator or a participant", async () => {
   await using stack = new AsyncDisposableStack()
   const directory = stack.adopt(
     mkdtempSync(join(tmpdir(), "touchstone-prepared-")),

@@ -1,5 +1,5 @@
 /**
- * A client that adds to a counter again and again, each time with the lock.
+ * A client that increments a counter under the lock in each turn.
  *
  * @module
  */

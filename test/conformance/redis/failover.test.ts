@@ -20,11 +20,11 @@ const failover = async (story: "cut off" | "replicated") => {
   })
 }
 
-test("a failover of Sentinel loses a lock that the replica has not heard of, and two clients have it", async () => {
+test("a Sentinel failover loses an unreplicated lock, so two clients hold it", async () => {
   expect(await failover("cut off")).not.toBeLinearizable()
 })
 
-test("a failover of Sentinel keeps a lock that the replica has", async () => {
+test("a Sentinel failover preserves a replicated lock", async () => {
   const run = await failover("replicated")
   expect(run).toBeLinearizable()
   expect(run.operations).toHaveLength(2)

@@ -1,5 +1,5 @@
 /**
- * The first client locks, and its Redis dies. The second one asks the replica that has taken its place.
+ * The first client acquires the lock, and the primary is killed. The second tries to lock on the promoted replica.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export default async ({ call, client, servers: { primary, sentinel } }: Client) 
     redis.on("error", () => {})
     const isReplicated = await redis.get("story") === "replicated"
     if (!isReplicated) {
-      // The replica hears no more, as if its network were cut, and may not copy again, in either way.
+      // Simulate a partition: disconnect the replica, and forbid both partial and full resynchronisation.
       await redis.sendCommand(["ACL", "SETUSER", "default", "-psync", "-sync"])
       await redis.sendCommand(["CLIENT", "KILL", "TYPE", "replica"])
     }

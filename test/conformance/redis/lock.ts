@@ -1,5 +1,5 @@
 /**
- * A lock in Redis, as tutorials have it, and three repairs. Each has those before it.
+ * The Redis lock found in tutorials, and three cumulative fixes.
  *
  * @module
  */
@@ -7,24 +7,24 @@ import type { RedisClientType } from "@redis/client"
 import { randomUUID } from "node:crypto"
 import type { Client } from "../../../model-check/testing/experiment/index.ts"
 
-/** How far the lock is repaired. */
+/** The last fix that is applied. */
 export type LockKind = "SET" | "SET NX" | "compare and delete" | "fencing token"
 
-/** Locks by an atomic step, and gives a token greater than all before. */
+/** Atomically acquires the lock and issues an increasing fencing token. */
 const LOCK_WITH_TOKEN = `
 if redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then return redis.call("INCR", "token") end`
 
 const DELETE_OWN = `
 if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end`
 
-/** The resource refuses a token that is smaller than one that it has seen. */
+/** The resource rejects a token lower than the highest that it has seen. */
 const WRITE_WITH_TOKEN = `
 if tonumber(ARGV[2]) < tonumber(redis.call("GET", "seen") or 0) then return 0 end
 redis.call("SET", "seen", ARGV[2])
 redis.call("SET", "counter", ARGV[1])
 return 1`
 
-/** The lock of one client, and the counter that it protects: a client adds to it by reading it and writing it back. */
+/** One client's lock, and the counter that it protects, which is updated by read-modify-write. */
 export class Lock {
   readonly #redis: RedisClientType
   readonly #kind: LockKind
@@ -32,7 +32,7 @@ export class Lock {
   readonly #own = randomUUID()
   #token = 0
 
-  /** @param milliseconds - after which the lock ends by itself. */
+  /** @param milliseconds - the time after which the lock expires. */
   constructor(redis: RedisClientType, kind: LockKind, milliseconds: number) {
     this.#redis = redis
     this.#kind = kind
@@ -59,9 +59,9 @@ export class Lock {
   }
 
   /**
-   * Adds one to the counter. If that is refused, nothing is added.
+   * Increments the counter, unless the write is fenced off.
    *
-   * @param work - takes its time between reading and writing.
+   * @param work - runs between the read and the write.
    */
   async add(call: Client["call"], work?: () => Promise<unknown>): Promise<void> {
     await call({ _tag: "AddAndGet", amount: 1 }, async () => {
@@ -72,7 +72,7 @@ export class Lock {
     }).catch(() => {})
   }
 
-  /** Says whether the counter has taken it. */
+  /** Returns whether the write was accepted. */
   async #write(value: number): Promise<boolean> {
     if (this.#kind !== "fencing token") return await this.#redis.set("counter", value) === "OK"
     return await this.#redis.eval(WRITE_WITH_TOKEN, { arguments: [`${value}`, `${this.#token}`] }) === 1

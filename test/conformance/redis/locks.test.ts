@@ -6,7 +6,7 @@ import { redisServer } from "../servers/redis.ts"
 import type { LockKind } from "./lock.ts"
 import type { Story } from "./sleeper.ts"
 
-/** What the oracle says of a lock, and of the counter that it protects. */
+/** The verdicts on a lock and on the counter that it protects. */
 const verdictsOn = async (
   story: Story,
   clients: Clients = { file: "./sleeper.ts", count: 3, turns: 1 },
@@ -29,7 +29,7 @@ const verdictsOn = async (
 const right = "consistent"
 const wrong = "inconsistent"
 
-/** Each lock, the configuration of a suite that is about its mistake, or shows that it has none, and what comes of it for real. */
+/** Each lock, the configuration that models it, and the expected verdicts on a real server. */
 test.each<[LockKind, string, { readonly awake: object; readonly asleep: object }]>([
   ["SET", "tutorials/redis-lock/set-overwrites", {
     awake: { lock: wrong, counter: wrong },
@@ -47,7 +47,7 @@ test.each<[LockKind, string, { readonly awake: object; readonly asleep: object }
     awake: { lock: right, counter: right },
     asleep: { lock: right, counter: right },
   }],
-])("a lock in Redis with %s does what %s predicts", async (kind, _, verdicts) => {
+])("a Redis lock with %s behaves as %s predicts", async (kind, _, verdicts) => {
   expect({
     awake: await verdictsOn({ kind, milliseconds: 60_000, wakesInTime: true }),
     asleep: await verdictsOn({ kind, milliseconds: 2_000 }),
@@ -58,7 +58,7 @@ test.each<[LockKind, object]>([
   ["compare and delete", { lock: right }],
   ["fencing token", { lock: right, counter: right }],
 ])(
-  "a lock in Redis with %s keeps its promise where many ask and one is paused for too long",
+  "a Redis lock with %s keeps its guarantees under contention when a client is paused beyond its lease",
   async (kind, verdicts) => {
     const faults = [pause({ client: 0, during: "Lock..Unlock", milliseconds: 1_500 })]
     const clients = { file: "./adding.ts", count: 3, turns: 10 }

@@ -1,8 +1,9 @@
 /**
- * The story that breaks locks, with three clients. The first one falls asleep while it works. The second one works meanwhile, if the lock lets it, and still has the
- * lock when the first one wakes up and unlocks. Then the third one asks.
+ * A three-client scenario that breaks locks. The first client stalls while it holds the lock. The second works
+ * meanwhile, if it can acquire the lock, and still holds it when the first resumes and unlocks. Then the third requests
+ * it.
  *
- * Clients wait for what the others have done, and not for so long: the story is the same on a slow machine.
+ * Clients synchronise on events instead of delays, so the scenario is the same on a slow machine.
  *
  * @module
  */
@@ -11,12 +12,12 @@ import { setTimeout as pause } from "node:timers/promises"
 import type { Client } from "../../../model-check/testing/experiment/index.ts"
 import { Lock, type LockKind } from "./lock.ts"
 
-/** What the test has written to the key `story`. */
+/** The settings that the test stores under the key `story`. */
 export interface Story {
   readonly kind: LockKind
-  /** After which the lock ends by itself. */
+  /** The time after which the lock expires. */
   readonly milliseconds: number
-  /** Whether the first one wakes up as soon as the second one has to wait for it. */
+  /** Whether the first client resumes as soon as the second has to wait. */
   readonly wakesInTime?: boolean
 }
 

@@ -1,5 +1,5 @@
 /**
- * Load balancers: nginx and HAProxy, each as one process before the servers of a test.
+ * Load balancers: nginx and HAProxy, each as one process in front of a test's backends.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Real servers as Debian packs them, unpacked into a folder: nothing is installed, and no rights are needed. These are used even where a
- * machine has servers of its own, so that every machine tests the same ones.
+ * Unpacks Debian's packages of real servers into a folder, without installing them or needing privileges. They are used
+ * even if the machine has its own servers, so that every machine tests the same ones.
  *
- * `node test/conformance/servers/debian.ts` unpacks them before the tests do.
+ * `node test/conformance/servers/debian.ts` unpacks them ahead of the tests.
  *
  * @module
  */
@@ -17,21 +17,21 @@ const run = promisify(execFile)
 
 const SERVERS = ["etcd-server", "haproxy", "nginx", "postgresql", "redis-server"]
 
-/** Of what they depend on, only programs and libraries are needed: no scripts that set up a machine. */
+/** The dependencies to unpack: programs and libraries, but no system setup scripts. */
 const USED = /^(?:lib|redis-tools$|postgresql-\d|postgresql-client-\d)/
 
-/** Every Debian has the first ones. The last one compiles queries of PostgreSQL, which takes longer than our queries do. */
+/** Base libraries that every Debian has, and LLVM, whose JIT compilation takes longer than our PostgreSQL queries. */
 const UNUSED = /^(?:libc6|libgcc-s1|libstdc\+\+6|libperl|libllvm)/
 
-/** PostgreSQL refuses to run as root, so where root runs the tests, the folder is one that others can read. */
+/** PostgreSQL cannot run as root, so under root the cache must be readable by other users. */
 const CACHE = process.getuid?.() === 0
   ? "/var/cache/touchstone-servers"
   : join(import.meta.dirname, "../../../node_modules/.cache/touchstone-servers")
 
-/** Another list of servers is another folder. */
+/** Keyed by the selection of packages. */
 const FOLDER = join(CACHE, createHash("sha256").update([...SERVERS, USED, UNUSED].join()).digest("hex").slice(0, 12))
 
-/** What is missing, and how to get it. */
+/** The servers are unavailable. The message explains how to get them. */
 export class ServersMissing extends Error {
   override readonly name = "ServersMissing"
 }
@@ -89,7 +89,7 @@ const unpacked = async (): Promise<string> => {
     folder = await mkdtemp(`${FOLDER}-`)
     await unpack(folder)
     await chmod(folder, 0o755)
-    // Somebody else may have been faster.
+    // A concurrent process may have unpacked them first.
     await rename(folder, FOLDER).catch((error: unknown) => {
       if (!existsSync(FOLDER)) throw error
     })
@@ -110,11 +110,11 @@ const unpacked = async (): Promise<string> => {
 let once: Promise<string> | undefined
 
 /**
- * A program of these packages, and the variables of the environment with which it finds its libraries. The first call gets the packages, which
- * takes some seconds.
+ * Locates a program in these packages, with the environment that it needs to find its libraries. The first call
+ * downloads the packages, which takes a few seconds.
  *
- * @param path - where Debian has it, such as `usr/sbin/nginx`; `*` stands for a version.
- * @throws ServersMissing where there are no such packages.
+ * @param path - its path in Debian, such as `usr/sbin/nginx`; `*` stands for a version.
+ * @throws ServersMissing if the packages are unavailable.
  */
 export const program = async (
   path: string,

@@ -7,10 +7,10 @@ import { freePorts } from "../../src/runtime/free-ports.ts"
 import { type Server, start } from "./server.ts"
 
 /**
- * An etcd of several servers.
+ * Starts an etcd cluster.
  *
- * @param count - how many.
- * @returns when all answer.
+ * @param count - the number of servers.
+ * @returns the cluster, once all servers are ready.
  * @example
  * await using cluster = await etcdCluster(3)
  * const { port } = cluster.servers[0]
@@ -51,7 +51,7 @@ export const etcdCluster = async (
   return { servers, [Symbol.asyncDispose]: stop }
 }
 
-/** An etcd of one server. */
+/** Starts a single-node etcd. */
 export const etcdServer = async (): Promise<Server> => {
   const { servers, [Symbol.asyncDispose]: stop } = await etcdCluster(1)
   return { ...servers[0] as Server, [Symbol.asyncDispose]: stop }

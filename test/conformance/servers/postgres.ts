@@ -8,12 +8,12 @@ import { promisify } from "node:util"
 import { program } from "./debian.ts"
 import { type Server, start } from "./server.ts"
 
-/** PostgreSQL refuses to run as root. */
+/** PostgreSQL cannot run as root. */
 const NOBODY = process.getuid?.() === 0 ? 65_534 : undefined
 
 /**
- * A PostgreSQL with a new, empty cluster, whose user and database are `postgres`, without a password. It survives that it is killed, not that
- * the machine loses power.
+ * Starts PostgreSQL on a new, empty cluster. The user and database are `postgres`, without a password. With fsync off,
+ * data survives a kill but not a power loss.
  *
  * @param settings - by their names in `postgresql.conf`.
  * @example
@@ -46,7 +46,7 @@ export const postgresServer = (
         unix_socket_directories: "",
         fsync: "off",
         jit: "off",
-        // Nothing outside of its folder.
+        // Keeps shared memory files inside the data folder.
         dynamic_shared_memory_type: "mmap",
         ...settings,
       }).flatMap(([setting, value]) => ["-c", `${setting}=${value}`]),

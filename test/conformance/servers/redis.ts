@@ -13,7 +13,7 @@ const args = (settings: Settings): ReadonlyArray<string> =>
   Object.entries(settings).flatMap(([setting, value]) => [`--${setting}`, String(value)])
 
 /**
- * A Redis that keeps nothing on disk.
+ * Starts Redis without persistence.
  *
  * @param settings - by their names in `redis.conf`.
  * @example
@@ -29,7 +29,10 @@ export const redisServer = (
     answers: /Ready to accept connections/,
   })
 
-/** A Sentinel that watches a Redis, and puts the replica in its place a second after that dies. Clients ask it for the group `primary`. */
+/**
+ * Starts a primary, a replica and a Sentinel that fails over a second after the primary dies. The group is named
+ * `primary`.
+ */
 export const redisSentinel = async (): Promise<
   Server & { readonly primary: Server; readonly replica: Server }
 > => {
@@ -42,7 +45,7 @@ export const redisSentinel = async (): Promise<
     await start({
       name: "sentinel",
       path: "usr/bin/redis-server",
-      // It writes down there what it finds out.
+      // Sentinel needs a configuration file, in which it persists its state.
       prepare: ({ folder, port }) =>
         writeFileSync(
           join(folder, "sentinel.conf"),

@@ -12,7 +12,7 @@ const runs = (pid: number): boolean => {
   }
 }
 
-test("a server is gone after the test, also if it was stopped", async () => {
+test("disposing of a server kills it, even if it is suspended", async () => {
   let pid: number
   {
     await using redis = await redisServer()
@@ -23,7 +23,7 @@ test("a server is gone after the test, also if it was stopped", async () => {
   expect(runs(pid)).toBe(false)
 })
 
-test("a server and its folder are gone after a test that was killed", async () => {
+test("a server and its folder are cleaned up if the test process is killed", async () => {
   const killed = spawn(process.execPath, [
     "--input-type=module-typescript",
     "--eval",
@@ -40,6 +40,6 @@ setInterval(() => {}, 1_000)`,
   await vi.waitFor(() => expect([runs(pid), existsSync(folder)]).toEqual([false, false]), { timeout: 60_000 })
 })
 
-test("a server that does not start says why", async () => {
+test("a failed start reports the server's error", async () => {
   await expect(redisServer({ settings: { nonsense: 1 } })).rejects.toThrow(/redis does not start: .*nonsense/s)
 })

@@ -1,6 +1,6 @@
 /**
- * A real server for a test: on a free port of 127.0.0.1, with its data in a temporary folder. Both are gone after the test, also when it
- * fails or is killed.
+ * Runs a real server for a test, on a free port of 127.0.0.1 and with its data in a temporary folder. Both are cleaned
+ * up afterwards, even if the test fails or is killed.
  *
  * @module
  */
@@ -15,10 +15,10 @@ import type { Server as ServerUnderTest } from "../../../model-check/testing/exp
 import { freePorts } from "../../src/runtime/free-ports.ts"
 import { program } from "./debian.ts"
 
-/** A server for experiments, which ends with the scope that it is declared in. */
+/** A server for fault injection, which is stopped when it is disposed of. */
 export interface Server extends ServerUnderTest, AsyncDisposable {}
 
-/** Where a server runs: its port, and the folder in which it starts. */
+/** A server's port and working directory. */
 export interface Place {
   readonly port: number
   readonly folder: string
@@ -26,16 +26,16 @@ export interface Place {
 
 export interface Start {
   readonly name: string
-  /** Where Debian has the program, such as `usr/sbin/nginx`. */
+  /** The program's path in Debian, such as `usr/sbin/nginx`. */
   readonly path: string
   readonly args: (place: Place) => ReadonlyArray<string>
-  /** What is done before: a file of settings is written, a database is made. */
+  /** Setup before the start, such as writing a configuration file or initialising a database. */
   readonly prepare?: (place: Place) => unknown
-  /** What it prints once it answers, if it listens earlier than that. */
+  /** The log line that signals readiness, if the server listens before it is ready. */
   readonly answers?: RegExp
-  /** Whose process it is, if not that of the test. */
+  /** The user ID to run as; the test's by default. */
   readonly user?: number | undefined
-  /** The signal that ends it at once, if it would leave something behind when killed. */
+  /** The signal for immediate shutdown. Use `QUIT` if `KILL` would leak resources. */
   readonly end?: "KILL" | "QUIT"
 }
 
@@ -49,7 +49,7 @@ const listens = (port: number): Promise<boolean> =>
     socket.once("connect", () => say(true)).once("error", () => say(false))
   })
 
-/** Is told the server's process, and waits until its input ends: because the test says so, or because the test was killed. */
+/** A watchdog script. It reads the server's PID, and cleans up when the test closes its input or is killed. */
 const KEEPER = `read pid; cat
 if [ -n "$pid" ]; then
   kill -s "$1" $pid; kill -s CONT $pid
@@ -58,13 +58,13 @@ if [ -n "$pid" ]; then
 fi
 rm -rf "$2"`
 
-/** In milliseconds. The machine may have much else to do. */
+/** In milliseconds; generous, since the machine may be busy. */
 const STARTS_WITHIN = 60_000
 
 /**
- * Starts a server, and returns when it answers.
+ * Starts a server, and waits until it is ready.
  *
- * @throws what the server said last, if it ends or does not answer within a minute.
+ * @throws an error with the end of the server's log, if it exits or is not ready within a minute.
  */
 export const start = async (
   { answers = /(?:)/, args, end = "KILL", name, path, prepare, user }: Start,
@@ -72,7 +72,7 @@ export const start = async (
   const { env, path: file } = await program(path)
   const folder = mkdtempSync(join(tmpdir(), `touchstone-${name}-`))
   if (user !== undefined) chownSync(folder, user, user)
-  // In a group of its own, it outlives an interrupted test.
+  // The watchdog has its own process group, so that it outlives an interrupted test.
   const keeper = spawn("sh", ["-c", KEEPER, "keeper", end, folder], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,

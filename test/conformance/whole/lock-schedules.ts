@@ -1,5 +1,5 @@
 /**
- * Broken rules of the lock with a lease, and what must happen until a client sees that.
+ * Seeded bugs of the leased lock, each with a schedule that makes it visible to clients.
  *
  * @module
  */
@@ -14,11 +14,14 @@ import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
 import { type Schedule, TICK } from "./schedule.ts"
 import type { ScheduledRun } from "./scheduled-run.ts"
 
-/** For so many ticks a client relies on its lease, and for so many the server grants it, unless clocks run apart. */
+/** The ticks for which a client relies on its lease, and for which the server grants it if clocks do not drift. */
 const TERM = 100
 const LEASE = leastLease(TERM, {})
 
-/** A lock, and clients `c1`, `c2`, `c3`. What is broken is a change of those whose names begin so, or the lease: so many ticks are missing. */
+/**
+ * A lock server with the clients `c1`, `c2` and `c3`. The bug is a `change` to the processes whose names start with
+ * `who`, or a lease that is `missing` ticks too short.
+ */
 const lock = (
   { change, clock = {}, missing = 0, who = "server" }: {
     readonly change?: Change
@@ -53,7 +56,7 @@ const acquire = (run: ScheduledRun, client: string): Promise<unknown> =>
     if (phase !== "holding") throw new Error(`${client} does not get the lock`)
     return { _tag: "LockOk" }
   })
-/** The client says whether it has had the lock until now, as far as it knows. */
+/** Releases the lock, and records whether the client believed that it still held it. */
 const release = (run: ScheduledRun, client: string): Promise<unknown> =>
   run.record(client, { _tag: "Unlock", owner: run.nameOf(client) }, async () => ({
     _tag: "UnlockOk",
@@ -62,7 +65,7 @@ const release = (run: ScheduledRun, client: string): Promise<unknown> =>
 
 const isOwner = (client: string | null) => ({ owner }: { readonly owner: string | null }): boolean => owner === client
 
-/** The lease ends at the server. */
+/** Lets the lease expire at the server. */
 const expire = async (run: ScheduledRun, ticks = LEASE, late: ReadonlyArray<string> = []): Promise<void> => {
   await run.pass(ticks, late)
   await run.until("server", isOwner(null))
@@ -74,7 +77,7 @@ const reliesTooLong = async (run: ScheduledRun): Promise<void> => {
   await release(run, "c1")
 }
 
-/** A release is on its way until the lock has another owner, or is that of another request. */
+/** Delays a release until the lock has been granted to another client or a later request. */
 const releasesLate = (next: string): Schedule["happens"] => async (run) => {
   await acquire(run, "c1")
   const arrive = run.keep(({ message }) => message._tag === "Release")
@@ -86,7 +89,7 @@ const releasesLate = (next: string): Schedule["happens"] => async (run) => {
   await acquire(run, "c3")
 }
 
-/** The schedules, by the configurations that break the same rule in a model. */
+/** The schedules, keyed by the configuration that models the same bug. */
 export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   "lock/pessimistic-lock/sabotage-server-forgets": {
     ...lock({ change: server.serverForgets }),
@@ -132,7 +135,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
       await reliesTooLong(run)
     },
   },
-  // The grant of the first request arrives when the client has asked again.
+  // The grant for the first request arrives after the client has sent a second.
   "lock/pessimistic-lock/sabotage-old-grant": {
     ...lock({ change: clients.oldGrant, who: "c" }),
     happens: async (run) => {
@@ -184,7 +187,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
       await reliesTooLong(run)
     },
   },
-  // The client is paused while the grant is on its way.
+  // The client is paused while the grant is in flight.
   "lock/pessimistic-lock/sabotage-no-check": {
     ...lock({ change: clients.noCheck, who: "c" }),
     happens: async (run) => {
@@ -198,7 +201,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
       await release(run, "c1")
     },
   },
-  // The lease is one tick shorter than it may be, and the server is the first to look at its clock.
+  // The lease is one tick too short, and the server's timer fires before the client's.
   "lock/pessimistic-lock/no-margin-2": {
     ...lock({ missing: 1 }),
     happens: async (run) => {
@@ -207,7 +210,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
       await reliesTooLong(run)
     },
   },
-  // The same where the server's clock runs twice as fast, and the client's timer is a tick late.
+  // Likewise, but the server's clock runs twice as fast, and the client's timer is a tick late.
   "lock/pessimistic-lock/margin-too-small-2": {
     ...lock({ missing: 1, clock: { rate: { min: 1, max: 2 }, late: 1 } }),
     happens: async (run) => {

@@ -1,5 +1,5 @@
 /**
- * Players: processes of the operating system that play those of one run after the other, since it takes longer to start one than to run a schedule.
+ * A pool of OS processes that host nodes. They are reused, because starting one takes longer than running a schedule.
  *
  * @module
  */
@@ -10,22 +10,22 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { bundled } from "../../../docs/demo/cluster.ts"
 
-/** What a player says: something to another process, or what came of a call. */
+/** A message from a host: an outgoing network message, or the result of a call. */
 export type Said =
   | { readonly _tag: "Sent"; readonly to: string; readonly text: string }
   | { readonly _tag: "Returned"; readonly call: number; readonly value?: unknown; readonly error?: string }
 
-/** What it hears: something from another process, or a call. */
+/** A message to a host: an incoming network message, or a call. */
 export type Heard =
   | { readonly _tag: "Arrived"; readonly from: string; readonly text: string }
   | { readonly _tag: "Called"; readonly call: number; readonly method: string; readonly args: ReadonlyArray<any> }
 
-/** A process of the operating system. */
+/** An OS process that hosts one node at a time. */
 export class Player {
   readonly #process: ChildProcess
   readonly #returns = new Map<number, PromiseWithResolvers<any>>()
   #calls = 0
-  /** Is told what it sends. */
+  /** Called for each message that the node sends. */
   sent: (to: string, text: string) => void = () => {}
 
   constructor(program: string) {
@@ -51,12 +51,12 @@ export class Player {
     return returned.promise
   }
 
-  /** A message arrives. */
+  /** Delivers a message to the node. */
   receive(from: string, text: string): void {
     this.#say({ _tag: "Arrived", from, text })
   }
 
-  /** Kills it. What it has sent is still on its way. */
+  /** Kills the process. Messages that it has sent stay in flight. */
   async kill(): Promise<void> {
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return
     const ended = once(this.#process, "exit")
@@ -69,7 +69,7 @@ export class Player {
   }
 }
 
-/** All players of a test. */
+/** The hosts of a test. */
 export class Players implements AsyncDisposable {
   readonly #folder: string
   readonly #program: string
@@ -81,20 +81,20 @@ export class Players implements AsyncDisposable {
     this.#program = program
   }
 
-  /** Makes their program. */
+  /** Bundles the hosts' program, and creates an empty pool. */
   static async prepare(): Promise<Players> {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-players-"))
     return new Players(folder, await bundled(join(import.meta.dirname, "scheduled-process.ts"), folder))
   }
 
-  /** One that has nothing to do. */
+  /** Takes an idle host, or starts a new one. */
   take(): Player {
     const player = this.#idle.pop() ?? new Player(this.#program)
     this.#all.add(player)
     return player
   }
 
-  /** Takes one back. */
+  /** Stops a host's node, and returns the host to the pool. */
   async give(player: Player): Promise<void> {
     player.sent = () => {}
     await player.call("end")

@@ -1,7 +1,8 @@
 /**
- * Broken rules of Raft, and what must happen until a client sees that.
+ * Seeded bugs of Raft, each with a schedule that makes it visible to clients.
  *
- * Each client asks one server. Where nothing else is said, the first server leads and is cut off, and what it has answered is gone when the second one leads.
+ * Each client contacts one server. Unless noted otherwise, the first leader is partitioned, and a write that it
+ * acknowledged is lost under the second.
  *
  * @module
  */
@@ -29,9 +30,9 @@ const rules = { ...raftSabotage(object), ...raftReadsSabotage(object) }
 type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
 
 /**
- * A replicated store whose clients ask one server each: these.
+ * A replicated store with one client for each server in `contacts`.
  *
- * @param how - what is broken: a `change` of those whose names begin so, or a `mistake` in how the cluster is set up.
+ * @param how - the bug: a `change` to the processes whose names start with `who`, or a `mistake` in the configuration.
  */
 const store = (
   asked: ReadonlyArray<string>,
@@ -66,10 +67,12 @@ const store = (
   },
 })
 
-/** In so many ticks a server hears of no leader. */
+/** The election timeout, in ticks. */
 const ELECTION = 3
 
-/** The clock of a server goes on until it is a candidate in a term, and then it leads. It must not win an earlier one. */
+/**
+ * Advances a server's clock until it campaigns in `term`, and waits until it leads. It must not win an earlier term.
+ */
 export const elect = async (run: ScheduledRun, server: string, term: number): Promise<void> => {
   for (let { currentTerm } = await run.call(server, "state"); currentTerm < term;) {
     await run.hurry(server, ELECTION)
@@ -85,11 +88,11 @@ const put = (run: ScheduledRun, client: string, value = "1") => ask(run, client,
 const append = (run: ScheduledRun, client: string) => ask(run, client, { _tag: "Append", key: "x", value: "1" })
 
 const isServer = (name: string): boolean => name.startsWith("s")
-/** Messages from a server to other ones, and back. */
+/** Matches the messages between a server and the others, in both directions. */
 const among = (server: string, others: (name: string) => boolean = isServer) => ({ from, to }: Mail): boolean =>
   (from === server && others(to)) || (to === server && others(from))
 
-/** A server votes in the same term for two others, of which each has one client. */
+/** A server votes for two candidates in one term. Each of them then serves a client. */
 const votesTwice = (change: Change): Schedule => ({
   ...store(["s1", "s2"], { change }),
   happens: async (run) => {
@@ -106,7 +109,7 @@ const votesTwice = (change: Change): Schedule => ({
   },
 })
 
-/** The first server leads, and commits a value with the third one. Then the second one leads, in this term. */
+/** The first server leads, and commits a value with the third. Then the second is elected in `term`. */
 const changesLeader =
   (term: number, between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["happens"] =>
   async (run) => {
@@ -120,7 +123,7 @@ const changesLeader =
     await get(run, "c2")
   }
 
-/** A client is not answered, and asks again. */
+/** A response is lost, and the client retries. */
 const asksAgain =
   (between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["happens"] => async (run) => {
     await elect(run, "s1", 1)
@@ -143,7 +146,7 @@ const leasing = {
   terms: { s3: 0 },
 }
 
-/** The schedules, by the configurations that break the same rule in a model. */
+/** The schedules, keyed by the configuration that models the same bug. */
 export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   "replication/raft-cluster/sabotage-vote-forgotten": votesTwice(rules.voteForgotten),
   "replication/raft-cluster/sabotage-term-forgotten": votesTwice(rules.termForgotten),
@@ -165,7 +168,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c2")
     },
   },
-  // The first server has an entry of its own at the place at which the others have the value, and keeps it.
+  // The first server retains a conflicting entry at the index where the others have the write.
   "replication/raft-cluster/sabotage-not-consistent": {
     ...store(["s1", "s2", "s3"], { change: rules.notConsistent }),
     happens: async (run) => {
@@ -186,7 +189,8 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
-  // Figure 8 of the paper: an entry of the first term is counted in the third one, and replaced by one of the second.
+  // Figure 8 of the paper: an entry of term 1 is committed by counting replicas in term 3, then overwritten by one of
+  // term 2.
   "replication/raft-cluster/sabotage-earlier-term-committed": {
     ...store(["s1", "s2"], { change: rules.earlierTermCommitted }),
     happens: async (run) => {
@@ -221,7 +225,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await elect(run, "s1", 2)
     }),
   },
-  // A client that starts again numbers its requests as before, and gets an earlier answer.
+  // A restarted client reuses its request numbers, and gets an old cached response.
   "replication/raft-cluster/sabotage-numbers-forgotten": {
     ...store(["s1", "s1"], { change: { forgets: ["reserved"] }, who: "c" }),
     happens: async (run) => {
@@ -232,7 +236,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
-  // The first server removes both others, and is a majority.
+  // The first server removes both others, and forms a majority alone.
   "replication/raft-cluster/sabotage-changes-at-once": {
     ...store(["s1", "s2"], { change: rules.changesAtOnce, changes: 2 }),
     happens: async (run) => {
@@ -270,7 +274,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c2")
     },
   },
-  // The leader's lease is over when it is confirmed.
+  // The confirmation arrives after the leader's lease should have expired.
   "replication/raft-reads/sabotage-confirmed-late": {
     ...store(["s1", "s2"], { change: rules.confirmedLate, clock: {}, ...leasing }),
     happens: async (run) => {
@@ -324,7 +328,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
-  // The mistake of 2015: the first server adds the fifth one, and the second server removes the first.
+  // The membership-change bug of 2015: the first server adds the fifth, and the second server removes the first.
   "replication/raft/change-before-commit": {
     ...store(["s1", "s2"], {
       change: rules.changesEarly,
@@ -347,7 +351,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
-  // Whoever has lost its disk must not come back under its name.
+  // A server that has lost its disk must not rejoin under the same name.
   "replication/raft-cluster/disk-lost": {
     ...store(["s1", "s2"]),
     happens: changesLeader(1, (run) => run.restart("s3", { losesDisk: run.isBroken })),

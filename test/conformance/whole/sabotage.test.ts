@@ -8,7 +8,9 @@ import { Players } from "./players.ts"
 import { ScheduledRun } from "./scheduled-run.ts"
 import { schedules, unseen } from "./schedules.ts"
 
-/** For so many milliseconds something is waited for that must happen where the rule is broken; and what need not where it is kept. */
+/**
+ * Timeouts in milliseconds. With the bug every step must complete; without it a step may block, so the wait is short.
+ */
 const PATIENCE = { broken: 300_000, kept: 500 }
 
 let players: Players
@@ -21,14 +23,14 @@ const judged = async (schedule: string, isBroken: boolean): Promise<HistoryVerdi
   const { happens, object, processes } = schedules[schedule]!
   const patience = isBroken ? PATIENCE.broken : PATIENCE.kept
   await using run = await ScheduledRun.start(players, { schedule, isBroken, processes, patience })
-  // Where the rule is kept, a schedule ends where that prevents the next step.
+  // Without the bug, the schedule ends at the first step that the correct protocol prevents.
   await happens(run).catch((cause) => {
     if (isBroken) throw cause
   })
   return judge(object, run.history.operations)
 }
 
-describe("what clients are answered shows that a rule is broken, and only then", () => {
+describe("the history is inconsistent with the seeded bug, and consistent without it", () => {
   it.each(Object.keys(schedules))("%s", async (name) => {
     const [broken, kept] = await Promise.all([judged(name, true), judged(name, false)])
     expect(broken.verdict).toBe("inconsistent")

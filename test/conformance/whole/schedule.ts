@@ -1,5 +1,5 @@
 /**
- * Schedules: what happens to the processes of a system, step by step, until its clients see that a rule is broken.
+ * Schedules: scripted sequences of events that make a seeded bug visible to clients.
  *
  * @module
  */
@@ -7,16 +7,16 @@ import type { JudgedObject } from "../../../model-check/oracle/index.ts"
 import type { RunnableSystem } from "../../../src/runtime/index.ts"
 import type { ScheduledRun } from "./scheduled-run.ts"
 
-/** A system with a rule that it may break, and what happens to it. */
+/** A system with an optional seeded bug, and the script that exposes it. */
 export interface Schedule {
-  /** The system, as it is or with the rule broken. */
+  /** Builds the system, with or without the bug. */
   readonly system: (isBroken: boolean) => RunnableSystem<any>
-  /** What it looks like to its clients when it is right. */
+  /** The specification that clients should observe. */
   readonly object: JudgedObject<any, any>
-  /** Those that run from the beginning. */
+  /** The processes that run from the start. */
   readonly processes: ReadonlyArray<string>
   readonly happens: (run: ScheduledRun) => Promise<unknown>
 }
 
-/** How many milliseconds a tick has. In a system without a clock, each timer fires after one tick. */
+/** The length of a tick, in milliseconds. In a system without a clock, each timer fires after one tick. */
 export const TICK = 1

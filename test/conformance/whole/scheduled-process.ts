@@ -1,5 +1,5 @@
 /**
- * The program of a {@link Player}: it is a process of a system, whose log is on the disk. The network and its clock are in the hands of whoever has started it.
+ * The program of a {@link NodeHost}. It runs one node with its log on disk; the parent controls its network and clock.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { TICK } from "./schedule.ts"
 import type { ProcessSettings } from "./scheduled-run.ts"
 import { schedules } from "./schedules.ts"
 
-/** A clock that goes on when it is told to. Who oversleeps sees the time, and its timers have yet to fire. */
+/** A manually advanced clock. With `oversleeps`, time advances but due timers do not fire yet. */
 class MovedClock implements Clock.Clock {
   #now = 0
   #sleepers: ReadonlyArray<{ readonly until: number; readonly wake: () => void }> = []
@@ -44,7 +44,7 @@ class MovedClock implements Clock.Clock {
 
 const say = (said: Said): void => void process.send?.(said)
 
-/** Runs a process of a schedule, and gives what can be done with it. */
+/** Starts a node of a schedule, and returns the functions that control it. */
 const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: ProcessSettings) => {
   const clock = new MovedClock()
   const scope = Scope.makeUnsafe()
@@ -67,7 +67,7 @@ const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: Pro
   })
   const services = Context.make(Scope.Scope, scope).pipe(Context.add(Clock.Clock, clock))
   const node = await Effect.runPromise(Effect.provideContext(started, services))
-  /** All that has happened until now is on the disk, and has left; and its timers are set. */
+  /** Waits until all steps so far are persisted, their messages sent and their timers set. */
   const settled = () =>
     Effect.runPromise(Effect.yieldNow.pipe(Effect.andThen(node.begin()), Effect.andThen(Effect.yieldNow)))
   await settled()
@@ -91,7 +91,7 @@ const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: Pro
   }
 }
 
-/** The process that it is now. One begins when the one before it has ended. */
+/** The current node. The next starts only after it has stopped. */
 let played: ReturnType<typeof play>
 process.on("message", async (heard: Heard) => {
   if (heard._tag === "Arrived") return void (await played).receive(heard.from, heard.text)
@@ -104,5 +104,5 @@ process.on("message", async (heard: Heard) => {
     say({ _tag: "Returned", call, error: String(cause) })
   }
 })
-// Without whoever started it, nobody would stop it.
+// Exit with the parent, to avoid leaving an orphan.
 process.on("disconnect", () => process.exit())

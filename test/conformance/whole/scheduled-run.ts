@@ -1,6 +1,6 @@
 /**
- * Runs a system as a schedule has it: each of its processes is one of the operating system, with its log on the disk. Whether a message arrives, and when a clock goes
- * on, is up to the schedule. So the same happens in each run, however busy the machine is.
+ * Runs a system under a schedule. Each node is an OS process with its log on disk. The schedule controls message
+ * delivery and clocks, so runs are reproducible however busy the machine is.
  *
  * @module
  */
@@ -11,52 +11,52 @@ import { setTimeout as pause } from "node:timers/promises"
 import { HistoryRecorder } from "../../../model-check/oracle/index.ts"
 import type { Player, Players } from "./players.ts"
 
-/** Which process of which schedule a player is. */
+/** Identifies the node that a host runs. */
 export interface ProcessSettings {
   readonly schedule: string
   readonly isBroken: boolean
   readonly name: string
   readonly directory: string
-  /** Whether it has lost its disk, and is to run all the same. */
+  /** Whether it may start although it has lost its disk. */
   readonly acceptDataLoss?: boolean
 }
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Mail {
   readonly from: string
   readonly to: string
   readonly message: { readonly _tag: string; readonly [field: string]: any }
 }
 
-/** What becomes of some messages. Of several rules that concern one, the last counts. */
+/** A delivery rule for matching messages. The last matching rule wins. */
 interface Rule {
   readonly concerns: (mail: Mail) => boolean
   readonly becomes: (deliver: () => void) => void
 }
 
-/** How a schedule is run. */
+/** The settings of a run. */
 export interface RunSettings {
-  /** Its name. */
+  /** The name of the schedule. */
   readonly schedule: string
   readonly isBroken: boolean
-  /** Those that run from the beginning. */
+  /** The processes that run from the start. */
   readonly processes: ReadonlyArray<string>
-  /** For so many milliseconds something is waited for. */
+  /** The timeout of each wait, in milliseconds. */
   readonly patience: number
 }
 
-/** A system that runs as a schedule has it. */
+/** A running system that a schedule controls. */
 export class ScheduledRun implements AsyncDisposable {
   readonly #players: Players
   readonly #settings: Omit<ProcessSettings, "name">
-  /** Whether the rule is broken. */
+  /** Whether the seeded bug is active. */
   readonly isBroken: boolean
   readonly #running = new Map<string, Player>()
   readonly #lives = new Map<string, number>()
   readonly #patience: number
   #rules: ReadonlyArray<Rule> = []
   #now = 0
-  /** What the clients were answered. */
+  /** The clients' history. */
   readonly history = new HistoryRecorder<any, any>({ clock: () => this.#now })
 
   private constructor(players: Players, { isBroken, patience, schedule }: RunSettings) {
@@ -73,7 +73,7 @@ export class ScheduledRun implements AsyncDisposable {
     return run
   }
 
-  /** Starts a process, with what it has on its disk. */
+  /** Starts a process, which recovers from its disk. */
   async begin(name: string, acceptDataLoss = false): Promise<void> {
     this.#lives.set(name, (this.#lives.get(name) ?? 0) + 1)
     const player = this.#players.take()
@@ -82,7 +82,7 @@ export class ScheduledRun implements AsyncDisposable {
     await player.call("play", { ...this.#settings, name, acceptDataLoss } satisfies ProcessSettings)
   }
 
-  /** Kills a process. What it has sent is still on its way. */
+  /** Kills a process. Messages that it has sent stay in flight. */
   async kill(name: string): Promise<void> {
     const player = this.#running.get(name)
     this.#running.delete(name)
@@ -105,7 +105,7 @@ export class ScheduledRun implements AsyncDisposable {
     return (this.#running.get(name) as Player).call(method, ...args)
   }
 
-  /** Waits until a process is in such a state, and gives that. */
+  /** Waits until a process's state satisfies a predicate, and returns that state. */
   async until(name: string, isSo: (state: any) => boolean): Promise<any> {
     const end = performance.now() + this.#patience
     while (true) {
@@ -116,23 +116,23 @@ export class ScheduledRun implements AsyncDisposable {
     }
   }
 
-  /** Time passes for all. The timers of those who are `late` have yet to fire. */
+  /** Advances all clocks. The timers of the `late` processes do not fire yet. */
   async pass(ticks: number, late: ReadonlyArray<string> = []): Promise<void> {
     this.#now += ticks
     await Promise.all([...this.#running.keys()].map((name) => this.call(name, "move", ticks, late.includes(name))))
   }
 
-  /** The clock of one process runs ahead of the others: its timers fire. */
+  /** Advances only one process's clock, and fires its due timers. */
   async hurry(name: string, ticks = 1): Promise<void> {
     await this.call(name, "move", ticks, false)
   }
 
-  /** Messages are lost, until that is undone. */
+  /** Drops matching messages until the returned function is called. */
   lose(concerns: Rule["concerns"]): () => void {
     return this.#rule({ concerns, becomes: () => {} })
   }
 
-  /** Messages arrive twice, until that is undone. */
+  /** Duplicates matching messages until the returned function is called. */
   repeat(concerns: Rule["concerns"]): () => void {
     return this.#rule({
       concerns,
@@ -143,7 +143,7 @@ export class ScheduledRun implements AsyncDisposable {
     })
   }
 
-  /** Messages stay on their way, until that is undone: then they arrive. */
+  /** Holds matching messages until the returned function is called, which delivers them. */
   keep(concerns: Rule["concerns"]): () => void {
     const kept: Array<() => void> = []
     const undo = this.#rule({ concerns, becomes: (deliver) => void kept.push(deliver) })
@@ -153,12 +153,12 @@ export class ScheduledRun implements AsyncDisposable {
     }
   }
 
-  /** The name of a client in the history: each of its lives has another one. */
+  /** A client's name in the history, which differs for each incarnation. */
   nameOf(client: string): string {
     return `${client}.${this.#lives.get(client) ?? 1}`
   }
 
-  /** Lets a client do an operation, and records what comes of it. Who need not know that need not wait for it. */
+  /** Runs and records a client's operation. The returned promise may safely be ignored. */
   record(
     client: string,
     operation: { readonly _tag: string; readonly [field: string]: unknown },
@@ -187,7 +187,7 @@ export class ScheduledRun implements AsyncDisposable {
     else rule.becomes(deliver)
   }
 
-  /** Ends all processes, and removes what they have written. */
+  /** Stops all nodes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
     const players = [...this.#running.values()]
     this.#running.clear()

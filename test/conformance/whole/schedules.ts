@@ -1,5 +1,6 @@
 /**
- * The schedules of all systems that run as a whole, by the configurations that break the same rule in a model; and the rules whose breach no client sees.
+ * The schedules of all end-to-end systems, keyed by the configuration that models the same bug, and the violations that
+ * clients cannot observe.
  *
  * @module
  */
@@ -14,7 +15,7 @@ export const schedules: { readonly [configuration: string]: Schedule } = {
   ...shopSchedules,
 }
 
-/** Why no answer can be wrong, as the guide to the runtime has it. */
+/** For each other violation, why no history reveals it, as explained in the runtime guide. */
 export const unseen: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-nobody-told": "clients wait for ever, and are told nothing",
   "replication/raft-cluster/sabotage-removed-never-campaigns": "no leader is elected, so requests go unanswered",

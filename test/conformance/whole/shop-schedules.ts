@@ -1,5 +1,5 @@
 /**
- * Broken rules of the shop, and what must happen until a customer sees that, or whoever counts the books and the money.
+ * Seeded bugs of the shop, each with a schedule that makes it visible to a customer or to an audit of books and money.
  *
  * @module
  */
@@ -23,7 +23,7 @@ type Result =
   | { readonly _tag: "OrderOk"; readonly result: "ordered" | "refused" }
   | ({ readonly _tag: "CountOk" } & Stock)
 
-/** An order takes a book, and the money for it; or neither, as the shop likes. */
+/** An order atomically takes a book and its price. The shop may reject any order. */
 const sale = (initial: Stock): NondeterministicObject<Stock, Operation, Result> => ({
   initial,
   step: (stock, { _tag }, answer) => {
@@ -43,7 +43,7 @@ const sale = (initial: Stock): NondeterministicObject<Stock, Operation, Result> 
 const customers = ["c1", "c2"]
 const network = unordered({ loss: "unbounded", duplication: "unbounded" })
 
-/** A store that Raft replicates, whose servers break a rule if one is given. */
+/** A Raft-replicated store, with an optional seeded bug in its servers. */
 const store = (servers: number, change?: Change): ReplicatedStore => (service) => {
   const { definition } = raftCluster({
     ...service,
@@ -58,12 +58,15 @@ const store = (servers: number, change?: Change): ReplicatedStore => (service) =
   return { ...definition, processes }
 }
 
-/** A shop with so many books, and so much money on each of two cards. What is broken is a `mistake` in how it is set up, or a `change` of the order services. */
+/**
+ * A shop with `books` in stock and `money` on each of two cards. The bug is a `mistake` in the configuration, or a
+ * `change` to the order services.
+ */
 const bookshop = (
   { books = 1, change, inventory = 1, mistake = {}, money = 1 }: {
     readonly books?: number
     readonly money?: number
-    /** So many servers keep it. */
+    /** The number of inventory servers. */
     readonly inventory?: number
     readonly mistake?: Partial<Parameters<typeof shop>[0]>
     readonly change?: Change
@@ -93,7 +96,7 @@ const bookshop = (
 const open = (run: ScheduledRun): Promise<unknown> =>
   Promise.all([elect(run, "inventory.s1", 1), elect(run, "payment.s1", 1)])
 
-/** A customer comes, and orders a book. */
+/** Starts a customer, which orders a book. */
 const order = (run: ScheduledRun, customer: string): Promise<unknown> =>
   run.record(customer, { _tag: "Order" }, async () => {
     await run.begin(customer)
@@ -101,7 +104,7 @@ const order = (run: ScheduledRun, customer: string): Promise<unknown> =>
     return { _tag: "OrderOk", result: answer.result }
   })
 
-/** When no service works at an order, somebody counts what is there. */
+/** Audits the books and the money once all order services are idle. */
 const count = (run: ScheduledRun): Promise<unknown> =>
   run.record("the owner", { _tag: "Count" }, async () => {
     for (const service of ["o1", "o2"]) await run.until(service, (state) => state["orders.working"] === null)
@@ -112,13 +115,13 @@ const count = (run: ScheduledRun): Promise<unknown> =>
     return { _tag: "CountOk", books: await left("inventory.s1"), money: await left("payment.s1") }
   })
 
-/** Waits until an order service has come to a step of an order. */
+/** Waits until an order service reaches a step. */
 const comesTo = (run: ScheduledRun, service: string, step: string): Promise<unknown> =>
   run.until(service, (state) => state["orders.working"]?.step === step)
 
-/** The schedules, by the configurations that break the same rule in a model. */
+/** The schedules, keyed by the configuration that models the same bug. */
 export const shopSchedules: { readonly [configuration: string]: Schedule } = {
-  // Both services see the last book, and take it one after the other.
+  // Both services read that one book is left, and then both take it.
   "service/shop/no-version": {
     ...bookshop({ mistake: { goods: "always" } }),
     happens: async (run) => {
@@ -131,7 +134,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       await first
     },
   },
-  // The customer is not answered, and asks again: the other service takes another book.
+  // The response is lost and the customer retries, so the other service takes a second book.
   "service/shop/key-of-attempt": {
     ...bookshop({ books: 2, money: 2, mistake: { transactionOf: "attempt" } }),
     happens: async (run) => {
@@ -145,7 +148,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       await count(run)
     },
   },
-  // Nobody can pay, and the book is gone.
+  // The payment fails, but the book has already been taken.
   "service/shop/one-phase": {
     ...bookshop({ money: 0, mistake: { commitment: "onePhase" } }),
     happens: async (run) => {
@@ -154,7 +157,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       await count(run)
     },
   },
-  // The first service has reserved the last book for the same order, which the second one refuses.
+  // The second service rejects an order for which the first has already reserved the last book.
   "service/shop/sabotage-refuses-alone": {
     ...bookshop({ change: shopSabotage.refusesAlone }),
     happens: async (run) => {
@@ -168,7 +171,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       await count(run)
     },
   },
-  // The server that has answered is cut off, and the others have the book still.
+  // The server that acknowledged the sale is partitioned, and the others still have the book in stock.
   "service/shop/sabotage-answers-early": {
     ...bookshop({
       inventory: 3,

@@ -6,9 +6,9 @@ import type { Trouble } from "../../../docs/demo/troubles.ts"
 import { explain } from "../../../model-check/oracle/index.ts"
 import { all, models, replay } from "../../replay.ts"
 
-/** For so many seconds there is trouble where all is right; a minute with `TOUCHSTONE_MODELS=60`. */
+/** The duration of fault injection on a correct system; a minute with `TOUCHSTONE_MODELS=60`. */
 const SECONDS = models(8)
-/** So long it may take at most until a broken rule shows. */
+/** The time limit for exposing a seeded bug, in milliseconds. */
 const PATIENCE = 300_000
 
 const run = async (chosen: Chosen, milliseconds: number, kinds?: ReadonlyArray<Trouble["what"]>): Promise<Observed> => {
@@ -24,14 +24,14 @@ const right: ReadonlyArray<Chosen> = [{ system: "store", servers: 3, clients: 3 
   clients: 3,
 }]
 
-describe("processes of the operating system that are killed, paused and cut off", () => {
-  it.each(right)("look like one object: $system", async (chosen) => {
+describe("OS processes under kills, pauses and partitions", () => {
+  it.each(right)("are linearizable: $system", async (chosen) => {
     const { answered, verdict } = await run(chosen, SECONDS * 1_000)
     expect(verdict.verdict === "consistent" ? "" : explain(verdict)).toBe("")
     expect(answered).toBeGreaterThan(0)
   })
 
-  // What else the servers may break takes more than luck: see sabotage.test.ts.
+  // Random faults are unlikely to expose the other seeded bugs: see seeded-bugs.test.ts.
   const broken: ReadonlyArray<readonly [rule: string, Chosen, ReadonlyArray<Trouble["what"]>]> = [
     ["logForgotten", { system: "store", servers: 3, clients: 3, sabotage: "logForgotten" }, ["killed"]],
     ["givenTwice", { system: "lock", clients: 3, sabotage: "givenTwice" }, ["killed"]],
@@ -39,7 +39,7 @@ describe("processes of the operating system that are killed, paused and cut off"
   ]
   // These wait for a lucky fault, which can take minutes.
   it.each(all ? broken : [])(
-    "do not where they break a rule, and the oracle says which answers show it: %s",
+    "are not linearizable with a seeded bug, and the oracle reports the conflicting results: %s",
     async (_, chosen, kinds) => {
       const { verdict } = await run(chosen, PATIENCE, kinds)
       expect(verdict.verdict).toBe("inconsistent")

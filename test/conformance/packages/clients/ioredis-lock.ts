@@ -1,4 +1,4 @@
-/** `ioredis-lock`, as its page shows: https://www.npmjs.com/package/ioredis-lock/v/4.0.0 */
+/** `ioredis-lock`, used as in its README: https://www.npmjs.com/package/ioredis-lock/v/4.0.0 */
 import ioredisLock from "ioredis-lock"
 import Redis from "ioredis4"
 import { type Locking, turnOf } from "../lock-package.ts"

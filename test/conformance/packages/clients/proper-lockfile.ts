@@ -1,10 +1,10 @@
-/** `proper-lockfile`, as its page shows: https://www.npmjs.com/package/proper-lockfile/v/4.1.2 */
+/** `proper-lockfile`, used as in its README: https://www.npmjs.com/package/proper-lockfile/v/4.1.2 */
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import lockfile from "proper-lockfile"
 import { type Locking, turnOf } from "../lock-package.ts"
 
-/** All clients of a test have the same. There need not be such a file. */
+/** The path that all clients of a test lock. The file need not exist. */
 const file = join(tmpdir(), `touchstone-proper-lockfile-${process.ppid}`)
 
 export const properLockfile: Locking = async () => {

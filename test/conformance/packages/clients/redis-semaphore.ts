@@ -1,4 +1,4 @@
-/** `redis-semaphore`, as its page shows: https://www.npmjs.com/package/redis-semaphore/v/5.8.0 */
+/** `redis-semaphore`, used as in its README: https://www.npmjs.com/package/redis-semaphore/v/5.8.0 */
 import { RedlockMutex } from "redis-semaphore"
 import { type Locking, turnOf } from "../lock-package.ts"
 import { connectTo } from "../redis-connections.ts"

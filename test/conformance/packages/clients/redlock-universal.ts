@@ -1,4 +1,4 @@
-/** `redlock-universal`, as its page shows: https://www.npmjs.com/package/redlock-universal/v/0.8.5 */
+/** `redlock-universal`, used as in its README: https://www.npmjs.com/package/redlock-universal/v/0.8.5 */
 import { createRedlock, IoredisAdapter, type LockHandle } from "redlock-universal"
 import { type Locking, turnOf } from "../lock-package.ts"
 import { connectTo } from "../redis-connections.ts"

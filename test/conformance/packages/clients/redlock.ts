@@ -1,4 +1,4 @@
-/** `redlock`, as its page shows: https://www.npmjs.com/package/redlock/v/4.2.0 */
+/** `redlock`, used as in its README: https://www.npmjs.com/package/redlock/v/4.2.0 */
 import Redis from "ioredis4"
 import Redlock, { type Lock } from "redlock"
 import { type Locking, turnOf } from "../lock-package.ts"

@@ -1,4 +1,4 @@
-/** `@sesamecare-oss/redlock`, as its page shows: https://www.npmjs.com/package/@sesamecare-oss/redlock/v/1.4.0 */
+/** `@sesamecare-oss/redlock`, used as in its README: https://www.npmjs.com/package/@sesamecare-oss/redlock/v/1.4.0 */
 import { type Lock, Redlock } from "@sesamecare-oss/redlock"
 import { type Locking, turnOf } from "../lock-package.ts"
 import { connectTo } from "../redis-connections.ts"
