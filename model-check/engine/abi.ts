@@ -15,10 +15,10 @@ export const DEPTH = 3
 /** The offset of the state vector in a frontier record. */
 export const HEADER = 4
 
-/** The visited set's answer for a new state. */
+/** The result of a visited-set probe for a new state. */
 export const FRESH = -1
 
-/** Answers of decision trees: a disabled action, a true predicate, a step that the abstract model allows. */
+/** Results of decision trees: a disabled action, a true predicate, a step that the abstract model allows. */
 export const DISABLED = 0
 export const TRUE = 1
 export const ALLOWED = 0
@@ -30,7 +30,7 @@ export const STUTTER = 1
 export const CHANGE = 2
 /** How far a kind is shifted left if the step is a fault. */
 export const FAULTY = 2
-/** The kind of a step that changes something, is no fault, and belongs to a fair action. */
+/** The kind of a step that changes something, is not a fault, and belongs to a fair action. */
 export const OWED = 16
 /** Stands in for the kinds of the steps of a state that is outside the constraint. */
 export const UNEXPANDED = -1
@@ -70,7 +70,7 @@ export const LISTED_HI = 3
 /** The words per listed successor. */
 export const LISTED = 4
 
-/** The words per step that changes nothing, where states are listed again: the record, the instance and the outcome. */
+/** The words per stuttering step when states are relisted: the record, the instance and the outcome. */
 export const RELISTED = 3
 
 /** Offsets in a run of adjacent bits: its word, shift and mask in the vector, and its position once gathered. */
@@ -83,7 +83,7 @@ export const RUN = 4
 
 /** The structs in the kernel's heap: their fields in memory order, each one 32-bit word, with AssemblyScript types. */
 export const STRUCTS = {
-  /** What every function of the kernel needs. */
+  /** The context that every kernel function receives. */
   Search: {
     layout: "Layout",
     trees: "Trees",
@@ -107,11 +107,11 @@ export const STRUCTS = {
     wanted: "i32",
     /** The successors in the batch, or the states that were built. */
     count: "i32",
-    /** Of the listed records: their steps, those that only stutter, and those outside the constraint. */
+    /** Counts over the listed records: steps, records that only stutter, and records outside the constraint. */
     generated: "i32",
     stuttering: "i32",
     outside: "i32",
-    /** Of records that are listed again: the words that their stuttering steps take. */
+    /** When relisting: the number of words used for stuttering steps. */
     stutters: "i32",
   },
   /** `state/layout.ts`. */
@@ -153,7 +153,7 @@ export const STRUCTS = {
     isWhole: "Words",
     entered: "Words",
   },
-  /** `check/predicates.ts`: what is evaluated when a state is expanded. */
+  /** `check/predicates.ts`: the predicates evaluated when a state is expanded. */
   Ends: {
     /** The root of the constraint's tree, if there is one. */
     constraint: "List<i32>",
@@ -162,7 +162,7 @@ export const STRUCTS = {
   },
   /** `check/predicates.ts`: state predicates that are evaluated together. */
   PredicateGroup: {
-    /** Per predicate: the root of its tree, then the answer that decides its property. */
+    /** Per predicate: the root of its tree, then the result that decides its property. */
     predicates: "List<i32>",
     /** The table that caches that none of them is decisive, if there is one. */
     runs: "List<i32>",
@@ -170,7 +170,10 @@ export const STRUCTS = {
   },
   /** `check/step-table.ts`. */
   StepTable: { groups: "List<List<i32>>", places: "Words" },
-  /** `check/refinement.ts`: all steps with the same writes to what the mapping reads. `bit` is 0 without a table. */
+  /**
+   * `check/refinement.ts`: all steps with the same writes to the fields that the mapping reads. `bit` is 0 without a
+   * table.
+   */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
 } as const
 

@@ -9,37 +9,37 @@
  */
 import { type Struct, type StructName, STRUCTS } from "./abi.ts"
 
-/** There is no room in a heap. What was moved there stays valid. */
+/** The heap is full. Data already in it stays valid. */
 export class HeapFull extends Error {}
 
-/** Where something is in a heap, in bytes. */
+/** A byte offset in a heap. */
 export type Address = number
 
-/** What stands for nothing. */
+/** The null address. */
 export const NONE: Address = 0
 
-/** So many bytes at the beginning are for what the kernel says. */
+/** The bytes reserved at address 0 for the kernel's `Results`. */
 const RESERVED = 64
 
-/** What can be in a heap. */
+/** The array types that a heap can hold. */
 export type Numbers = Int32Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uint8Array<ArrayBuffer>
 
-/** One heap. It never grows, for that would take the arrays in it from their owners. */
+/** A bump allocator over WebAssembly memory. It never grows, because that would detach the arrays in it. */
 export class Heap {
-  /** All of it. */
+  /** The whole heap. */
   readonly words: Int32Array<ArrayBuffer>
   #used = RESERVED
   readonly #images = new WeakMap<object, Address>()
 
-  /** @param bytes - how much of the memory it has. */
+  /** @param bytes - how much of `memory` the heap may use. */
   constructor(memory: ArrayBuffer, bytes: number) {
     this.words = new Int32Array(memory, 0, bytes / 4)
   }
 
   /**
-   * Room for so many numbers, which are 0.
+   * Allocates `length` zeroed words.
    *
-   * @throws {@link HeapFull}, like all that follows.
+   * @throws {@link HeapFull}, as do all the methods below.
    */
   room(length: number): Address {
     const address = this.#used
@@ -48,7 +48,7 @@ export class Heap {
     return address
   }
 
-  /** An array that is in this heap, and takes the place of the one that is given. Its address is its `byteOffset`. */
+  /** Moves an array into the heap. The caller must use the returned array, whose address is its `byteOffset`. */
   house<Array extends Numbers>(array: Array): Array {
     const { buffer } = this.words
     if (array.buffer === buffer) return array
@@ -58,14 +58,14 @@ export class Heap {
     return housed
   }
 
-  /** A copy of some numbers. */
+  /** Copies numbers into the heap. */
   copy(numbers: ArrayLike<number>): Address {
     const address = this.room(numbers.length)
     this.words.set(numbers, address / 4)
     return address
   }
 
-  /** The same, behind their length. */
+  /** Copies numbers into the heap, prefixed by their count. */
   list(numbers: ArrayLike<number>): Address {
     const address = this.copy([numbers.length])
     this.copy(numbers)
@@ -77,7 +77,7 @@ export class Heap {
     return this.copy(Object.keys(STRUCTS[name]).map((field) => fields[field as keyof Struct<Name>]))
   }
 
-  /** The image of something that never changes. It is made once. */
+  /** The image of an immutable object, created on first use. */
   once(of: object, make: () => Address): Address {
     const image = this.#images.get(of) ?? make()
     this.#images.set(of, image)
@@ -85,9 +85,9 @@ export class Heap {
   }
 }
 
-/** Something that has an image for each outcome. */
+/** Provides a heap image for each outcome. */
 export interface KnownByOutcome {
-  /** Grows whenever they are out of date. */
+  /** Increases whenever the images become stale. */
   readonly version: number
   imageOf(heap: Heap, outcome: number): Address
 }

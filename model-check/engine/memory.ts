@@ -8,21 +8,21 @@
  * @module
  */
 
-/** There is no room for what an exploration needs next. Nothing of it has been allocated; the exploration ends. */
+/** An allocation would exceed a limit. Nothing was allocated, and the exploration stops. */
 export class LimitReached extends Error {}
 
-/** A `Map` and a `Set` of JavaScript have at most so many entries. */
+/** The maximum size of a JavaScript `Map` or `Set`. */
 const MOST_ENTRIES = 2 ** 24
-/** Places in arrays are integers of 32 bits. */
+/** Array indices are 32-bit integers. */
 const LONGEST = 2 ** 31 - 1
 
-/** What an entry of a `Map` takes, and the head of the string that is its key. */
+/** The bytes of a `Map` entry, including the header of its string key. */
 const ENTRY = 100
 
-/** An exploration asks its {@link Neighbours} for room whenever it has grown by this many bytes. */
+/** An exploration checks the {@link MemoryPool} whenever it has grown by this many bytes. */
 const STEP = 4 * 2 ** 20
 
-/** Explorations in other threads, which draw on the same memory. */
+/** The memory shared with explorations in other threads. */
 export interface Neighbours {
   /** The bytes that this thread may allocate now. */
   readonly room: () => number
@@ -32,54 +32,54 @@ export interface Neighbours {
 
 /** The memory of one exploration. */
 export class Memory {
-  /** The neighbours of all explorations of this thread, if it belongs to a pool. */
+  /** The memory pool of all explorations in this thread, if it belongs to a thread pool. */
   static neighbours: Neighbours | undefined
 
-  /** The bytes that may be held. */
+  /** The limit, in bytes. */
   limit = Infinity
-  /** The bytes that are held. */
+  /** The current usage, in bytes. */
   held = 0
-  /** The most bytes that have been held. */
+  /** The peak usage, in bytes. */
   peak = 0
-  /** Whether a limit has been reached: what a user's function made of that does not count. */
+  /** Whether a limit was reached. A user's function may have caught the error, so its result must be discarded. */
   exceeded = false
-  /** How many arrays have been freed that were in a heap; who knows their addresses compares it. */
+  /** The number of kernel heap arrays freed so far. It serves as a version for cached addresses. */
   released = 0
 
-  /** The bytes that may be held without asking the neighbours again. */
+  /** The usage allowed before the pool must be checked again. */
   #granted = 0
   readonly #mostEntries: number
   readonly #longest: number
 
   /**
-   * @param mostEntries - the entries that a `Map` may have.
-   * @param longest - the numbers that an array may have.
+   * @param maxEntries - the maximum size of a `Map`.
+   * @param maxLength - the maximum length of an array.
    */
   constructor(mostEntries = MOST_ENTRIES, longest = LONGEST) {
     this.#mostEntries = mostEntries
     this.#longest = longest
   }
 
-  /** Whether so many more bytes may be held. */
+  /** Whether `bytes` more fit within the limit. */
   fits(bytes: number): boolean {
     return this.held + bytes <= this.limit
   }
 
   /**
-   * Makes sure that there is room for a while.
+   * Checks that `bytes` more are available, without reserving them.
    *
-   * @throws {@link LimitReached} if there is not.
+   * @throws {@link LimitReached} otherwise.
    */
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
-    // `fits` ignores the neighbours, so that they can end a search, but never change its course.
+    // `fits` ignores the pool, so that other threads can end a search, but never change its course.
     if (bytes + STEP > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + STEP
   }
 
   /**
-   * Enters what is about to be allocated.
+   * Accounts for an allocation before it is made.
    *
    * @throws {@link LimitReached} if it does not fit.
    */
@@ -89,24 +89,24 @@ export class Memory {
     if (this.held > this.peak) this.peak = this.held
   }
 
-  /** Enters what is about to be added to a map, with the bytes of its key and value. */
+  /** Accounts for a new map entry, given the bytes of its key and value. */
   entry(map: { readonly size: number }, bytes: number): void {
     if (map.size >= this.#mostEntries) throw this.#exceed()
     this.take(ENTRY + bytes)
   }
 
-  /** Says that something is no longer held. */
+  /** Accounts for freed memory. */
   give(bytes: number): void {
     this.held -= bytes
   }
 
-  /** Ends all limits: whatever ended the exploration, what it has found is still to be reported. */
+  /** Removes the limit, so that the results can be reported however the exploration ended. */
   lift(): void {
     this.limit = Infinity
     this.exceeded = false
   }
 
-  /** An array. */
+  /** Allocates and accounts for an `Int32Array`. */
   words(length: number): Int32Array<ArrayBuffer> {
     if (length > this.#longest) throw this.#exceed()
     this.take(4 * length)
@@ -114,20 +114,22 @@ export class Memory {
       return new Int32Array(length)
     } catch (error) {
       if (!(error instanceof RangeError)) throw error
-      // The machine has no room, whatever the limit.
+      // The machine is out of memory, regardless of the limit.
       this.give(4 * length)
       throw this.#exceed()
     }
   }
 
-  /** Gives the memory of an array back at once, and not only when garbage is collected. It has no element any more, unless it is in a heap. */
+  /**
+   * Frees an array by detaching its buffer, without waiting for garbage collection. Kernel heap arrays stay attached.
+   */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }
 
-  /** An array of at least `length` numbers, which begins with those of `array`; that one is freed. */
+  /** Grows an array to at least `length` words, preserving its contents. If it is reallocated, the old one is freed. */
   grown(array: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
     if (length <= array.length) return array
     const twice = Math.min(2 * array.length, this.#longest)

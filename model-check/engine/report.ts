@@ -110,8 +110,8 @@ export interface Growing {
   /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
   /**
-   * Its average size or value at half the depth; `to` is the same at the deepest level. For a number of which only the
-   * extremes grow, those.
+   * Its average size or value at half the depth; `to` is the same at the deepest level. If only the extremes of a
+   * number grow, these are reported instead.
    */
   readonly from: number
   readonly to: number
@@ -133,7 +133,7 @@ export interface FunctionProfile {
   readonly calls: number
   /** The time spent in these calls, including the validation and interning of their results. */
   readonly seconds: number
-  /** The same as a fraction of the profiled time, from 0 to 1. */
+  /** `seconds` as a fraction of the profiled time, from 0 to 1. */
   readonly share: number
   /** The variables, or parts of them, that a sample of the calls has read; the most often read first. */
   readonly reads: ReadonlyArray<string>
@@ -242,7 +242,7 @@ export interface Report<S = PlainState> extends Progress {
   /** With the option `profile`: the functions that the search called, the costliest first. */
   readonly profile?: ReadonlyArray<FunctionProfile>
   /**
-   * Without that option, in a search of over 20 seconds: a function that took at least a third of a sampled second. Its
+   * Without `profile`, in a search of over 20 seconds: a function that took at least a third of a sampled second. Its
    * figures refer to that second.
    */
   readonly bottleneck?: FunctionProfile

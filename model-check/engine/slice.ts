@@ -3,58 +3,58 @@
  *
  * A slice may end before any call of a user's function, which can take arbitrarily long, and after each *unit* of work:
  * expanding a state, or checking a step or state. It ends by throwing {@link Paused}. The next slice restarts the
- * interrupted unit, which must give the same result: decision trees keep what they have learned, and the results of
+ * interrupted unit, which must give the same result: decision trees keep their learned paths, and the results of
  * directly evaluated functions are cached until the unit is done.
  *
  * @module
  */
 import { SLICE_WORK } from "./thresholds.ts"
 
-/** The slice is over. Only who began it catches this. */
+/** Signals the end of a slice. Only the code that started the slice may catch it. */
 export class Paused extends Error {}
 
-/** There is one, since to note where it was made would take longer than many a call. */
+/** A shared instance, because capturing a stack trace costs more than many calls do. */
 const PAUSED = new Paused()
 
 /**
- * Reading the clock costs as much as a short call. So after `QUICK_STREAK` looks in a row that came within `QUICK`
- * milliseconds of each other, the next `UNWATCHED` calls go without one.
+ * Reading the clock costs as much as a short call. So after `QUICK_STREAK` consecutive readings less than `QUICK`
+ * milliseconds apart, the next `UNWATCHED` calls skip it.
  */
 const QUICK = 0.02
 const QUICK_STREAK = 64
 const UNWATCHED = 7
 
-/** The slice of one exploration that is under way. */
+/** The current time slice of one exploration. */
 export class Slice {
-  /** The number of the unit of work; negative where there are no slices, and no unit is ever taken up again. */
+  /** The number of the current unit of work; negative without time slicing, in which case no unit is restarted. */
   unit = -1
   #deadline = Infinity
-  /** Calls of users' functions and units of work in this slice: there is one of either at least, so each slice gets on. */
+  /** The user calls and completed units in this slice. At least one is always allowed, which guarantees progress. */
   #done = 0
   #work = 0
-  /** The time of the latest look before a call, the streak of quick looks, and the calls left until the next look. */
+  /** The last clock reading before a call, the streak of quick readings, and the calls left until the next reading. */
   #lookedAt = 0
   #streak = 0
   #unwatched = 0
 
-  /** Whether it is the unit that is under way, possibly for the second time. */
+  /** Whether this is the current unit, which may have been restarted. */
   isCurrent(unit: number): boolean {
     return unit === this.unit && unit >= 0
   }
 
-  /** Begins a slice that ends at this time, by `performance.now()`. */
+  /** Starts a slice that ends at `deadline`, a `performance.now()` time. */
   begin(deadline: number): void {
     this.#deadline = deadline
     this.#done = this.#streak = this.#unwatched = 0
     if (this.unit < 0) this.unit = 0
   }
 
-  /** Something was found that should be known before another function is called, if anybody looks between two slices. */
+  /** Ends a timed slice early, so that a finding is reported before another function is called. */
   cut(): void {
     if (this.#deadline < Infinity) this.#deadline = this.#unwatched = 0
   }
 
-  /** Does what is not to be interrupted. */
+  /** Runs `work` with the deadline suspended. */
   whole(work: () => void): void {
     const deadline = this.#deadline
     this.#deadline = Infinity
@@ -65,7 +65,7 @@ export class Slice {
     }
   }
 
-  /** The slice is over, however it ended: what is asked now is asked by others. */
+  /** Clears the deadline, so that calls made between slices are never paused. */
   end(): void {
     this.#deadline = Infinity
   }
@@ -85,9 +85,9 @@ export class Slice {
   }
 
   /**
-   * A unit is done, and so much work with it.
+   * Completes a unit, and adds its cost to the work since the last clock reading.
    *
-   * @throws {@link Paused}; it is done nevertheless.
+   * @throws {@link Paused}; the unit still counts as completed.
    */
   done(work: number): void {
     this.unit++

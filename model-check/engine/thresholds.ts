@@ -8,24 +8,30 @@
  * @module
  */
 
-/** A word of a vector is given to several fields if these have no more bits between them. */
+/** Fields share a word of the vector if their total width is at most this. */
 export const WORD_BITS = 32
-/** A field wider than this is *sparse*: what depends on it is kept in hash tables, not in arrays. */
+/** A field wider than this is *sparse*: data indexed by its value is stored in hash tables, not arrays. */
 export const DENSE_BITS = 6
-/** The bits that a field of interned values has first, and gains whenever they are used up. */
+/** The initial width of a field of interned values, and the increment when it overflows. */
 export const INTERNED_BITS = 4
-/** The bits that a count in a bag has first. */
+/** The initial width of a bag count. */
 export const COUNT_BITS = 2
 
-/** A node of a decision tree that reads a sparse field has room for at most so many children; others are kept apart. */
+/**
+ * The maximum number of inline children of a tree node that reads a sparse field. The rest overflow to a hash table.
+ */
 export const MOST_CHILDREN = 16
-/** A tree is given up when more than this part of the states taught it a new path … */
+/** A tree is abandoned when more than this fraction of the states added a path to it … */
 export const WORTHWHILE = 3 / 4
-/** … but not while it has fewer bytes than this, unless its paths are long, or all trees together take too much. */
+/**
+ * … but not while it has fewer bytes than this, unless its paths are long or all trees together exceed their budget.
+ */
 export const FEW_BYTES = 2 ** 20
-/** Of paths that read the whole state, more than so many are enough. */
+/** A tree of any size may be abandoned when more than this many of its paths read the whole state. */
 export const FEW_WHOLES = 1_024
-/** A path of more reads than this is long, and a tree with long paths is judged once it has `LONG_PATHS` paths. */
+/**
+ * A path of more reads than this is long, and a tree with long paths may be abandoned once it has `LONG_PATHS` paths.
+ */
 export const LONG_PATH = 64
 export const LONG_PATHS = 16
 /** A tree of more bytes than this is always abandoned. */
@@ -34,15 +40,15 @@ export const MAX_TREE_BYTES = 2 ** 26
 export const ALL_TREES_BYTES = 2 ** 26
 export const TREE_ALLOWANCE = 2 ** 13
 export const ALL_TREES_SHARE = 1 / 8
-/** A tree within its allowance is not judged while it has at most this many paths. */
+/** A tree within its allowance is not abandoned while it has at most this many paths. */
 export const YOUNG_PATHS = 8
 /** The initial number of words for the nodes of all trees; a multiple of 128. */
 export const SMALLEST_POOL = 4_096
 /** Entries of forgotten trees are swept once they are this fraction of all entries, so sweeping takes linear time. */
 export const SWEEP_AT = 1 / 4
-/** The tree of a refinement's steps is worth a table when it has so many paths. */
+/** The tree of a refinement's steps gets a look-up table once it has this many paths. */
 export const TABULATED_PATHS = 64
-/** When the trees of a refinement's steps take more bytes than this, what they know is forgotten. */
+/** The trees of a refinement's steps are cleared when they exceed this many bytes. */
 export const REFINEMENT_BYTES = 2 ** 26
 /**
  * A refinement's path that reads this share of all fields rarely recurs, and learning it costs more than the check.
@@ -68,19 +74,19 @@ export const FEW_UNGATED = 1_024
 /** Instances over the members of sets are clustered only if there are no more of them than this. */
 export const FEW_GATED = 256
 
-/** The instances of an action are asked in groups if it has at least this many, down to groups of this size. */
+/** The instances of an action are evaluated in groups if it has at least this many, down to groups of this size. */
 export const GROUPED_INSTANCES = 256
 export const SMALLEST_GROUP = 4
 /** Different states may split a group differently. On average, an instance is in at most this many splits. */
 export const MAX_SPLITS = 32
 
-/** A table of outcomes depends on at most so many bits … */
+/** The maximum index width of an outcome table, in bits. */
 export const OUTCOME_BITS = 31
-/** … one of steps on so many, … */
+/** The maximum index width of a table of step predicates. */
 export const STEP_BITS = 12
-/** … one of state predicates on so many, … */
+/** The maximum index width of a table of state predicates. */
 export const GROUP_BITS = 12
-/** … and one of a refinement's steps on so many. */
+/** The maximum index width of a table of a refinement's steps. */
 export const TABULATED_BITS = 20
 /** A table of outcomes includes a field if one in this many of its instances reads it. */
 export const INSTANCES_PER_READER = 4
@@ -90,17 +96,17 @@ export const MAX_OUTCOME_CELLS = 1 << 22
 
 /** If a step affects this many state predicates, they are grouped only once their trees are stable. */
 export const MANY_PREDICATES = 128
-/** Grouping predicates costs as much as evaluating them in this many states, so that long a wait precedes it. */
+/** Grouping predicates costs as much as evaluating them in this many states, so it is delayed for as long. */
 export const GROUPING_COST = 64
 /** The number of sets of written fields whose groups of predicates are cached. */
 export const MAX_FIELD_SETS = 1_024
 /** The number of earlier steps from a state among which an equal step is sought. */
 export const LOOK_BACK = 8
 
-/** After so many states, a function is made for look-ups that are the same in each. */
+/** The number of states after which code is generated for gathering table indices. */
 export const WORTH_COMPILING = 512
 
-/** When joint trees are out of date, they are made anew after so many states for each branch that they had. */
+/** Stale joint trees are rebuilt after this many states per branch that they had. */
 export const REST = 1
 /** The maximum number of words in a joint tree. */
 export const MAX_JOINT_WORDS = 1 << 24
@@ -110,9 +116,9 @@ export const SORT_MOVES = 8
 /** Otherwise their range is scanned, if at least one in this many of its instances is enabled. */
 export const DENSE_RANGE = 16
 
-/** Successors are looked up when so many have been listed. */
+/** The number of successors listed before the visited set is probed. */
 export const BATCH = 2_048
-/** The fingerprints listed last are kept in a direct-mapped table of so many, a power of two: most duplicates are recognised there. */
+/** The size of the direct-mapped cache of recent fingerprints, which catches most duplicates; a power of two. */
 export const RECENT = 1 << 14
 /** The states on a page of the frontier. */
 export const FRONTIER_PAGE = 1_024
@@ -120,7 +126,7 @@ export const FRONTIER_PAGE = 1_024
 export const DFS_PAGE = 32
 /** The number of empty pages that are kept for reuse. */
 export const SPARE_PAGES = 4
-/** The visited set has first room for two to the power of so many fingerprints. */
+/** The binary logarithm of the visited set's initial size. */
 export const VISITED_LOG2 = 12
 /** A visited set grows to the expected size once it has this share of the states, and memory for this many such sets. */
 export const PRESIZE_SHARE = 1 / 64
@@ -165,18 +171,18 @@ export const SPLIT_LENGTH = 200
 /** Under a view, the amounts by which a value's numbers are lowered form a numeric key if all are below this. */
 export const VIEW_RADIX = 64
 
-/** The kernel begins when so many states have been expanded. */
+/** The kernel starts after this many states have been expanded. */
 export const KERNEL_AFTER = 1_000
-/** The bytes of its first heap, and the most that one may have. */
+/** The initial and maximum sizes of the kernel's heap, in bytes. */
 export const SMALLEST_HEAP = 2 ** 22
 export const LARGEST_HEAP = 2 ** 28
-/** It builds so many states at once. */
+/** The maximum number of states that the kernel builds per call. */
 export const BUILT = 1_024
 /** A heap takes at most this share of the remaining memory. */
 export const HEAP_SHARE = 1 / 8
 /** A heap doubles if it fills before one state has been expanded per this many of its bytes. */
 export const HEAP_BYTES_PER_STATE = 16
-/** After each this many futile calls of the kernel in a row, one more is skipped between two, up to the maximum. */
+/** Kernel back-off: each run of this many futile calls adds one skipped call between attempts, up to the maximum. */
 export const BACK_OFF_AFTER = 4
 export const MAX_BACK_OFF = 63
 
@@ -185,7 +191,7 @@ export const FIRST_CHECK = 2 ** 18
 /** A cycle check that is short of time or memory always covers this many states, and then grows by this factor. */
 export const FIRST_PREFIX = 256
 export const PREFIX_GROWTH = 4
-/** In its turns, the liveness search stays about this factor behind the safety search. */
+/** While the two alternate, the liveness search stays about this factor behind the safety search. */
 export const LIVENESS_LAG = 8
 /** A cycle check expands this many entry states together; it reaches most of the others from them. */
 export const ENTRY_BATCH = 64
@@ -225,7 +231,10 @@ export const MAX_COMPLETIONS = 8
 export const PROJECTION_SHARE = 0.7
 /** The levels are reordered, and saturation restarts, when the number of fields has grown by this factor. */
 export const REORDER_GROWTH = 2
-/** Steps and deadlocks are examined in the last round, and in this round and its doubles in case there is no last. */
+/**
+ * Steps and deadlocks are examined in the last round and, in case the search never ends, at doubling intervals from
+ * this round on.
+ */
 export const FIRST_FULL_ROUND = 8
 /** The iterations of the FORCE heuristic, which orders the levels. */
 export const FORCE_ITERATIONS = 30
@@ -263,7 +272,7 @@ export const AUDITED = 2 ** 15
 /** It replays paths to this many pages of the frontier, and this many steps to the first states with each label. */
 export const AUDITED_PAGES = 32
 export const AUDITED_STEPS = 2 ** 18
-/** The probe that compares models expands this many states, with this beam width after an eighth, and these calls. */
+/** The probe that compares models: its state limit, its beam width after the first eighth, and its call limit. */
 export const PROBE_STATES = 2_048
 export const PROBE_BEAM = 8
 export const PROBE_CALLS = 20_000

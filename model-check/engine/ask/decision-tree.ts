@@ -5,7 +5,7 @@
  * from then on, the tree gives that result by integer look-ups. All trees of a model allocate chunks from one pool, and
  * the chunks of an abandoned tree are reused.
  *
- * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − answer`.
+ * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − result`.
  * Children for larger values of the field, present or future, are stored in a hash table. A mark in the recorder's log
  * is also a node: it has its negative number in place of the field, and a single child until an element appears that
  * its search did not examine.
@@ -20,13 +20,13 @@ import type { Layout } from "../state/layout.ts"
 import { MOST_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
 import type { Recorder, Side } from "./recorder.ts"
 
-/** Two runs of a function with the same reads went on differently: it is not pure. */
+/** Two calls of a function diverged after identical reads, so it is impure. */
 export class Inconsistent extends Error {}
 
-/** The numbers in a chunk: there is room for any node. */
+/** The size of a chunk in words, which is enough for any node. */
 const LOG2 = 7
 const CHUNK = 1 << LOG2
-/** The bytes of an empty tree with its question, of a set of reads, of one read, and of a mark. */
+/** Estimated sizes in bytes: an empty tree with its memoised call, a read set, one read, and a mark. */
 const TREE = 300
 const READS = 200
 const READ = 50
@@ -35,15 +35,15 @@ const MARK = 80
 /** Shared by all trees that have read nothing; never modified. */
 const NO_READS = new Set<number>()
 
-/** Who is asked for what a tree reads when it is {@link DecisionTrees.retrace | retraced}. */
+/** Supplies the field values when a tree is {@link DecisionTrees.retrace | retraced}. */
 export interface Reader {
-  /** The number found in a field. */
+  /** Returns the value number in a field. */
   readonly read: (field: number) => number
-  /** A search has looked at all elements that match it, as far as they are known. */
+  /** Called when a search has examined all known matching elements. */
   readonly mark: (search: number) => void
 }
 
-/** A node that stands for the elements that a search did not look at, because nobody knew of them. */
+/** A placeholder node for the elements that a search did not examine because they were not yet discovered. */
 interface Mark {
   readonly tree: number
   readonly side: number
@@ -51,16 +51,16 @@ interface Mark {
   node: number
 }
 
-/** The trees of one model. A tree is known by its number. */
+/** The decision trees of one model, identified by number. */
 export class DecisionTrees {
   /**
-   * Changes whenever some tree reads a field that it did not read before, or not on a path to the answer 0; what is derived from the
-   * trees compares it.
+   * A version number for structures derived from the trees. It changes whenever the read set of a tree changes, either
+   * overall or on the paths to result 0.
    */
   shape = 0
 
   /**
-   * Changes whenever copies of nodes and answers become invalid: an element has appeared that a path did not read, or a
+   * Changes whenever copies of nodes and results become invalid: an element has appeared that a path did not read, or a
    * tree was forgotten, so that its marks no longer watch for such elements.
    */
   changes = 0
@@ -72,28 +72,28 @@ export class DecisionTrees {
   readonly #memory: Memory
   readonly #recorder: Recorder
   #pool: Int32Array<ArrayBuffer>
-  /** The chunks that have been given out at some time; 0 is none, since no node has the index 0. */
+  /** The number of chunks ever allocated. Chunk 0 is reserved, so that no node has index 0. */
   #chunks = 1
-  /** Per chunk: the chunk that its tree was given before, or that is free too; or 0. */
+  /** Per chunk: the previous chunk of the same tree, or the next one in the free list; 0 at the end. */
   #before: Int32Array<ArrayBuffer>
-  /** The chunk that has become free last, or 0. */
+  /** The head of the free list of chunks, or 0. */
   #free = 0
-  /** The children that nodes have no room for. */
+  /** The children that do not fit inline in their nodes. */
   readonly #others: Children
   readonly #roots: Array<number> = []
   readonly #paths: Array<number> = []
   /** Per tree: the end of its last node. */
   readonly #ends: Array<number> = []
   readonly #bytesOf: Array<number> = []
-  /** Per tree: the part of its bytes that is neither in the pool nor in the table of other children. */
+  /** Per tree: the part of its bytes that is neither in the pool nor in the overflow table. */
   readonly #bytesOfObjects: Array<number> = []
-  /** Per tree: what its nodes read, as `2 · field + side`. */
+  /** Per tree: its read set, as `2 · field + side`. */
   readonly #reads: Array<Set<number>> = []
-  /** Per tree: the same, of the nodes on paths to the answer 0 alone. */
+  /** Per tree: the read set of the paths to result 0. */
   readonly #readsOfZero: Array<Set<number>> = []
   /** Per search: the nodes (with their trees) that wait for elements that match it. */
   readonly #marks: Array<Array<Mark>> = []
-  /** Per tree: the number of its entries outside the pool, which are marks and other children. */
+  /** Per tree: the number of its entries outside the pool, which are marks and overflow children. */
   readonly #entriesOf: Array<number> = []
   /** The entries of all trees, and those among them that belong to forgotten trees. */
   #entries = 0
@@ -109,7 +109,7 @@ export class DecisionTrees {
     this.#pool = this.#memory.words(SMALLEST_POOL)
     this.#before = this.#memory.words(SMALLEST_POOL / CHUNK)
     this.#others = new Children(this.#memory)
-    // The recorder was told first, so its searches know the element already.
+    // The recorder's listener runs first, so its searches already include the element.
     layout.onElement((_slot, field) => {
       recorder.searches.forEach((search, number) => {
         if (search.fields.at(-1) === field) this.#splice(number, field)
@@ -135,12 +135,12 @@ export class DecisionTrees {
     this.#onReshape.push(listener)
   }
 
-  /** What the nodes of a tree read, as `2 · field + side`. */
+  /** The read set of a tree, as `2 · field + side`. */
   reads(tree: number): ReadonlySet<number> {
     return this.#reads[tree] as Set<number>
   }
 
-  /** What the nodes on paths to the answer 0 read, as `2 · field + side`. */
+  /** The read set of a tree's paths to result 0, as `2 · field + side`. */
   readsOfZero(tree: number): ReadonlySet<number> {
     return this.#readsOfZero[tree] as Set<number>
   }
@@ -150,7 +150,7 @@ export class DecisionTrees {
     return this.#paths[tree] as number
   }
 
-  /** The bytes that a tree takes for what it has learned. */
+  /** The bytes used by a tree's learned paths. */
   bytesOf(tree: number): number {
     return this.#bytesOf[tree] as number
   }
@@ -160,12 +160,12 @@ export class DecisionTrees {
     return this.#roots.length
   }
 
-  /** Where a tree begins, for as long as the trees have their shape. */
+  /** The root of a tree. It is valid until {@link shape} changes. */
   root(tree: number): number {
     return this.#roots[tree] as number
   }
 
-  /** As the kernel sees them. */
+  /** Moves the trees to the kernel's heap, and returns the address of their struct. */
   image(heap: Heap): Address {
     this.#pool = heap.house(this.#pool)
     return heap.struct("Trees", {
@@ -174,7 +174,7 @@ export class DecisionTrees {
     })
   }
 
-  /** The answer of a tree for a state, or -1 if it has not been learned. */
+  /** The result of a tree for a state, or -1 if it has not been learned. */
   walk(tree: number, words: Int32Array, base: number): number {
     const { mask, shift, word } = this.#layout
     const pool = this.#pool
@@ -194,7 +194,7 @@ export class DecisionTrees {
     return -1 - child
   }
 
-  /** The same for a tree that reads the states before and after a step. */
+  /** Like {@link walk}, for a tree that reads the states before and after a step. */
   walkStep(tree: number, before: Int32Array, beforeBase: number, after: Int32Array, afterBase: number): number {
     const pool = this.#pool
     let child = this.#roots[tree] as number
@@ -216,8 +216,8 @@ export class DecisionTrees {
   }
 
   /**
-   * How a tree goes on from a node for a value, or begins, which is how it goes on from node 0: with a node that reads a field, with 0
-   * where that has not been learned, or with `−1 − answer`.
+   * The child of a node for a value, skipping marks: a node that reads a field, 0 if not yet learned, or `−1 − result`.
+   * The child of node 0 is the root.
    */
   next(tree: number, node: number, value: number): number {
     let child = this.#child(tree, node, value)
@@ -230,7 +230,7 @@ export class DecisionTrees {
     return this.#pool[node + FIELD] as number
   }
 
-  /** Walks a tree again, asking `reader` for what it reads: the answer, or -1 if it has not been learned. */
+  /** Walks a tree with field values from `reader`. Returns the result, or -1 if it has not been learned. */
   retrace(tree: number, reader: Reader): number {
     let child = this.#roots[tree] as number
     while (child > 0) {
@@ -256,17 +256,17 @@ export class DecisionTrees {
   }
 
   /**
-   * Adds the path that the recorder has logged, with its answer.
+   * Adds the path that the recorder has logged, with its result.
    *
    * @param steps - whether the tree is for {@link walkStep}.
-   * @throws {@link Inconsistent} when the tree asks for something else than the log at the same place.
+   * @throws {@link Inconsistent} when the tree and the log differ at the same position.
    */
   learn(tree: number, answer: number, steps: boolean): void {
     const { log } = this.#recorder
-    // The path has come to the child of this node for this value; the child of node 0 is the root.
+    // The current edge: a parent node and the value that selects its child. The child of node 0 is the root.
     let from = 0
     let by = 0
-    /** What has been read before the entry `at` of the log; rarely of interest. */
+    /** The reads before log entry `at`. Built lazily, since it is rarely needed. */
     let known: Map<number, number> | undefined
     const before = (at: number): ReadonlyMap<number, number> => {
       if (known === undefined) {
@@ -279,7 +279,7 @@ export class DecisionTrees {
       const logged = log[at] as number
       return logged < 0 || steps ? logged : logged >> 1
     }
-    /** Follows nodes spliced in for a later search that read an element which an earlier search has read before. */
+    /** Skips nodes that were spliced in for a later search, if an earlier search has already read their element. */
     const skip = (at: number, wanted?: number): number => {
       for (;;) {
         const node = this.#child(tree, from, by)
@@ -319,7 +319,7 @@ export class DecisionTrees {
     if (this.#paths[tree] === 1) this.#reshape(tree)
   }
 
-  /** Forgets all that a tree has learned; other trees may have its memory. */
+  /** Empties a tree, so that other trees can reuse its memory. */
   forget(tree: number): void {
     const entries = this.#entriesOf[tree] as number
     for (let chunk = ((this.#ends[tree] as number) - 1) >> LOG2; chunk > 0;) {
@@ -355,7 +355,7 @@ export class DecisionTrees {
     this.#free = chunk
   }
 
-  /** Forgets all that all trees have learned, and gives their memory back. */
+  /** Empties all trees and releases their memory. */
   clear(): void {
     for (const array of [this.#pool, this.#before]) this.#memory.free(array)
     this.#pool = this.#memory.words(SMALLEST_POOL)
@@ -453,7 +453,7 @@ export class DecisionTrees {
     return node
   }
 
-  /** Gives a tree one more chunk. */
+  /** Allocates another chunk for a tree. */
   #chunk(tree: number): number {
     let chunk = this.#free
     if (chunk > 0) this.#free = this.#before[chunk] as number
@@ -467,7 +467,9 @@ export class DecisionTrees {
     return chunk
   }
 
-  /** An element turned up that a search did not look at: where it is absent, all stays as learned. */
+  /**
+   * Inserts a read of a newly discovered element at each mark of a search. Learned paths become its "absent" branch.
+   */
   #splice(search: number, field: number): void {
     for (const mark of this.#marks[search] ?? []) {
       if (!this.#isLive(mark.node)) continue

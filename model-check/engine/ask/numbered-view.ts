@@ -16,15 +16,18 @@ import { declared, freezingTraps, INSPECTABLE, type Path, recordView, type View,
 
 type Getters = ReadonlyMap<string, () => unknown>
 
-/** Copies what the getters say now, and makes views of that copy. */
+/** Returns a function that copies the getters' current values and creates views of the copy. */
 const copier = (getters: Getters, path: Path): () => View => {
   const keys = Object.fromEntries(getters)
   const guard: object = new Proxy(INSPECTABLE, {
-    // `console.log` goes past the view, and tries the copy itself for what it may be.
+    // `console.log` bypasses the view and probes the copy for arbitrary keys, which must not throw.
     get: (plain, key, asked) =>
       Object.getPrototypeOf(asked) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
   })
-  /** A proxy cannot hide the prototype of what is frozen. So a copy is frozen only for who asks about that, and then a trap refuses after all. */
+  /**
+   * A proxy cannot hide the prototype of a frozen target. So the copy is frozen only on demand, and from then on a
+   * `get` trap rejects undeclared keys.
+   */
   const frozen = (copy: object): object => {
     handler.get = (target, key) => declared(target, path, key)
     return Object.freeze(Object.setPrototypeOf(copy, Object.prototype) as object)
@@ -48,11 +51,11 @@ const copier = (getters: Getters, path: Path): () => View => {
 /**
  * Makes views of a record, as {@link recordView} does.
  *
- * @param unnoted - the number of the state that is shown; −1 while somebody takes note of what is read.
+ * @param untrackedState - returns the number of the current state, or −1 while reads are being tracked.
  */
 export const numberedView = (getters: Getters, path: Path, unnoted: () => number): View => {
   const copy = copier(getters, path)
-  /** Whether it was ever read more than half as often in one state as it has keys. Copying a key costs less than reading it. */
+  /** Set once the reads in one state exceed half the number of keys. Copying a key costs less than a proxied read. */
   let isWorthIt = false
   let [counted, reads] = [-1, 0]
   const counting = (get: () => unknown) => () => {

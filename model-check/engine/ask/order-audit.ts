@@ -18,7 +18,7 @@ import { countOrders, reorderings, reversed, shuffled, unpermuted } from "./tria
 
 /** Once a budget is spent, one call in this many is also repeated on a shuffle. */
 const SHUFFLE_EVERY = 8
-/** Up to this many orders are tried without asking whether the function iterates at all. */
+/** Up to this many orders are tried without checking whether the function iterates at all. */
 const FEW_ORDERS = 4
 
 /** The result of a trial that throws, or that writes a value which the original call did not. */
@@ -184,7 +184,7 @@ export class OrderAudit {
     this.#orders = orders
   }
 
-  /** Counts a call, and says whether it may need trials. */
+  /** Counts a call, and returns whether it may need trials. */
   isDue(): boolean {
     this.#budget.earn()
     return this.#orders.rank >= this.#budget.minRank

@@ -13,28 +13,28 @@ const refuse = (): never => {
   throw new Error("this part of the state was not read in the previous call")
 }
 
-/** What is given in place of lists, and of all else. */
+/** The placeholders for unread lists and for all other unread objects. */
 const [LIST, OTHER] = [viewOf([], {})(refuse), viewOf({}, {})(refuse)]
 
-/** The parts that a function is given in one run after the other. */
+/** Tracks the state objects that a function receives in successive calls. */
 export class PartsGiven {
-  /** In place of the parts that are given at these places, in the order of a run, one object is given. */
+  /** The accesses that return a placeholder, keyed by their index within a call. */
   replaced: ReadonlyMap<number, string> = new Map()
   #count = 0
   #unread = new Map<number, string>()
 
-  /** Those of the last run that the function has not looked into: their names, by their places. */
+  /** The names of the objects that the last call received but did not read, by access index. */
   get unread(): ReadonlyMap<number, string> {
     return this.#unread
   }
 
-  /** A run begins. */
+  /** Starts a call. */
   begin(): void {
     this.#count = 0
     this.#unread = new Map()
   }
 
-  /** What the function is given for a part of this name. */
+  /** Returns a tracked view of the named part of the state, or a placeholder. */
   give(part: View, name: string): object {
     const place = this.#count++
     if (this.replaced.has(place)) return Array.isArray(part()) ? LIST : OTHER

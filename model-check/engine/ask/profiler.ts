@@ -18,7 +18,7 @@ const SAMPLE_EVERY = 61
 /**
  * Names the handler that a call of a system's action runs, if any.
  *
- * @param valueOf - the current value of a slot, by its name. Looking is not recorded as a read.
+ * @param valueOf - the current value of a slot, by its name. This access is not recorded as a read.
  */
 export type HandlerOf = (asked: Asked, valueOf: (slot: string) => unknown) => string | undefined
 

@@ -1,7 +1,7 @@
 /**
- * Questions: a user's function with its arguments bound, called once per distinct sequence of reads.
+ * Memoised calls: a user's function with its arguments bound, evaluated once per distinct sequence of reads.
  *
- * A question is answered from its decision tree. On a miss, the function runs and the tree learns the new path. A
+ * The result is looked up in the call's decision tree. On a miss, the function runs and the tree learns the new path. A
  * function that reads too much to benefit from its tree is evaluated *directly* from then on.
  *
  * @module
@@ -53,15 +53,15 @@ import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
 import { ReorderedCall } from "./reordered-call.ts"
 import { Undeclared } from "./views.ts"
 
-/** The answers that are asked for twice at once, per function. */
+/** The number of initial calls per function that are repeated immediately, as a purity check. */
 const ASKED_TWICE = 8
 
-/** The errors that name everything already. */
+/** Errors that already carry their full context, and are rethrown unchanged. */
 const COMPLETE = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
 
 const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
 
-/** A set has grown, and something that ranges over it is wrong: not the function that was being asked is to blame. */
+/** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
 export class BindingFailed extends Error {
   readonly reason: unknown
   constructor(reason: unknown) {
@@ -70,7 +70,7 @@ export class BindingFailed extends Error {
   }
 }
 
-/** What an answer says about states: what it writes there. Two that write the same may be told apart by their kinds. */
+/** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
 export interface Says {
   readonly layout: Layout
   readonly kind: (answer: number) => number
@@ -80,32 +80,32 @@ export interface Says {
 /** Actions or properties, by name. */
 export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
 
-/** Vouches for answers before they are learned. */
+/** Verifies results before they are memoised. */
 export interface Prover {
   readonly names: SymmetricNames
-  /** A question may be asked from now on. */
+  /** Registers a call before it is first evaluated. */
   add(question: Question): void
   /**
-   * Checks the instances that may never be asked. Call it once the parameters are bound.
+   * Checks the instances that may never be evaluated. Call it once the parameters are bound.
    *
    * @throws a ModelError.
    */
   assertClosed(kind: "action" | "property", definitions: Parameterised): void
   /**
-   * Answers a question about the loaded states, and proves the answer. Unless the question is direct, the recorder's log
-   * then has everything that was read for both.
+   * Evaluates a call on the loaded states, and verifies the result. Unless the call is direct, the recorder's log then
+   * holds the reads of both the evaluation and the verification.
    *
-   * @throws a ModelError; `PermutedWitness`, where an example is sought.
+   * @throws a ModelError, or `PermutedWitness` when searching for an example.
    */
   answer(question: Question): number
 }
 
-/** What is known of the calls of one function, whatever its arguments. */
+/** Statistics of one function, across all its arguments. */
 interface Calls {
-  /** How many of them were repeated as a purity check. */
+  /** The number of calls repeated as a purity check. */
   askedTwice: number
   hasRead: boolean
-  /** The parts of the state that it took and did not look into, in the first call that left any. */
+  /** The state objects that it received but did not read, from the first call that had any. */
   unread: string | undefined
 }
 
@@ -115,34 +115,34 @@ export interface Question {
   readonly tree: number
   /** Whether it reads the states before and after a step. */
   readonly steps: boolean
-  /** Runs the function on the recorder's views and turns what it returns into a number from 0. */
+  /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
   readonly answer: () => number
-  /** Says in words what an answer means. */
+  /** Formats a result for error messages. */
   readonly show: (answer: number) => string
-  /** Of questions with one name, which part of something it is for: it stands at the end of that name. */
+  /** Distinguishes calls that each compute one part of a whole. It is the suffix of the call's name. */
   readonly part?: string | undefined
-  /** The answer that makes a state an example, if one is sought. */
+  /** The result that makes a state an example, if the property looks for one. */
   readonly example?: number | undefined
-  /** What it says about states, if that is more than its number. */
+  /** Decodes the results, if they stand for writes to a state. */
   readonly says?: Says | undefined
-  /** Whether an answer comes from a call that was cut short, and so does not count as a purity check. */
+  /** Whether a result comes from a call that was cut short, and so does not count as a purity check. */
   readonly isPartial?: ((answer: number) => boolean) | undefined
-  /** Whether it only repeats a call that another question makes, and so needs no order audit. */
+  /** Whether it only repeats another memoised call, and so needs no order audit. */
   readonly isDerived?: boolean | undefined
-  /** What it shares with the other questions of its function. */
+  /** Shared by all memoised calls of the same function. */
   readonly calls: Calls
   /** Whether its arguments hold an instance of a class. */
   readonly hasInstances: boolean
-  /** Set when the tree was given up. */
+  /** Set when the tree is abandoned in favour of direct evaluation. */
   direct: boolean
-  /** How many of its answers took the whole state: no other state has any use of them. */
+  /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
   wholes: number
-  /** The unit of work in which it was last asked directly, and the answer: a unit that is taken up again does not ask again. */
+  /** The unit of work and the result of the last direct evaluation, so that a resumed unit does not repeat the call. */
   keptIn: number
   kept: number
 }
 
-/** What came of calling a function: its answer, and what it has read. */
+/** The result and the read log of one call. */
 interface Run {
   readonly answer: number
   readonly log: ReadonlyArray<number>
@@ -150,35 +150,35 @@ interface Run {
 
 const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(names.values())].join(" or ")
 
-/** Who asks. */
+/** The context in which a model's functions are called. */
 export interface Asker {
-  /** The slice in which it asks. */
+  /** The time slice that limits the calls. */
   readonly slice?: Slice
-  /** Called before each call of a user's function; what it returns, if that is a function, is called behind it. */
+  /** Called before each call of a user's function. If it returns a function, that is called afterwards. */
   readonly onCall?: ((asked: Asked, caller: Questions) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
   /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
   readonly refinedBy?: InsertionOrders
-  /** The path to what it asks about, for errors: see {@link Questions.about}. */
+  /** Builds the trace to the current state or step, for errors: see {@link CallCache.about}. */
   readonly trace?: (state: number, instance: number) => Trace
 }
 
-/** What is asked of a model, and what is known of the answers. */
+/** Calls the functions of a model, and memoises their results. */
 export class Questions {
   readonly layout: Layout
   readonly recorder: Recorder
   readonly trees: DecisionTrees
   readonly orderAudit: OrderAudit
-  /** The slice in which they are asked. */
+  /** The time slice that limits the calls. */
   readonly slice: Slice
-  /** Who vouches for the answers; nobody need, unless given before anything is asked. */
+  /** Optionally verifies results. It must be set before the first call. */
   prover: Prover | undefined
   /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
   onReads: ((asked: Asked, log: ReadonlyArray<number>) => void) | undefined
   /** Calls of the user's functions. */
   userCalls = 0
-  /** States that the questions have been asked about; set by the search. */
+  /** The number of states evaluated so far; set by the search. */
   states = 0
 
   readonly #asker: Asker
@@ -203,7 +203,7 @@ export class Questions {
     return this.layout.orders.reordered !== undefined
   }
 
-  /** Those that are asked on behalf of these, about another model. */
+  /** The call context for an abstract model that this model refines. */
   onBehalf(): Asker {
     return {
       ...this.#asker,
@@ -214,38 +214,38 @@ export class Questions {
     }
   }
 
-  /** Whether these are asked about the abstract model of a refinement. */
+  /** Whether this cache belongs to the abstract model of a refinement. */
   get isAbstract(): boolean {
     return this.#asker.isAbstract === true
   }
 
   /**
-   * Says what is asked about from now on: the state of this number, or unless `instance` is -1 the step that this instance makes from
-   * there. A `state` of -1 means initial state `instance`.
+   * Sets the subject of subsequent calls: the state with this number or, unless `instance` is -1, that instance's step
+   * from it. A `state` of -1 means initial state `instance`.
    */
   about(state: number, instance: number): void {
     this.#state = state
     this.#instance = instance
   }
 
-  /** What is asked about: see {@link about}. */
+  /** The current state or step: see {@link about}. */
   get subject(): readonly [state: number, instance: number] {
     return [this.#state, this.#instance]
   }
 
-  /** The path to what is asked about. */
+  /** The trace to the current state or step. */
   trace(): Trace {
     // The error of a trial is discarded, and building a trace would load other states.
     return (this.isTrial ? undefined : this.#asker.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
-  /** The parts of the state that a property took, if it has looked neither into these nor at anything else. */
+  /** The state objects that a property received, if it has never read them or anything else. */
   blind(property: string): string | undefined {
     const calls = this.#calls.get(`property ${property}`)
     return calls?.hasRead === false ? calls.unread : undefined
   }
 
-  /** Makes a question. `answer` must call the user's function through {@link run}. */
+  /** Creates a memoised call. `answer` must call the user's function through {@link run}. */
   add(
     definition: Omit<Question, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
   ): Question {
@@ -253,7 +253,7 @@ export class Questions {
     const name = `${asked.kind} ${asked.name}`
     const calls = this.#calls.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
     this.#calls.set(name, calls)
-    // One literal gives all questions one hidden class.
+    // A single object literal gives all calls the same hidden class.
     const question: Question = {
       asked,
       tree: this.trees.add(),
@@ -277,7 +277,7 @@ export class Questions {
   }
 
   /**
-   * The answer about a state. What is asked directly, a unit of work asks about one state only.
+   * Evaluates a call on a state. Within a unit of work, a direct call must be evaluated on only one state.
    *
    * @throws `Paused` when the function would have to be called, and the slice is over.
    */
@@ -289,7 +289,7 @@ export class Questions {
     return this.#ask(question)
   }
 
-  /** The answer about a step; the same holds. */
+  /** Like {@link answer}, for a step. */
   answerStep(
     question: Question,
     before: Int32Array,
@@ -308,8 +308,8 @@ export class Questions {
   }
 
   /**
-   * The answer about a state that was asked about before, without regard to slices; a function that is called logs its reads. Such a
-   * call does not count: whether there is one depends on when somebody asks for what was found.
+   * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. It is
+   * not counted in `userCalls`, which would otherwise depend on when reports are requested.
    */
   recall(question: Question, words: Int32Array, base: number): number {
     const known = question.direct ? -1 : this.trees.walk(question.tree, words, base)
@@ -322,9 +322,9 @@ export class Questions {
   }
 
   /**
-   * Asks the function again about a state whose answer is known.
+   * Runs the function again on a state whose result is memoised.
    *
-   * @throws {@link ImpureFunction} when it answers differently.
+   * @throws {@link ImpureFunction} if the result differs.
    */
   crossCheck(question: Question, words: Int32Array, base: number): void {
     if (question.direct || question.steps) return
@@ -335,7 +335,7 @@ export class Questions {
     if (answer !== known) throw this.#impure(question, known, answer)
   }
 
-  /** Calls a user's function; what it throws becomes a typed error that names it. */
+  /** Calls a user's function, and converts any exception into a typed error that names the function. */
   run<A>(asked: Asked, call: () => A): A {
     if (this.isTrial) return call()
     this.userCalls++
@@ -349,7 +349,7 @@ export class Questions {
     }
   }
 
-  /** The typed error for what went wrong while a function was being asked. */
+  /** Converts an exception from a user's function into a typed error. */
   error(asked: Asked, cause: unknown): unknown {
     if (cause instanceof LimitReached || COMPLETE.some((error) => cause instanceof error)) return cause
     if (cause instanceof BindingFailed) return cause.reason
@@ -401,7 +401,7 @@ export class Questions {
     return new FunctionThrew({ asked, cause, ...at, trace: this.trace() })
   }
 
-  /** What this unit of work was answered when it asked directly, or -1. */
+  /** The result of a direct evaluation in the current unit of work, or -1. */
   #kept({ kept, keptIn }: Question): number {
     return this.slice.isCurrent(keptIn) ? kept : -1
   }
@@ -441,7 +441,7 @@ export class Questions {
   /**
    * Submits the call that was just logged to the order audit, and adds the reads of its trials to the log.
    *
-   * @returns the answer, or a partial one if a trial was cut short.
+   * @returns the result, or a partial one if a trial was cut short.
    * @throws OrderDependent
    */
   #audited(question: Question, answer: number): number {
@@ -469,9 +469,10 @@ export class Questions {
   }
 
   /**
-   * Asks a function twice, the second time with one object in place of all parts of the state that it has not looked into.
+   * Calls a function twice. The second call receives one placeholder for all state objects that the first did not read.
    *
-   * @throws {@link ImpureFunction} when it answers differently, or {@link NeverEqual} if it does so only because of that object.
+   * @throws {@link ImpureFunction} if the results differ, or {@link NeverEqual} if only the placeholder makes them
+   * differ.
    */
   #askTwice(question: Question): number {
     const given = this.recorder.given = new PartsGiven()
@@ -480,7 +481,8 @@ export class Questions {
       const first = this.#logged(question)
       if (given.unread.size > 0) question.calls.unread ??= partsOf(given.unread)
       let replaced = given.unread
-      // The checker looks into a part that is written more often while its value is new. So the first run may have been given parts at other places than all later ones.
+      // The checker accesses a written object more often while its value is new, so the access indices of the first
+      // call may differ from those of later calls.
       for (let tries = 0; tries < 2; tries++) {
         replaced = given.replaced = given.unread
         const second = this.#runReplaced(question, given)
@@ -497,7 +499,7 @@ export class Questions {
     }
   }
 
-  /** A run with other objects in place of some parts; nothing where it does not come to its end because of these. */
+  /** Calls the function with placeholders. Returns undefined if they make it throw. */
   #runReplaced(question: Question, { replaced }: PartsGiven): Run | undefined {
     try {
       return this.#logged(question)
@@ -507,7 +509,7 @@ export class Questions {
     }
   }
 
-  /** Whether a tree takes more than it saves; it has just learned what the recorder has logged. */
+  /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
   #isWorthless({ tree, wholes }: Question): boolean {
     if (wholes > FEW_WHOLES && wholes > WORTHWHILE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
@@ -522,8 +524,8 @@ export class Questions {
   }
 
   /**
-   * Runs a question's function. Where it searched a set and an element of a set turned up in the same run, it is run again,
-   * so that its log knows of all elements.
+   * Runs the function. If it searched a set and a new element was discovered during the same call, runs it again, so
+   * that the log covers all elements.
    */
   #run(question: Question): number {
     for (;;) {
@@ -534,26 +536,26 @@ export class Questions {
     }
   }
 
-  /** The same, with a copy of the log. */
+  /** Like `#run`, but also returns a copy of the log. */
   #logged(question: Question): Run {
     return { answer: this.#run(question), log: [...this.recorder.log] }
   }
 
-  /** Calls the function of a question once, on what the recorder shows. */
+  /** Calls the function once, on the recorder's views. */
   call(question: Question): number {
-    // What a direct question reads is of no use, except for checking class instances and insertion orders.
+    // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
     const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
     this.recorder.begin(!question.direct || isLogged || this.recorder.shown !== undefined)
     const answer = question.answer()
     this.onReads?.(question.asked, this.recorder.log)
-    // A function may have caught these, and answered all the same.
+    // The function may have caught these errors and returned normally.
     if (this.layout.memory.exceeded) throw new LimitReached()
     if (this.recorder.compared !== undefined) throw this.error(question.asked, this.recorder.compared)
     if (this.layout.holdsInstances || question.hasInstances) this.#verify(question.asked)
     return answer
   }
 
-  /** Looks after the instances of classes that a function was given: nothing hinders it from changing them. */
+  /** Checks that the function did not mutate the class instances that it received, which nothing prevents. */
   #verify(asked: Asked): void {
     const changed = this.recorder.changed()
     const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))

@@ -17,7 +17,7 @@ import { numberedView } from "./numbered-view.ts"
 import type { PartsGiven } from "./parts-given.ts"
 import { collectionView, INSPECT, listView, recordView, type View } from "./views.ts"
 
-/** A search of a set or a bag: which elements it looks at. */
+/** A pattern search of a set or bag. */
 interface Search {
   readonly slot: number
   readonly pattern: unknown
@@ -26,21 +26,21 @@ interface Search {
   readonly fields: Array<number>
 }
 
-/** What a search has found: the fields, in the order of discovery, and the sorted elements, once they have been asked for. */
+/** The result of a search: the fields in order of discovery, and the sorted elements, computed lazily. */
 interface Members {
-  /** In which of the states that were loaded. */
+  /** The sequence number of the loaded state that was searched. */
   readonly state: number
   readonly fields: ReadonlyArray<number>
   values: ReadonlyArray<unknown> | undefined
 }
 
-/** What a search takes besides the fields of what it has found, and one of these, in bytes. */
+/** Estimated sizes in bytes: a search, and each of its matching fields. */
 const SEARCH = 600
 const FOUND = 12
 
 type Pattern = { readonly [field: string]: unknown }
 
-/** A user's function looked in a set or a bag for what can never be there. Whoever runs it makes a full error of this. */
+/** A user's function searched a set or bag for a value that it can never contain. The caller adds the context. */
 export class Sought extends Error {
   readonly reason: OutsideDomain | UnencodableValue
   constructor(reason: OutsideDomain | UnencodableValue) {
@@ -49,7 +49,7 @@ export class Sought extends Error {
   }
 }
 
-/** A user's function compared a set or a bag as a whole with something else. Whoever runs it makes a full error of this. */
+/** A user's function compared a whole set or bag with another value. The caller adds the context. */
 export class ComparedWhole extends Error {
   readonly variable: string
   readonly kind: Slot["kind"]
@@ -71,7 +71,7 @@ const seek = <A>(look: () => A): A => {
 const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
 
 /**
- * A test of whether an element agrees with a pattern in every field that the pattern names. What has no fields to name (a
+ * A test of whether an element agrees with a pattern in every field that the pattern names. A pattern without fields (a
  * string, a date, an instance of a class) must be equal.
  */
 export const matcher = (
@@ -83,7 +83,7 @@ export const matcher = (
     return (element) => encode(element) === wanted
   }
   const wanted = Object.entries(pattern).map(([field, value]) => [field, encode(value)] as const)
-  // What has no fields at all agrees with no field.
+  // `null` and `undefined` match no field of a pattern.
   const has = (element: unknown): element is Pattern => element !== null && element !== undefined
   return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
 }
@@ -91,46 +91,46 @@ export const matcher = (
 /** The pattern of iteration and of `size`: all elements match. */
 const everything = {}
 
-/** What a step writes to fields, as far as it writes them; a number below 0 says how much more there is. */
+/** The pending writes of a step, by field. A negative number `−n` means an increment by `n`. */
 interface Writing {
   readonly get: (field: number) => number | undefined
 }
 
-/** No step: the state itself is shown. */
+/** No pending writes: views show the loaded state. */
 export const NOTHING_WRITTEN: Writing = new Map<number, number>()
 
-/** A view's place among the vectors of the state before a step and after it. */
+/** The state that a view shows: 0 before a step, 1 after it. */
 export type Side = 0 | 1
 
-/** What is shown to a function in place of the states that were loaded. Whoever shows it takes note of what is read. */
+/** Supplies field values in place of the loaded states. It must track the reads itself. */
 export interface Shown {
   readonly read: (side: Side, field: number) => number
-  /** All elements that a search may find are about to be read. */
+  /** Called before the candidate elements of a search are read. */
   readonly search: (side: Side, search: number) => void
 }
 
 /** Records the reads of a user's function. One per model. */
 export class Recorder {
   /**
-   * The reads of the last run, in order: pairs of what was read and the number that was found there. What was read is
-   * `2 · field + side`, or `−1 − (2 · search + side)` for a mark (with the number 0).
+   * The reads of the last run, in order, as pairs of key and value number. The key is `2 · field + side`, or `−1 − (2 ·
+   * search + side)` for a mark (with value 0).
    */
   readonly log: Array<number> = []
   /** The objects that the last run has written and then received back, in a sequence. The log does not have them. */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** The searches that marks refer to. */
   readonly searches: Array<Search> = []
-  /** What a step writes, to show the state after it on the side of the state before in recorded runs: no read of these is recorded. */
+  /** Writes overlaid on side 0 in recorded runs, to show the state after a step. Reads of them are not recorded. */
   written: Writing = NOTHING_WRITTEN
-  /** What is shown instead of the states that were loaded, if anything is. */
+  /** If set, replaces the loaded states. */
   shown: Shown | undefined
   /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
   beforeRead: ((field: number) => void) | undefined
   /** During a trial: the values and elements to show in place of the interned ones, by `Input`. */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
-  /** What a function was refused in this run, which it may have caught. */
+  /** The comparison error thrown in this run, stored because the function may have caught it. */
   compared: ComparedWhole | undefined
-  /** While it matters which parts of the state a function looks into: those that it is given. */
+  /** If set, tracks which state objects the function receives and reads. */
   given: PartsGiven | undefined
   readonly #layout: Layout
   readonly #views: readonly [before: () => object, after: () => object]
@@ -138,13 +138,13 @@ export class Recorder {
   /** Per side: the run in which a field was last read, so that it is recorded once. */
   readonly #read: readonly [Array<number>, Array<number>] = [[], []]
   readonly #marked: readonly [Array<number>, Array<number>] = [[], []]
-  /** Per side and search: what was found last, for runs that are not recorded. */
+  /** Per side and search: the last result, cached for unrecorded runs. */
   readonly #known: readonly [Array<Members | undefined>, Array<Members | undefined>] = [[], []]
   /** Per side: how many states have been loaded. */
   readonly #states: [number, number] = [0, 0]
   #run = 0
   #isRecorded = true
-  /** While a run is observed: its reads of what is {@link shown}, which bypass the log. */
+  /** While a run is observed: its reads through {@link shown}, which bypass the log. */
   #shownReads: Set<number> | undefined
   readonly #searchNumbers = new Map<string, number>()
   /** Per slot: the number of the search for all its elements. */
@@ -168,7 +168,7 @@ export class Recorder {
     return [this.view(0), this.view(1)]
   }
 
-  /** The view of one of them. */
+  /** The view of one side. */
   view(side: Side): object {
     return this.#views[side]()
   }
@@ -182,7 +182,8 @@ export class Recorder {
       this.#vectors[side] = longer
     }
     const vector = this.#vectors[side]
-    // A place is given to one field only, and is 0 before and after: so the same words are the same state, though fields have moved.
+    // Bits are never reassigned to another field, and unused bits are 0. So equal words mean equal states, even after
+    // fields have moved.
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
     if (index === vector.length) return
@@ -190,7 +191,7 @@ export class Recorder {
     this.#states[side]++
   }
 
-  /** Begins a run: nothing has been read yet. Where it is not recorded, the log stays empty. */
+  /** Starts a run with an empty read set. In an unrecorded run, the log stays empty. */
   begin(isRecorded = true): void {
     this.#run++
     this.compared = undefined
@@ -251,14 +252,14 @@ export class Recorder {
     return this.written === NOTHING_WRITTEN ? this.#readBefore(side, field) : this.readAfter(field, this.written)
   }
 
-  /** What a field of the state before holds once some are written. It is read, unless what is written says all. */
+  /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
   readAfter(field: number, written: Writing): number {
     const number = written.get(field)
     if (number !== undefined && number >= 0) return number
     return this.#readBefore(0, field) - (number ?? 0)
   }
 
-  /** What a field holds in a state that was loaded. */
+  /** The value of a field in a loaded state, without recording a read. */
   loaded(side: Side, field: number): number {
     return this.#layout.get(this.#vectors[side], 0, field)
   }
@@ -281,7 +282,7 @@ export class Recorder {
     return this.#found(side, this.#searchAll(slot)).fields
   }
 
-  /** What a slot of the state before holds once these fields are written: a value, or a view of a set or a bag. */
+  /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
   current(slot: number, written: Writing): unknown {
     const read = (field: number) => this.readAfter(field, written)
     const field = this.#layout.valueField[slot] as number
@@ -290,7 +291,7 @@ export class Recorder {
     return this.#guardedMembers(0, slot, declared, read)()
   }
 
-  /** What a list of the state before holds once these fields are written. */
+  /** The contents of a list on side 0 after the given writes. */
   currentList(list: ReadonlyArray<number>, written: Writing): ReadonlyArray<unknown> {
     return this.#listView(list, (field) => this.#valueAfter(field, written))()
   }
@@ -315,13 +316,13 @@ export class Recorder {
     return this.substitutes?.get(key) ?? value
   }
 
-  /** How long it is then. */
+  /** The length of a list after the given writes. */
   lengthOf(slot: number, written: Writing): number {
     const field = this.#layout.valueField[slot] as number
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
 
-  /** The number of the search in another slot for what a search is for there. */
+  /** Translates a search to another slot by mapping its pattern, and returns the new search's number. */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
     const like = this.searches[search] as Search
     return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
@@ -345,7 +346,7 @@ export class Recorder {
     const fields = (this.#layout.elementFields[slot] as Array<number>)
       .filter((field) => matches(this.#layout.elementOf(field)))
     this.#layout.memory.entry(this.#searchNumbers, SEARCH + name.length + FOUND * fields.length)
-    // It is looked for again once names are given out anew, and belongs to the caller.
+    // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
     const kept = pattern === everything ? everything : snapshot(pattern, this.#layout.slots[slot]?.instances)
     const number = this.searches.push({ slot, pattern: kept, matches, fields }) - 1
     this.#searchNumbers.set(name, number)
@@ -371,7 +372,7 @@ export class Recorder {
     return found
   }
 
-  /** Records that a search has looked at all known elements that match it. */
+  /** Records that a search has examined all known matching elements. */
   mark(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
@@ -379,7 +380,7 @@ export class Recorder {
     this.log.push(-1 - (2 * number + side), 0)
   }
 
-  /** The variable in which this run has read a value that has been changed meanwhile, if there is one. */
+  /** The name of a variable whose value this run has read and that has since been mutated, if any. */
   changed(): string | undefined {
     for (let at = 0; at < this.log.length; at += 2) {
       const read = this.log[at] as number
@@ -396,7 +397,7 @@ export class Recorder {
   }
 
   #view(side: Side): () => object {
-    /** The view of the part of the state to which `path` leads, and which these slots make up. */
+    /** The view of the part of the state at `path`, which consists of these slots. */
     const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): View => {
       const below = Map.groupBy(
         slots,
@@ -427,7 +428,7 @@ export class Recorder {
     return part([...this.#layout.slots.keys()], [])
   }
 
-  /** Which of the states that were loaded a side shows, as it is; −1 while it matters what is read of it, or something else is shown. */
+  /** The sequence number of the state loaded on a side; −1 while reads are tracked or the state is overridden. */
   #unnoted(side: Side): number {
     const isNoted = this.#isRecorded || this.given !== undefined
     return isNoted || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
@@ -438,7 +439,7 @@ export class Recorder {
     return () => this.#value(side, field)
   }
 
-  /** A list as the user's functions see it: an array, of which what is looked at is read, and nothing else. */
+  /** The view of a list: an array that reads only the items that are accessed. */
   #listView(
     [length, ...places]: ReadonlyArray<number>,
     read: (field: number) => unknown,
@@ -449,7 +450,7 @@ export class Recorder {
     return listView(() => held(length as number) as number, item)
   }
 
-  /** A set or a bag as the user's functions see it. It is no `Set` and no array, so none would be equal to it, whatever it holds. */
+  /** The view of a set or bag. It could never equal a `Set` or an array, so comparing it throws. */
   #guardedMembers(side: Side, index: number, slot: Slot, given?: (field: number) => number): View {
     const compared = () => {
       throw this.compared = new ComparedWhole(slot)
@@ -457,7 +458,7 @@ export class Recorder {
     return collectionView(this.#membersView(side, index, slot, given), slot.path, compared)
   }
 
-  /** What that is made of. */
+  /** The methods of a set or bag view. */
   #membersView(
     side: Side,
     slot: number,
@@ -485,7 +486,7 @@ export class Recorder {
     }
     return {
       has: (element: unknown) => count(element) > 0,
-      // The caller's own: it may be changed.
+      // A copy, since the caller may mutate it.
       where: (pattern: unknown) => [...values(found(pattern))],
       some: (pattern: unknown) => {
         const number = search(pattern)
@@ -500,7 +501,7 @@ export class Recorder {
       },
       [Symbol.iterator]: () => values(all())[Symbol.iterator](),
       count,
-      // Else it would be told by its size alone.
+      // Otherwise, `JSON.stringify` would give only its size.
       toJSON: () => values(all()),
       [INSPECT](this: Iterable<unknown>) {
         return kind === "set" ? new Set(this) : [...this]

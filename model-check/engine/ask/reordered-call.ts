@@ -1,5 +1,5 @@
 /**
- * Repeats a question's call on reordered values, for the order audit.
+ * Repeats a memoised call on reordered values, for the order audit.
  *
  * In another order, a function may read other fields: a search through a `Set` may stop later. A trial is valid only
  * in states that agree on those fields too, so the decision tree must learn them along with the original reads.

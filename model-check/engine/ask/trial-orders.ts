@@ -5,7 +5,7 @@
  */
 import type { Container, Reordering } from "../state/reordering.ts"
 
-/** The number of random reorderings in a sample, and the most rotations. */
+/** The number of random reorderings in a sample, and the maximum number of rotations. */
 const SAMPLE = 16
 /** A sample has all orders of each container up to this size. */
 const SMALL = 4

@@ -14,13 +14,15 @@ import { refuseChange } from "../state/snapshot.ts"
 export type Path = ReadonlyArray<string | number>
 
 /**
- * Makes a view anew.
+ * Creates a new view object.
  *
- * @param look - is called whenever anybody looks into it.
+ * @param onAccess - called on every access to the view.
  */
 export type View<A extends object = object> = (look?: () => void) => A
 
-/** It is one proxy, also where it is watched: `console.log` goes past one, and would be refused by a second for what it tries. */
+/**
+ * Uses a single proxy, even with `onAccess`: `console.log` bypasses only one, and its probes would make a second throw.
+ */
 export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (look) =>
   new Proxy(
     target,
@@ -29,7 +31,7 @@ export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): V
       : new Proxy(handler, { get: (_, trap) => (look(), Reflect.get(handler, trap) as unknown) }),
   )
 
-/** A user's function asked a view for something that was never declared. Whoever runs it makes a full error of this. */
+/** A user's function read an undeclared key of a view. The caller adds the context. */
 export class Undeclared extends Error {
   readonly variable: string
   readonly known: ReadonlyArray<string>
@@ -40,13 +42,13 @@ export class Undeclared extends Error {
   }
 }
 
-/** What a view is asked for besides what it has: by template strings and `JSON.stringify`, and not in order to know a value. */
+/** Undeclared keys that may be read, because template strings and `JSON.stringify` probe them. */
 const MAY_BE_ASKED: ReadonlySet<string> = new Set(["toJSON", "toString", "valueOf", "hasOwnProperty", "constructor"])
 
-/** What who compares two objects asks first, besides their prototypes: whether they are of one kind. */
+/** The keys that deep-equality functions read first, besides the prototype, to compare the types of two objects. */
 const KIND: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
 
-/** What an object has under a key, if it may be asked for that. */
+/** Reads a property, and throws {@link Undeclared} if the key is not declared. */
 export const declared = (object: object, path: Path, key: string | symbol): unknown => {
   if (typeof key === "string" && !Object.hasOwn(object, key) && !MAY_BE_ASKED.has(key)) {
     throw new Undeclared([...path, key].join("."), Object.keys(object))
@@ -103,7 +105,7 @@ export const freezingTraps = (frozen: (target: object) => object): ProxyHandler<
 /**
  * Makes views of a set or a bag, which have these methods.
  *
- * @param compared - refuses the view to whoever compares it as a whole.
+ * @param compared - throws when the view is compared as a whole.
  */
 export const collectionView = (methods: object, path: Path, compared: () => never): View => {
   Object.freeze(methods)
@@ -120,7 +122,7 @@ export const collectionView = (methods: object, path: Path, compared: () => neve
   return viewOf(methods, handler)
 }
 
-/** The place in a list that a key names; −1 if it names none. */
+/** Parses a key as an array index; −1 if it is not one. */
 const at = (key: string | symbol): number => typeof key === "string" && /^(?:0|[1-9]\d*)$/.test(key) ? Number(key) : -1
 
 function itemsOf(this: ReadonlyArray<unknown>): ReadonlyArray<unknown> {
@@ -128,9 +130,9 @@ function itemsOf(this: ReadonlyArray<unknown>): ReadonlyArray<unknown> {
 }
 
 /**
- * Makes views of a list: arrays, of which what is looked at is read, and nothing else.
+ * Makes views of a list: arrays that read only the items that are accessed.
  *
- * @param item - what is at a place, in a list of its own; that is empty beyond the end.
+ * @param item - returns the item at an index as a one-element array, or an empty array past the end.
  */
 export const listView = (
   length: () => number,

@@ -15,7 +15,7 @@ import { Kernel, type Searching } from "./kernel.ts"
 export class Accelerator implements Lookout {
   readonly #searching: Searching
   #kernel: Kernel | undefined
-  /** There is no kernel before so many states have been expanded. Once there is one: how many there were when it was made. */
+  /** The number of expanded states at which the kernel starts, or at which the current kernel started. */
   #from: number
   #bytes = SMALLEST_HEAP
 
@@ -30,7 +30,7 @@ export class Accelerator implements Lookout {
     return this.#kernel !== undefined
   }
 
-  /** Another page is the current one. */
+  /** Called when the search moves to another frontier page. Starts the kernel if it is due. */
   turn(): void {
     const { layout: { memory }, questions: { states } } = this.#searching.transitions
     this.#kernel?.turn()
@@ -44,7 +44,7 @@ export class Accelerator implements Lookout {
     this.#kernel = new Kernel(instance, this.#searching)
   }
 
-  /** What the kernel makes of something; nothing where there is none. */
+  /** Runs `work` on the kernel. Returns undefined if there is no kernel, or if its heap fills up. */
   run<A>(work: (kernel: Kernel) => A): A | undefined {
     try {
       return this.#kernel && work(this.#kernel)

@@ -19,7 +19,7 @@ interface Change {
   readonly text: string
 }
 
-/** Where the sources are, and the module that is made of them. */
+/** The paths of the AssemblyScript sources and of the module compiled from them. */
 export const [ASSEMBLY, BINARY] = ["model-check/engine/kernel/assembly/", "model-check/engine/kernel/binary.ts"]
 
 /** The generated AssemblyScript module. */
@@ -48,10 +48,10 @@ export const abiModule = (): string =>
     "",
   ].join("\n")
 
-/** Neither a runtime nor static data: all memory is the heap's. */
+/** No runtime and no static data, so that the heap can use all of the memory. */
 const OPTIONS = ["-O3", "--runtime", "stub", "--noAssert", "--importMemory", "--noExportMemory", "--use", "abort="]
 
-/** The compiler has a process of its own: it defines a hundred global names, such as `min` and `select`. */
+/** The compiler runs in a child process, because it defines a hundred global names, such as `min` and `select`. */
 const compiled = (change?: Change): Buffer => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-kernel-"))
   try {
@@ -66,10 +66,10 @@ const compiled = (change?: Change): Buffer => {
 }
 
 /**
- * The text of the module.
+ * Compiles the kernel, and returns the text of `binary.ts`.
  *
- * @param change - one of the sources, with another text.
- * @throws what the compiler says is wrong.
+ * @param change - replaces the text of one source file.
+ * @throws if compilation fails.
  */
 export const kernelModule = (change?: Change): string => {
   const binary = compiled(change).toString("base64")

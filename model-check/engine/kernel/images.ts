@@ -5,7 +5,7 @@
  */
 import type { Address, Heap, KnownByOutcome } from "../heap.ts"
 
-/** An image that is made anew for each version. */
+/** A heap image that is rebuilt whenever its version changes. */
 export class Image {
   readonly #make: () => Address
   #version = -1
@@ -15,7 +15,7 @@ export class Image {
     this.#make = make
   }
 
-  /** @param version - grows whenever anything changes that it shows. */
+  /** @param version - increases whenever the underlying data changes. */
   at(version: number): Address {
     if (version !== this.#version) this.#address = this.#make()
     this.#version = version
@@ -23,12 +23,12 @@ export class Image {
   }
 }
 
-/** The images that something has for those outcomes that have been asked for, as `ByOutcome` of the kernel. */
+/** Per-outcome images, created on demand, in the layout of the kernel's `ByOutcome`. */
 export class OutcomeImages {
   readonly #heap: Heap
   readonly #source: KnownByOutcome
   #version = -1
-  /** Their addresses, behind their number. */
+  /** The table's length, followed by the image addresses. */
   #table = new Int32Array(0)
 
   constructor(heap: Heap, source: KnownByOutcome) {
@@ -36,7 +36,7 @@ export class OutcomeImages {
     this.#source = source
   }
 
-  /** Where they are. Those that are out of date are forgotten. */
+  /** The address of the table. Stale images are dropped first. */
   get address(): Address {
     const { version } = this.#source
     if (version !== this.#version) {
@@ -47,7 +47,7 @@ export class OutcomeImages {
     return this.#table.byteOffset
   }
 
-  /** Adds that of an outcome, unless it is there. */
+  /** Adds the image of an outcome, if it is missing. */
   add(outcome: number): void {
     if (outcome >= this.#table.length) this.#grow(outcome)
     this.#table[outcome] ||= this.#source.imageOf(this.#heap, outcome)

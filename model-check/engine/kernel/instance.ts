@@ -14,7 +14,7 @@ export type Functions = {
   ) => number
 }
 
-/** What is needed of WebAssembly. The types of Node do not have it. */
+/** The subset of the WebAssembly API used here, which Node's types do not declare. */
 declare const WebAssembly: {
   readonly Module: new(binary: Uint8Array) => object
   readonly Memory: new(
@@ -27,7 +27,10 @@ const PAGE = 2 ** 16
 
 let compiled: object | undefined
 
-/** An instance with a heap of so many bytes; none where there is no WebAssembly, it is forbidden, or its memory cannot be had. */
+/**
+ * Instantiates the kernel with a heap of `bytes`. Returns undefined if WebAssembly is unavailable or forbidden, or if
+ * the memory cannot be allocated.
+ */
 export const instantiate = (bytes: number): { readonly functions: Functions; readonly heap: Heap } | undefined => {
   const pages = Math.ceil(bytes / PAGE)
   try {

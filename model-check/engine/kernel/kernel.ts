@@ -27,13 +27,13 @@ export interface Searching {
   readonly frontier: Frontier
   readonly successors: Successors
   readonly checks: Checks
-  /** What the liveness checker asks about every state, and how it classifies states. Absent without liveness properties. */
+  /** The liveness checker's state predicates and state classes. Absent without liveness properties. */
   readonly labeller: { readonly asked: ReadonlyArray<Question>; classOf(state: number): number } | undefined
 }
 
-/** What the records come to that were listed. */
+/** The totals over the listed records. */
 export interface Listed {
-  /** The record before which that has ended. */
+  /** The first unprocessed record. */
   readonly end: number
   readonly generated: number
   readonly stuttering: number
@@ -44,31 +44,31 @@ export interface Listed {
 
 /** Records that were listed again. */
 export interface Relisted {
-  /** The record before which that has ended. */
+  /** The first unprocessed record. */
   readonly end: number
-  /** Their steps that change nothing: see `RELISTED`. */
+  /** Their stuttering steps: see `RELISTED`. */
   readonly stutters: ArrayLike<number>
 }
 
 /** New states. */
 export interface Built {
-  /** The place in the batch before which they have ended. */
+  /** The batch index of the first unprocessed successor. */
   readonly end: number
   readonly count: number
   readonly records: Int32Array
   /** Per state: the number of its parent, followed by the instance. */
   readonly steps: Int32Array
-  /** Per state: the answers to the labeller's questions. */
+  /** Per state: the results of the labeller's predicates. */
   readonly answers: Int32Array
 }
 
 const RESULTS = offsetsOf("Results")
 const RESULT_WORDS = Object.keys(RESULTS).length
 
-/** The largest number that the kernel has. */
+/** The kernel's largest integer. */
 const DEEPEST = 2 ** 31 - 1
 
-/** The kernel of one search, in one heap. All that it does throws `HeapFull` where that is full, and has changed nothing then. */
+/** The kernel of one search, bound to one heap. Every method throws `HeapFull`, without effect, if the heap is full. */
 export class Kernel implements Lookout {
   readonly #functions: Functions
   readonly #heap: Heap
@@ -80,14 +80,14 @@ export class Kernel implements Lookout {
   readonly #labels: ReadonlyArray<Question>
   readonly #byOutcome = new Map<KnownByOutcome, OutcomeImages>()
   readonly #images = new Map<StepTable | Refinement, Image>()
-  /** A copy of the current page, and how often the layout had settled when it was made; -1 if it is of another page. */
+  /** A copy of the current page, and the value of `layout.settled` when it was made; -1 after the page changes. */
   #page = new Int32Array(0)
   #copied = -1
   #records = new Int32Array(0)
   #steps = new Int32Array(0)
   #kinds = new Int32Array(0)
   #classes = new Int32Array(0)
-  /** The roots of the labeller's trees, after their number. */
+  /** The roots of the labeller's trees, prefixed by their count. */
   #roots = new Int32Array(0)
   #answers = new Int32Array(0)
   #stutters = new Int32Array(0)
@@ -122,15 +122,16 @@ export class Kernel implements Lookout {
     })
   }
 
-  /** Another page is the current one. */
+  /** Called when the search moves to another frontier page. */
   turn(): void {
     this.#copied = -1
   }
 
   /**
-   * Lists the successors of records, as {@link Successors.list} would, until the batch has enough of them. The layout must have settled.
+   * Lists the successors of records, as {@link Successors.list} would, until the batch has enough of them. The layout
+   * must have settled.
    *
-   * @param tooDeep - it ends before a record of this depth.
+   * @param depthLimit - listing stops before a record of this depth.
    */
   list(from: number, to: number, enough: number, tooDeep: number): Listed {
     const { checks, successors, transitions } = this.#searching
@@ -143,7 +144,7 @@ export class Kernel implements Lookout {
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(tooDeep, DEEPEST)
     let end: number
-    // An image is added only while nothing is listed: where the heap is full then, nothing has been counted.
+    // Images are added only before anything is listed, so that `HeapFull` cannot leave partial counts.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, enough, deepest)
@@ -202,9 +203,9 @@ export class Kernel implements Lookout {
   }
 
   /**
-   * Builds the states that are new, from a place of the batch on, for as long as it is known that they decide nothing.
+   * Builds the new states of the batch, starting at index `from`, while they are known not to decide a property.
    *
-   * @param first - the number that the first of them gets.
+   * @param first - the number of the first new state.
    */
   build(from: number, first: number, most: number): Built {
     const { checks, successors, transitions } = this.#searching
@@ -249,7 +250,7 @@ export class Kernel implements Lookout {
     return index
   }
 
-  /** Adds the image that the kernel has missed; false if it has missed none. */
+  /** Adds the image that the kernel requested; false if it requested none. */
   #added(images: OutcomeImages): boolean {
     const wanted = this.#heap.words[RESULTS.wanted] as number
     if (wanted > 0) images.add(wanted)
@@ -262,7 +263,7 @@ export class Kernel implements Lookout {
     return images
   }
 
-  /** The image of the search as it stands, with its current page. */
+  /** Updates the image of the search and the copy of its current page, and returns the image's address. */
   #current(): Address {
     const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#searching
     const search = this.#search.at(settled + memory.released)
@@ -271,7 +272,7 @@ export class Kernel implements Lookout {
     return search
   }
 
-  /** Room for at least so many numbers: this, or another one. */
+  /** Returns the buffer if it holds at least `length` words; otherwise allocates a larger one. */
   #atLeast(room: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
     return length <= room.length
       ? room

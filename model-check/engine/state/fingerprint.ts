@@ -22,8 +22,8 @@ const digest = new Uint8Array(sha256.outputLen)
 const lanes = new DataView(digest.buffer)
 
 /**
- * What is hashed of an encoding: its UTF-8, which has no lone surrogates and would replace them all by one character, so
- * UTF-16 where there are any. Its second byte is 0, and no encoding has U+0000 there: the two are never the same.
+ * The bytes to hash for an encoding: UTF-8, or UTF-16 if it has lone surrogates, which UTF-8 would all replace with one
+ * character. The two cannot collide: in UTF-16 the second byte is 0, and no encoding has U+0000 in that position.
  */
 const bytes = (encoded: string): Uint8Array =>
   encoded.isWellFormed()
@@ -33,7 +33,7 @@ const bytes = (encoded: string): Uint8Array =>
 /**
  * The key of a variable's value.
  *
- * @param variable - its path: names joined by dots could be those of another variable.
+ * @param variable - its path, since a dotted name could be ambiguous.
  * @param value - already encoded.
  */
 export const key = (seed: number, variable: ReadonlyArray<string | number>, value: string): Key => {
@@ -47,5 +47,5 @@ export const key = (seed: number, variable: ReadonlyArray<string | number>, valu
   return [lanes.getInt32(0, true), lanes.getInt32(4, true)]
 }
 
-/** An upper bound of the probability that any two of `distinct` states have one fingerprint: n(n−1)/2 · 2⁻⁶⁴. */
+/** An upper bound on the probability of a fingerprint collision among `distinct` states: n(n−1)/2 · 2⁻⁶⁴. */
 export const collisionProbability = (distinct: number): number => Math.min(1, (distinct * (distinct - 1)) / 2 / 2 ** 64)

@@ -17,17 +17,17 @@ export interface Page {
   count: number
 }
 
-/** A queue or a stack of states. Whoever keeps vectors here moves them when the layout does. */
+/** A queue or a stack of states. Implementations must relocate their vectors when the layout changes. */
 export interface Frontier {
-  /** States in it, those on the page that is being expanded not counted. */
+  /** The number of states, excluding those on the current page. */
   readonly size: number
-  /** The page that was taken last: it is being expanded. */
+  /** The page being expanded. */
   readonly current: Page
   /** Words per record. */
   readonly stride: number
-  /** Makes room for one record, and returns the page that it is on; it is the last one there. */
+  /** Appends an uninitialised record, and returns the page whose last record it is. */
   push(): Page
-  /** Adds the first so many of some records. */
+  /** Appends the first `count` of the given records. */
   pushAll(records: Int32Array, count: number): void
   /** Takes states to expand, onto the current page; false if there are none. */
   take(): boolean
@@ -46,8 +46,9 @@ export class PagedFrontier implements Frontier {
   readonly #spare: Array<Page>
 
   /**
-   * @param room - the states on a page.
-   * @param twin - a frontier with such pages that is emptied while this one is filled, and the other way round: each takes the empty pages of the other.
+   * @param capacity - the states per page.
+   * @param twin - a frontier with the same page size that drains while this one fills, and vice versa. The two share
+   * their spare pages.
    */
   constructor(layout: Layout, order: "bfs" | "dfs", room = FRONTIER_PAGE, twin?: PagedFrontier) {
     this.#spare = twin === undefined ? [] : twin.#spare
@@ -119,18 +120,18 @@ export class PagedFrontier implements Frontier {
     return true
   }
 
-  /** The pages that wait. They are valid until the layout settles. */
+  /** The queued pages. They are valid until the layout settles. */
   get waiting(): ReadonlyArray<Page> {
     return this.#pages.slice(this.#front)
   }
 
-  /** Of these, the half that would be expanded last. */
+  /** The half of the queued pages that would be expanded last. */
   get half(): ReadonlyArray<Page> {
     const waiting = this.#pages.length - this.#front
     return waiting < 2 ? [] : this.#pages.slice(-(waiting >> 1))
   }
 
-  /** Removes so many pages from the end: others expand them. */
+  /** Removes pages from the end, for other workers to expand. */
   remove(pages: number): void {
     for (const page of this.#pages.splice(this.#pages.length - pages)) {
       this.size -= page.count
@@ -138,7 +139,7 @@ export class PagedFrontier implements Frontier {
     }
   }
 
-  /** Removes so many states from the end, and gives them on pages of their own. */
+  /** Removes states from the end, and returns them on new pages. */
   pop(states: number): ReadonlyArray<Page> {
     const popped: Array<Page> = []
     for (let left = states; left > 0;) {

@@ -92,7 +92,7 @@ export class InsertionOrders {
     return this.#models++ === 0 ? "" : `abstract model ${this.#models - 1}'s `
   }
 
-  /** Says how to convert the class instances of a slot. Its location is created only once it holds an object. */
+  /** Declares how to convert the class instances of a slot. Its location is created only once it holds an object. */
   declare(name: string, instances: Instances): void {
     if (instances !== knownInstances) this.#instances.set(name, instances)
   }
@@ -197,7 +197,7 @@ export class InsertionOrders {
     for (const item of items) if (isObject(item)) this.#visit(location.child(ITEM), item)
   }
 
-  /** Converting a new instance is slow. Its snapshot was visited before, so it is known whether there is a need. */
+  /** Converting a new instance is slow. Its snapshot was visited earlier, which shows whether it can be skipped. */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)
     if (!isSnapshot && location.rank < RANKS.collection && !location.variant(instance).hasNested) return

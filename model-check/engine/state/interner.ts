@@ -14,12 +14,12 @@ import type { Slot } from "../../../src/model/slot.ts"
 import type { Memory } from "../memory.ts"
 import { snapshot } from "./snapshot.ts"
 
-/** What is kept of a value besides its encoding and what grows with that. */
+/** The fixed overhead of an interned value, in bytes. */
 const VALUE = 150
-/** The length of an encoding, of the key that it is, and of the object that it stands for. */
+/** Bytes per character of an encoding: for the encoding, the map key, and the object itself. */
 const PER_CHARACTER = 3
 
-/** The domain of a slot does not contain a value. Whoever asked for it knows the action, and makes a full error of it. */
+/** A value is outside the domain of its slot. The caller, which knows the action, adds the context. */
 export class OutsideDomain extends Error {
   readonly slot: Pick<Slot, "name" | "expected">
   readonly value: unknown
@@ -33,18 +33,18 @@ export class OutsideDomain extends Error {
 /** Numbers the values of a model's slots, and the elements of those that are sets or bags. Each slot counts from 0. */
 export interface Interner {
   /**
-   * The number of a value of a slot, given out if it is new.
+   * The number of a value of a slot, assigned if it is new.
    *
    * @param onlyKnown - whether to return -1 for a new value instead.
    * @throws {@link OutsideDomain} or {@link UnencodableValue}
    */
   number(slot: number, value: unknown, onlyKnown?: boolean): number
-  /** What a number stands for: a copy that nobody changes. */
+  /** The immutable snapshot of the value with this number. */
   value(slot: number, number: number): unknown
 }
 
 /**
- * How the values and elements of each slot are encoded.
+ * Creates the encoder for the values and elements of all slots.
  *
  * @returns a function that throws an {@link UnencodableValue} which names the slot.
  */
@@ -62,10 +62,10 @@ export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: u
   }
 }
 
-/** What is known of one slot. */
+/** The interned values of one slot. */
 interface Known {
   readonly values: Array<unknown>
-  /** The numbers of objects by their names, and those of all else by itself. */
+  /** The numbers of objects, by hash-consing ID, and of primitives, by value. */
   readonly objects: Map<number, number>
   readonly primitives: Map<unknown, number>
 }
@@ -75,7 +75,6 @@ export class LocalInterner implements Interner {
   readonly #slots: ReadonlyArray<Slot>
   readonly #memory: Memory
   readonly #names: Names
-  /** Per slot, what encodes its values. */
   readonly #encoders: ReadonlyArray<(value: unknown) => string>
   readonly #known: ReadonlyArray<Known>
 
@@ -91,7 +90,7 @@ export class LocalInterner implements Interner {
   number(slot: number, value: unknown, onlyKnown = false): number {
     const { objects, primitives, values } = this.#known[slot] as Known
     const isObject = typeof value === "object" && value !== null
-    // As encodings do, maps take 0 and -0 for one, and NaN for equal to itself.
+    // Like the encoding, a `Map` treats 0 and -0 as equal, and NaN as equal to itself.
     const name = isObject ? this.#name(slot, value) : 0
     const known = isObject ? objects.get(name) : primitives.get(value)
     if (known !== undefined) return known
@@ -110,11 +109,11 @@ export class LocalInterner implements Interner {
     return (this.#known[slot] as Known).values[number]
   }
 
-  /** What is kept of a new value: a copy, which has the same name unless the value differs from one look to the next. */
+  /** Snapshots and validates a new value. The snapshot has the same ID unless the value changes between reads. */
   #keep(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index] as Slot
     const encode = this.#encoders[index] as (value: unknown) => string
-    // What has no name yet may be no data: this says so, and for which variable.
+    // A non-object has not been encoded yet. This throws, naming the variable, if it is not data.
     if (name === 0) encode(value)
     const kept = snapshot(value, slot.instances)
     if (!slot.contains(kept)) throw new OutsideDomain(slot, kept)

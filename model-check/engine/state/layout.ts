@@ -27,40 +27,40 @@ import { define, holdsInstance } from "./snapshot.ts"
 
 export { OutsideDomain }
 
-/** Moves a vector to its new place, where there are only zeros: `source` as it was packed before, `target` as it is packed now. */
+/** Repacks a vector from `source`, in the old layout, into the zeroed `target`, in the new layout. */
 export type Relocate = (source: Int32Array, sourceBase: number, target: Int32Array, targetBase: number) => void
 
-/** What is kept of a field, in bytes. */
+/** The estimated overhead of a field, in bytes. */
 const FIELD = 600
 
-/** The encoding of a pair: an element that is encoded already, and how many there are of it. */
+/** The encoding of the pair of an already encoded element and its count. */
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
 
 /** Ends a trial that writes a new value. Interning it would make a hypothetical order the one that functions receive. */
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
-/** Who holds vectors, and moves them. */
+/** An owner of stored vectors, which relocates them when the layout changes. */
 interface Holder {
   readonly relocate: (relocate: Relocate) => void
-  /** The most bytes that moving to a stride takes beyond those that are held. */
+  /** An upper bound on the extra bytes needed to relocate to this stride. */
   readonly bytes: (stride: number) => number
 }
 
 /** Packs and unpacks the states of one model. */
 export class Layout {
   readonly slots: ReadonlyArray<Slot>
-  /** Where all that grows with what is packed here is entered. */
+  /** The memory account for everything that grows with the packed states. */
   readonly memory: Memory
   /** Words per vector. */
   stride = 1
   fieldCount = 0
-  /** Changes whenever a field lies elsewhere than before, or is wider; what is derived from places compares it. */
+  /** A version number for data derived from field positions. It changes whenever a field moves or widens. */
   moves = 0
-  /** How often fields were given places: in between, vectors have what they had before. */
+  /** The number of times the layout has settled. The format of vectors does not change in between. */
   settled = 0
   /**
-   * Per field: the word it is in, the position of its lowest bit, the mask of its width, whether it is sparse. A field that has no
-   * place yet has the mask 0, and so is 0 in every vector.
+   * Per field: the word it is in, the position of its lowest bit, the mask of its width, whether it is sparse. A field
+   * that has no position yet has the mask 0, and so is 0 in every vector.
    */
   word: Int32Array<ArrayBuffer>
   shift: Int32Array<ArrayBuffer>
@@ -77,7 +77,7 @@ export class Layout {
   /** Per set or bag: the fields of its elements, in the order of discovery. */
   readonly elementFields: Array<Array<number>> = []
 
-  /** Whether any value or element is, or has within, an instance of a class. */
+  /** Whether any value or element is or contains a class instance. */
   holdsInstances = false
 
   /** The insertion orders of all values that were written. */
@@ -94,19 +94,19 @@ export class Layout {
    * @throws UnencodableValue that names the slot.
    */
   readonly encode: (slot: number, value: unknown) => string
-  /** Per field of values: how many of the interner's numbers have a key. Per field of a bag's element: the greatest count that has one. */
+  /** Per value field: how many interned values have a key. Per bag element: the highest count that has a key. */
   readonly #known: Array<number> = []
   /** Per field of an element: that element. */
   readonly #elements: Array<unknown> = []
-  /** Per set or bag: the fields of its elements, in the order of the encodings of these. */
+  /** Per set or bag: the fields of its elements, sorted by the elements' encodings. */
   readonly #sorted: Array<Array<number>> = []
-  /** Per field of an element: its encoding, and its place in that order; places are looked up when they are asked for. */
+  /** Per element field: its encoding, and its rank in that order. Ranks are computed lazily. */
   readonly #encodings: Array<string> = []
   readonly #places: Array<number> = []
   readonly #isPlaced: Array<boolean> = []
   /** Per field: the bits that it has once the layout has settled. */
   readonly #bits: Array<number> = []
-  /** The fields that have no place yet, or have become too narrow. */
+  /** The fields that have no position yet, or have become too narrow. */
   readonly #unsettled = new Set<number>()
   #usedBits = [0]
   #usedKeys = 0
@@ -156,8 +156,8 @@ export class Layout {
   /**
    * Calls `relocate` when the layout settles, if vectors must move.
    *
-   * @param bytes - the most that moving to a stride takes beyond what is held, for those who hold many. There is room for
-   *   all before anything moves, so that no vector is left behind.
+   * @param bytes - for owners of many vectors: an upper bound on the extra memory needed to relocate to a stride. The
+   * total is checked before anything moves, so that relocation cannot fail halfway.
    */
   onRelocate(relocate: (relocate: Relocate) => void, bytes: (stride: number) => number = () => 0): void {
     this.#holders.push({ relocate, bytes })
@@ -168,28 +168,28 @@ export class Layout {
     this.#onElement.push(listener)
   }
 
-  /** Whether every field has its place, with room for all that has been numbered. */
+  /** Whether every field has a position, and is wide enough for all interned values. */
   get isSettled(): boolean {
     return this.#unsettled.size === 0
   }
 
-  /** The number of bits that a field has in vectors; infinite if it has no place yet, so that nothing is derived from that. */
+  /** The width of a field in bits; `Infinity` if it has no position yet, so that no table is built on it. */
   bits(field: number): number {
     const mask = this.mask[field] as number
     return mask === 0 && this.#unsettled.has(field) ? Infinity : 32 - Math.clz32(mask)
   }
 
-  /** The number of values for which a field has room once the layout has settled. */
+  /** The number of values that a field can hold once the layout has settled. */
   room(field: number): number {
     return 2 ** (this.#bits[field] as number)
   }
 
-  /** The value that a number of a value's field stands for. */
+  /** Decodes the number in a value field. */
   value(field: number, number: number): unknown {
     return this.#interner.value(this.slotOf[field] as number, number)
   }
 
-  /** What a number in any field gives a function: a value, the field's element, or undefined if that is absent. */
+  /** Decodes the number in any field: a value, the field's element, or undefined if the element is absent. */
   content(field: number, number: number): unknown {
     if (this.valueField[this.slotOf[field]!] === field) return this.value(field, number)
     return number > 0 ? this.elementOf(field) : undefined
@@ -227,19 +227,19 @@ export class Layout {
   }
 
   /**
-   * The number of a value of a field, given out if it is new.
+   * The number of a value of a field, assigned if it is new.
    *
    * @throws {@link OutsideDomain}
    */
   number(field: number, value: unknown): number {
     const slot = this.slotOf[field] as number
     const number = this.#written(slot, value)
-    // Others may have given out numbers, too.
+    // Other layouts that share the interner may have assigned numbers too.
     while ((this.#known[field] as number) <= number) this.#learn(slot, field)
     return number
   }
 
-  /** The key of a value in a slot, or of so many copies of an element there, whether or not it has a number. */
+  /** The fingerprint key of a value in a slot, or of `copies` copies of an element, whether or not it is interned. */
   keyOf(slot: number, value: unknown, copies: number): Key {
     const { kind, path } = this.slots[slot] as Slot
     const encoded = this.encode(slot, value)
@@ -257,7 +257,7 @@ export class Layout {
   }
 
   /**
-   * The number of what a value's slot holds once its variable is `value`: of that, or of a list its length or what is at a place.
+   * The number that a slot holds when its variable is `value`. A list's slots hold its length or one of its items.
    *
    * @throws {@link OutsideDomain}
    */
@@ -276,7 +276,7 @@ export class Layout {
     }
   }
 
-  /** The number of a count of a bag's element: the count itself, for which room is made. */
+  /** Ensures that a bag element's field has the width and the key for a count, and returns the count. */
   count(field: number, count: number): number {
     if (count > (this.#known[field] as number)) this.#countTo(field, count)
     return count
@@ -292,7 +292,7 @@ export class Layout {
   }
 
   /**
-   * The field of an element of a set or a bag, given out if it is new.
+   * The field of an element of a set or a bag, allocated if it is new.
    *
    * @throws {@link OutsideDomain}
    */
@@ -322,11 +322,11 @@ export class Layout {
     this.holdsInstances ||= holdsInstance(element)
     this.#sort(slot, field, encoded)
     fields.push(field)
-    // Who begins to listen meanwhile, knows this one.
+    // Iterate over a copy: a listener that subscribes during the loop already knows this element.
     for (const listener of [...this.#onElement]) listener(slot, field, element)
   }
 
-  /** As the kernel sees it. */
+  /** Moves the layout's arrays to the kernel's heap, and returns the address of their struct. */
   image(heap: Heap): Address {
     const names = Object.keys(STRUCTS.Layout) as Array<keyof typeof STRUCTS.Layout>
     return heap.copy(names.map((name) => (this[name] = heap.house(this[name])).byteOffset))
@@ -338,7 +338,7 @@ export class Layout {
       (this.mask[field] as number)
   }
 
-  /** Writes a field of a vector. The layout must have settled since the number was given out. */
+  /** Writes a field of a vector. The layout must have settled since the number was assigned. */
   set(words: Int32Array, base: number, field: number, number: number): void {
     const at = base + (this.word[field] as number)
     const shift = this.shift[field] as number
@@ -348,10 +348,10 @@ export class Layout {
   }
 
   /**
-   * Gives a place to all elements and values that have been seen since it was last called. Vectors move here and nowhere else, so
-   * whoever calls this must hold no place of a field, and no vector that does not move with it.
+   * Positions all fields that were added or widened since the last call. Vectors move only here, so the caller must
+   * hold no field position, and no vector that is not relocated.
    *
-   * @throws LimitReached if there is no room to move all vectors. Nothing has changed then.
+   * @throws LimitReached if there is not enough memory to relocate all vectors. In that case, nothing has moved.
    */
   settle(): void {
     if (this.#unsettled.size > 0) this.#settle()
@@ -368,7 +368,7 @@ export class Layout {
       used[word] = shift + bits
       return { field, word, shift, mask: bits === 32 ? -1 : (1 << bits) - 1 }
     })
-    /** Fields that vectors have in another place. */
+    /** The old positions of the fields that move. */
     const moved = places.flatMap(({ field }) => {
       const mask = this.mask[field] as number
       return mask === 0 ? [] : [{ field, word: this.word[field] as number, shift: this.shift[field] as number, mask }]
@@ -397,7 +397,7 @@ export class Layout {
     for (const holder of this.#holders) holder.relocate(relocate)
   }
 
-  /** The fingerprint of a vector, computed from nothing; into `out[0]` and `out[1]`. */
+  /** Computes the fingerprint of a vector from scratch, into `out[0]` and `out[1]`. */
   fingerprint(words: Int32Array, base: number, out: Int32Array): void {
     let lo = 0
     let hi = 0
@@ -427,14 +427,14 @@ export class Layout {
         ? this.value(field, this.get(words, base, field))
         : this.members(words, base, index)
       if (place === undefined) define(parent, name, value)
-      // The length comes first, and says no more than how many places are taken.
+      // The length slot comes first. Its value is redundant, so it only creates the array.
       else if (place === "length") define(parent, name, [])
       else (parent[name] as Array<unknown>).push(...value as ReadonlyArray<unknown>)
     })
     return state
   }
 
-  /** The members of a set or a bag, each copy once, sorted by their encoding. */
+  /** The members of a set or bag, with duplicates, sorted by their encoding. */
   members(words: Int32Array, base: number, slot: number): ReadonlyArray<unknown> {
     return this.sorted(
       slot,
@@ -444,7 +444,7 @@ export class Layout {
       .map((field) => this.elementOf(field))
   }
 
-  /** Fields of elements, sorted by the encoding of these: an order that does not depend on when they were discovered. */
+  /** Sorts element fields by the elements' encodings, so that the order is independent of discovery order. */
   sorted(slot: number, fields: ReadonlyArray<number>): ReadonlyArray<number> {
     if (fields.length < 2) return fields
     const places = this.#places
@@ -457,7 +457,7 @@ export class Layout {
     return fields.toSorted((one, other) => (places[one] as number) - (places[other] as number))
   }
 
-  /** Puts the field of a new element where it belongs. */
+  /** Inserts the field of a new element into the sorted list, by binary search. */
   #sort(slot: number, field: number, encoded: string): void {
     const sorted = this.#sorted[slot] as Array<number>
     let from = 0
@@ -494,7 +494,7 @@ export class Layout {
     return field
   }
 
-  /** Gives a field more bits until it has room for a number. */
+  /** Widens a field until it can hold a number. */
   #widen(field: number, number: number): void {
     const before = this.room(field)
     if (number < before) return
@@ -507,7 +507,7 @@ export class Layout {
     this.#unsettled.add(field)
   }
 
-  /** Makes room for the keys of all values that a field has bits for. */
+  /** Allocates key space for every value that a field can hold. */
   #makeKeys(field: number): void {
     const keys = this.#usedKeys + this.room(field)
     this.keyLo = this.memory.grown(this.keyLo, keys)

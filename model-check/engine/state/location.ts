@@ -36,7 +36,7 @@ const LOCATION = 400
 
 let locations = 0
 
-/** What the locations of one slot share. */
+/** The context shared by the locations of one slot. */
 export interface Owner {
   readonly memory: Memory
   readonly instances: Instances

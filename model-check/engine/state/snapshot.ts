@@ -14,7 +14,7 @@ import { encoder } from "../../../src/model/encoding.ts"
 import { type Instances, knownInstances, standFor } from "../../../src/model/instance.ts"
 import { isLasting, lasts } from "../../../src/model/lasting.ts"
 
-/** Refuses to change what belongs to a state. */
+/** Throws on an attempt to mutate a state. */
 export const refuseChange = (): never => {
   throw new TypeError("Cannot add to, delete from or set a value of the state")
 }
@@ -25,25 +25,25 @@ const forbid = (value: object, methods: ReadonlyArray<string>): void => {
 
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
-/** Of the snapshots that are instances, or have some within: whether these are as they were. */
+/** Per snapshot that is or contains a class instance: a test that it has not been mutated. */
 const unchanged = new WeakMap<object, () => boolean>()
 
-/** Gives an object a property of its own, whatever it is called: `__proto__` too. */
+/** Defines an own property under any key, including `__proto__`. */
 export const define = (object: object, key: string | number, value: unknown): void => {
   Object.defineProperty(object, key, { value, configurable: true, enumerable: true, writable: true })
 }
 
-/** The same, but faster, for a plain object. */
+/** A faster {@link define} for plain objects. */
 export const put = (record: { [key: string]: unknown }, key: string, value: unknown): void => {
   if (key in Object.prototype) define(record, key, value)
   else record[key] = value
 }
 
-/** Whether a snapshot is, or has within, an instance of a class, and so can be changed. */
+/** Whether a snapshot is or contains a class instance, and so is mutable. */
 export const holdsInstance = (value: unknown): boolean =>
   typeof value === "object" && value !== null && !isLasting(value) && unchanged.has(value)
 
-/** Whether a snapshot is what it was when it was made. */
+/** Whether a snapshot has not been mutated since it was taken. */
 export const isUnchanged = (value: unknown): boolean =>
   typeof value !== "object" || value === null || (unchanged.get(value)?.() ?? true)
 
@@ -78,15 +78,14 @@ const isPlain = (value: object): boolean => {
 }
 
 /**
- * A frozen copy of plain data, at any depth, and new instances in place of instances. It has one zero, as the encoding has:
- * `-0` becomes `0`.
+ * A deeply frozen copy of plain data, with class instances rebuilt. As in the encoding, `-0` becomes `0`.
  *
- * @param instances - says what instances stand for.
- * @throws UnencodableValue where this is not known.
+ * @param instances - converts class instances to and from plain data.
+ * @throws UnencodableValue for an instance that it cannot convert.
  */
 export const snapshot = <A>(value: A, instances: Instances = knownInstances): A => {
   if (value === 0) return 0 as A
-  // A snapshot needs no other: most values are made of parts of older ones.
+  // Existing snapshots are shared: most values are built from parts of older ones.
   if (typeof value !== "object" || value === null || isLasting(value) || unchanged.has(value)) return value
   if (!isPlain(value)) {
     const { plain, revive } = instances(value)
@@ -115,7 +114,7 @@ export const snapshot = <A>(value: A, instances: Instances = knownInstances): A 
   return Object.freeze(copied) as A
 }
 
-/** The snapshot of a new plain object that nobody else has. If its values are immutable snapshots, it is not copied. */
+/** The snapshot of a new, unshared plain object. If its values are immutable snapshots, it is not copied. */
 export const seal = <A extends { readonly [key: string]: unknown }>(record: A): A => {
   for (const key in record) {
     const value = record[key]

@@ -47,7 +47,7 @@ const assign = (object: { [key: string]: unknown }, key: string, value: unknown)
 /** Maps the index of a name to the string that replaces it. */
 type Substitution = (name: number) => string
 
-/** Limits the check that an answer is equivariant. */
+/** Limits the check that a result is equivariant. */
 export interface PermutationBudget {
   /** The maximum number of permutations to try. A function that reads a whole list of n names can need n!. */
   readonly most: number

@@ -6,14 +6,14 @@
 import type { Memory } from "../memory.ts"
 import { TRACE_CHUNK_LOG2 } from "../thresholds.ts"
 
-/** From where a state was reached, and how. */
+/** The parent of a state, and the action instance that leads from the parent to it. */
 export type Step = readonly [parent: number, instance: number]
 
-/** The way to each state, by the parents of all. */
+/** Parent pointers, from which the path to any state can be rebuilt. */
 export interface TraceStore {
-  /** Adds the next state. `parent` is -1 for an initial state; `instance` then says which. */
+  /** Adds the next state. `parent` is -1 for an initial state; `instance` is then its index. */
   push(parent: number, instance: number): void
-  /** Says that a state is better reached in another way. */
+  /** Replaces the parent of a state when a better path is found. */
   set(state: number, parent: number, instance: number): void
   /** The path to a state: the number of the initial state, then the instances taken. */
   path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> }
@@ -24,7 +24,7 @@ export class ChunkedTraceStore implements TraceStore {
   readonly #chunks: Array<Int32Array | undefined> = []
   readonly #memory: Memory
   #count = 0
-  /** How many chunks were given up, and who knows what was in them. */
+  /** The number of spilled chunks, and the function that reads their entries. */
   #spilled = 0
   #elsewhere: ((state: number) => Step) | undefined
 
@@ -45,12 +45,12 @@ export class ChunkedTraceStore implements TraceStore {
     chunk[at + 1] = instance
   }
 
-  /** How many states there are. */
+  /** The number of states. */
   get count(): number {
     return this.#count
   }
 
-  /** From where a state was reached, and how: as it was {@link push | added}. */
+  /** The parent and instance of a state, as passed to {@link push}. */
   step(state: number): Step {
     const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2]
     if (chunk === undefined) return this.#elsewhere?.(state) as Step
@@ -67,7 +67,10 @@ export class ChunkedTraceStore implements TraceStore {
     return steps
   }
 
-  /** Where memory is short, gives up the steps to the first so many states, which can be read elsewhere. They are no longer {@link set}. */
+  /**
+   * If memory is short, frees the entries of the first `states` states, which `readSpilled` then supplies. They can no
+   * longer be {@link set}.
+   */
   spill(states: number, elsewhere: (state: number) => Step): void {
     // The visited set must still be able to double.
     if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return

@@ -21,52 +21,52 @@ export interface Batch {
   readonly found: Int32Array
 }
 
-/** What a set answers for a known state when it does not keep the numbers of states. */
+/** The probe result for a known state, if the set does not store state numbers. */
 export const KNOWN = 0x7fff_ffff
-/** What a set answers when there is no room for a new state. */
+/** The probe result for a new state that does not fit. */
 export const FULL = -2
 
 /** States that have been seen. States are numbered from 0 in the order in which they are inserted. */
 export interface VisitedSet {
   readonly count: number
   /**
-   * Looks up a batch, and inserts what is new.
+   * Looks up a batch, and inserts the new states.
    *
    * @param vector - gives the vector of a successor, for sets that store whole vectors.
-   * @throws `Paused` where others have to be asked about successors. Their answers are in the batch before the search goes on.
+   * @throws `Paused` if successors must be looked up remotely. The results are in the batch before the search resumes.
    */
   insert(batch: Batch, vector: (index: number) => Int32Array): void
 }
 
-/** Tables together have at most 2³⁰ slots: the numbers of states are integers of 32 bits. */
+/** The tables have at most 2³⁰ slots in total, because state numbers are 32-bit integers. */
 const MOST_LOG2 = 30
 /** The table of an exact set doubles at this load … */
 const LOAD = 0.75
-/** … or, when memory does not suffice for that, goes on until this one. */
+/** … or, if there is no memory to double it, fills up to this load. */
 const LAST_LOAD = 0.95
 
-/** A set of fingerprints is in so many segments, as a power of two. */
+/** The log₂ of the number of segments in a fingerprint set. */
 const SEGMENTS_LOG2 = 6
-/** Segments double at loads from this one on, each at another: so they do not all grow at the same time. */
+/** Segments double at staggered load factors, starting from this one, so that they do not all grow together. */
 const LEAST_LOAD = 0.65
 const SPREAD = 0.2
 
-/** The fingerprints that begin with the same bits: a table that grows by itself. */
+/** An independently resized table for the fingerprints with the same top bits. */
 interface Segment {
   table: Int32Array<ArrayBuffer>
   numbers: Int32Array<ArrayBuffer> | undefined
-  /** The slots of the table are two to the power of this. */
+  /** The log₂ of the number of slots. */
   log2: number
   count: number
-  /** How many there may be before the table doubles. */
+  /** The count at which the table doubles. */
   room: number
 }
 
 /**
- * Keeps 64-bit fingerprints: 8 bytes per slot.
+ * Stores 64-bit fingerprints, at 8 bytes per slot.
  *
- * To double one large table would take many seconds, and half as much memory again meanwhile. So the set is in segments, which double
- * one after the other.
+ * Doubling one large table would take many seconds and temporarily need 50% more memory. So the set is split into
+ * segments that double independently.
  */
 export class FingerprintSet implements VisitedSet {
   count = 0
@@ -101,11 +101,11 @@ export class FingerprintSet implements VisitedSet {
       const { log2, table } = segments[high >>> (32 - SEGMENTS_LOG2)] as Segment
       touched ^= table[((high << SEGMENTS_LOG2) >>> (32 - log2)) << 1] as number
     }
-    // Written where it does no harm, so that the loop above is not optimised away.
+    // A harmless write that prevents the prefetch loop from being optimised away.
     found[0] = touched
     for (let index = 0; index < count; index++) {
       const wantedLo = lo[index] as number
-      // The entry (0, 0) means "empty"; the one fingerprint in 2⁶⁴ that would be written so is stored as (0, 1).
+      // The entry (0, 0) means "empty", so that one fingerprint is stored as (0, 1).
       const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index] as number
       const place = wantedHi >>> (32 - SEGMENTS_LOG2)
       const segment = segments[place] as Segment
@@ -121,7 +121,7 @@ export class FingerprintSet implements VisitedSet {
         }
         if (foundLo === 0 && foundHi === 0) {
           if (segment.count >= segment.room || this.#isFull) {
-            // It is looked up again, in the larger table.
+            // Retry in the larger table.
             if (this.#grow(place)) index--
             else found[index] = FULL
             break
@@ -144,7 +144,7 @@ export class FingerprintSet implements VisitedSet {
     return Math.floor((LEAST_LOAD + SPREAD * place / 2 ** SEGMENTS_LOG2) * 2 ** log2)
   }
 
-  /** How many times the table of a segment doubles at once: as often as the states that are expected need it. */
+  /** The number of doublings to apply in one resize: enough for the expected number of states. */
   #doublings(place: number, log2: number, bytes: number): number {
     if (this.count < PRESIZE_SHARE * this.#expected) return 1
     let last = log2 + 1
@@ -152,7 +152,7 @@ export class FingerprintSet implements VisitedSet {
     return this.#memory.fits(PRESIZE_HEADROOM * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
   }
 
-  /** Enlarges the table of a segment, or where there is no memory for that, lets it fill up; false if it has. */
+  /** Enlarges a segment's table or, if memory is short, raises its load limit. Returns false if the set is full. */
   #grow(place: number): boolean {
     const segment = this.#segments[place] as Segment
     const { log2, numbers, table } = segment
@@ -189,7 +189,7 @@ export class FingerprintSet implements VisitedSet {
   }
 }
 
-/** Keeps whole vectors: no two states are ever taken for one. */
+/** Stores whole vectors, so a fingerprint collision cannot hide a state. */
 export class ExactSet implements VisitedSet {
   count = 0
   readonly #layout: Layout

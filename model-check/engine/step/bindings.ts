@@ -18,7 +18,7 @@ import { matcher } from "../ask/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 
-/** Takes up one more value for a parameter. One that its samples do not stand for, or that it has already, is passed over. */
+/** Adds a value to a sampled parameter. Duplicates, and values that the samples do not represent, are ignored. */
 export type Admit = (value: unknown) => void
 
 /** Arguments, by name. */
@@ -26,7 +26,7 @@ export type Bound = { readonly [name: string]: unknown }
 
 type Domain = ReadonlyArray<unknown> | Each<unknown>
 
-/** One argument: its value, and the field of the set's element that it is, or -1. */
+/** One argument: its value and, if it is a set element, its field; otherwise -1. */
 interface Argument {
   readonly value: unknown
   readonly field: number
@@ -35,7 +35,7 @@ interface Argument {
 /** One argument per parameter, in their order. */
 type Row = ReadonlyArray<Argument>
 
-/** What is known of the arguments that {@link bind} has bound so far. */
+/** Information about the arguments that {@link bind} has bound so far. */
 export interface Bindings {
   /** Whether every object in them is a new copy, and so identical to no other argument or constant. */
   readonly areCopies: boolean
@@ -63,10 +63,10 @@ const track = ({ orders }: Layout, parameter: string, values: Row): void => {
 }
 
 /**
- * All rows of arguments for parameters that have domains of their own; more come whenever a set gains an element.
+ * Enumerates the argument rows of independent parameters, now and whenever a set gains an element.
  *
  * @param onRow - must not keep the row, which is reused.
- * @param onSampled - is told of each parameter that has samples how it gains a value.
+ * @param onSampled - called for each sampled parameter, with a function that adds values to it.
  * @returns whether every object in the arguments is a new copy.
  */
 const combinations = (
@@ -148,7 +148,7 @@ const combinations = (
   return areCopies
 }
 
-/** What a dependent parameter is given: to ask it for a parameter that there is not would be a slip that nobody sees. */
+/** Wraps the input of a dependent parameter, so that reading an unknown parameter throws instead of going unnoticed. */
 const guarded = (what: string, others: Bound): Bound =>
   new Proxy(others, {
     get: (target, name) => {
@@ -164,7 +164,7 @@ const guarded = (what: string, others: Bound): Bound =>
     },
   })
 
-/** Asks a dependent parameter for its domain; whatever it throws becomes an error that names it. */
+/** Evaluates the domain of a dependent parameter, and converts any exception into an error that names it. */
 const ask = (what: string, domainOf: (others: Bound) => unknown, others: Bound): unknown => {
   try {
     return domainOf(guarded(what, others))
@@ -210,7 +210,7 @@ const listedDomain = (
   return once
 }
 
-/** The same without repetitions. */
+/** Like `listedDomain`, without duplicates. */
 export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
   const domain = listedDomain(of, name, dependent, others)
   return isEach(domain) ? domain : enumerate(domain, `parameter ${name} of ${of}`)
@@ -251,12 +251,11 @@ const auditDomain = (
 /**
  * Binds parameters to all combinations of arguments, now and whenever a set that they range over grows.
  *
- * Those that depend on others are bound last, for each combination of these; where one of them has no values there, there is
- * no binding.
+ * Dependent parameters are bound last, for each combination of the independent ones. An empty domain yields no binding.
  *
- * @param of - whose parameters they are, for errors.
+ * @param of - the owner of the parameters, for errors.
  * @param onBinding - called for each binding, with the fields of the elements that must be members.
- * @param onSampled - is told of each parameter that has samples how it gains a value.
+ * @param onSampled - called for each sampled parameter, with a function that adds values to it.
  * @throws {@link DomainNotEnumerable}, {@link InvalidDefinition}
  */
 export const bind = (
@@ -284,7 +283,7 @@ export const bind = (
   let areCopies = true
   let bindings = 0
   const bound = (row: Row): void => {
-    // What comes while sets grow is counted by the memory that it takes.
+    // Bindings added later, as sets grow, are limited only by memory.
     if (++bindings > MOST_BINDINGS && isFirst) {
       throw new DomainNotEnumerable({ of, reason: `its parameters have more than ${MOST_BINDINGS} bindings` })
     }
@@ -296,7 +295,7 @@ export const bind = (
     onBinding(argumentsOf(row), members)
   }
   let isFirst = true
-  /** Those that had no value yet, whatever the others were. */
+  /** The dependent parameters whose domain has been empty for every combination so far. */
   const empty = new Set(dependent)
   let isAsked = false
   const audit = new OrderAudit(layout.orders)

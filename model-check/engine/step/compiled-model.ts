@@ -68,12 +68,12 @@ export class CompiledModel {
   readonly model: Model<any>
   readonly layout: Layout
   readonly transitions: Transitions
-  /** The instances of actions, by where to look for them. */
+  /** The action instances, indexed by gate. */
   readonly #gates: Gates
   #bound = 0
   /** Per action and arguments, the instance. */
   readonly #instances = new Map<string, number>()
-  /** The state that is asked about, as functions are asked. */
+  /** The current state, packed for model functions. */
   #words = new Int32Array(0)
 
   /**
@@ -133,7 +133,7 @@ export class CompiledModel {
     }).map((step) => ({ ...step, state: this.#represent(step.state) }))
   }
 
-  /** The state that stands for a state, by the view of the model. */
+  /** The representative of a state under the model's view. */
   #represent(state: CompiledState): CompiledState {
     if (!this.transitions.hasView) return state
     const outcome = this.transitions.represented(this.pack(state))
@@ -148,7 +148,7 @@ export class CompiledModel {
     const words = this.pack(state)
     this.#bind()
     const open = this.#gates.scan(words, 0)
-    // They are sorted, since what is open comes in the order of the words in which it is found.
+    // Sorted, because the scan yields instances in the order of their gates in the vector.
     return { instances: this.#gates.instances.subarray(0, open).toSorted(), words }
   }
 
@@ -214,7 +214,7 @@ export class CompiledModel {
 
   /** Packs a state into the vector that model functions read. The vector is valid until another state is packed. */
   pack(state: CompiledState): Int32Array {
-    // The safe point: no vector is held but the one that is made here.
+    // A safe point: no other packed vector is live.
     this.layout.settle()
     const { stride } = this.layout
     if (this.#words.length === stride) this.#words.fill(0)
@@ -246,7 +246,7 @@ export class CompiledModel {
     return written
   }
 
-  /** Takes up the instances that came with new elements of sets. */
+  /** Registers the instances created for newly discovered set elements. */
   #bind(): void {
     const { instances } = this.transitions
     for (; this.#bound < instances.length; this.#bound++) {

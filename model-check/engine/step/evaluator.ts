@@ -11,21 +11,21 @@ import type { Recorder, Side } from "../ask/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { compile } from "./transitions.ts"
 
-/** Calls a function with a state, as properties see it: the view shows another state later, so what is returned must not keep it. */
+/** Calls a function on a view of a state, as for a property. The view is reused, so the result must not retain it. */
 export type Evaluate = <A>(state: PlainState, name: string, of: (state: AnyState) => A) => A
 
-/** What a function has read of a small variable: its value, or of a set or a bag the members that it found there, and missed. */
+/** A function's reads of one slot: its value or, for a set or bag, the elements found present and absent. */
 export interface Read {
-  /** Whether that was in the state before the step that it was asked about. */
+  /** Whether the read was in the state before the step. */
   readonly isBefore: boolean
   readonly slot: Slot
   readonly found: ReadonlyArray<unknown>
   readonly missed: ReadonlyArray<unknown>
-  /** Whether it has searched the set or the bag: then more is missed than what could be named. */
+  /** Whether the function searched the set or bag, in which case `missed` is not exhaustive. */
   readonly isSearched: boolean
 }
 
-/** What shows states that are plain data to functions. */
+/** Compiles a model without its actions, to present plain states to functions as views. */
 const viewer = (model: Model<any>) => {
   const transitions = compile({ ...model, actions: {} })
   const { questions } = transitions
@@ -37,7 +37,7 @@ const viewer = (model: Model<any>) => {
 /**
  * Evaluates functions of the states of a model.
  *
- * @returns a function that throws a ModelError where the function that it calls throws, or reads what was never declared.
+ * @returns a function that throws a ModelError if the evaluated function throws or reads an undeclared key.
  */
 export const evaluator = (model: Model<any>): Evaluate => {
   const { load, questions } = viewer(model)
@@ -49,7 +49,7 @@ export const evaluator = (model: Model<any>): Evaluate => {
   }
 }
 
-/** The last run of a recorder, by what was read. */
+/** The reads of a recorder's last run, grouped by side and slot. */
 const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
   const reads = new Map<string, Read & { readonly found: Array<unknown>; readonly missed: Array<unknown> }>()
   const of = (slot: number, side: number) => {
@@ -75,9 +75,9 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
 }
 
 /**
- * What a function reads of a state, or of the states before and after a step. It is pure, so that is why it answers as it does.
+ * The read set of a function on a state or a step. The function is pure, so these reads explain its result.
  *
- * @throws a ModelError where the function throws, or reads what was never declared.
+ * @throws a ModelError if the function throws or reads an undeclared key.
  */
 export const reads = (
   model: Model<any>,
@@ -94,9 +94,9 @@ export const reads = (
 }
 
 /**
- * How a more abstract model sees the states of a model.
+ * Applies a refinement mapping to plain states.
  *
- * @throws a ModelError where the mapping throws, or gives what is no state of the abstract model.
+ * @throws a ModelError if the mapping throws or does not return a state of the abstract model.
  */
 export const seenThrough = (model: Model<any>, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
   const evaluate = evaluator(model)

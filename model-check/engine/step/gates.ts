@@ -10,16 +10,16 @@
 import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** What knows that nothing is enabled behind some gates. */
+/** Filters out the gates whose instances are all known to be disabled. */
 export interface Openings {
   /**
-   * Of a word of the vector, the bits of the gates behind which something may be enabled. Without the lowest bit of its field a gate is
-   * closed where there is one copy of the element.
+   * The mask of the gates in a vector word that may have enabled instances. Clearing the lowest bit of a field closes
+   * its gate for exactly one copy of the element.
    */
   open(word: number): number
 }
 
-/** The instances that are looked at one by one. */
+/** Indexes the individually evaluated instances by gate. */
 export class Gates {
   readonly #layout: Layout
   /** How many instances have no gate: they are always the first in {@link instances}. */
@@ -30,7 +30,7 @@ export class Gates {
   #masks: Int32Array<ArrayBuffer>
   /** Per bit of the vector: the field of the gate that it belongs to. */
   #fields: Int32Array<ArrayBuffer>
-  /** The gates that are not in these two yet. */
+  /** The gates not yet indexed in `#masks` and `#fields`. */
   #added: Array<number> = []
   #moves = -1
   #open: Int32Array<ArrayBuffer>
@@ -44,7 +44,7 @@ export class Gates {
     this.#copies = layout.memory.words(64)
   }
 
-  /** Adds an instance: behind the gate of an element's field, or behind none. */
+  /** Adds an instance, gated by an element's field, or ungated. */
   add(field: number | undefined, instance: number): void {
     if (field === undefined) {
       if (this.ungated === this.#open.length) this.#grow()
@@ -68,9 +68,9 @@ export class Gates {
   }
 
   /**
-   * The instances to look at in the state at `words[base]`, into {@link instances}.
+   * Collects the candidate instances for the state at `words[base]` into {@link instances}.
    *
-   * @returns how many they are.
+   * @returns their count.
    */
   scan(words: Int32Array, base: number, openings?: Openings): number {
     if (this.#isStale) this.#index()
@@ -102,12 +102,12 @@ export class Gates {
     return this.#open
   }
 
-  /** For each of them: how many copies there are of its element; 1 if it has none. */
+  /** Per instance found: the number of copies of its element; 1 if it is ungated. */
   get copies(): Int32Array {
     return this.#copies
   }
 
-  /** As the kernel sees them, until there are more of them or fields move. */
+  /** The kernel's image of the gates. It is valid until a gate is added or a field moves. */
   image(heap: Heap): Address {
     if (this.#isStale) this.#index()
     return heap.struct("Gates", {

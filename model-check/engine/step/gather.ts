@@ -7,17 +7,21 @@ import { RUN, RUN_MASK, RUN_POSITION, RUN_SHIFT, RUN_WORD } from "../abi.ts"
 import type { Layout } from "../state/layout.ts"
 import { WORTH_COMPILING } from "../thresholds.ts"
 
-/** The number of bits that these fields have in the vector, where sparse ones may move; infinite if one has no place yet. */
+/**
+ * The total width of these fields in bits, including sparse ones, which may move; `Infinity` if one has no position.
+ */
 export const bitsOf = (layout: Layout, fields: Iterable<number>): number => {
   let bits = 0
   for (const field of fields) bits += layout.bits(field)
   return bits
 }
 
-/** Where the bits of some fields are in the vector: `[word, shift, mask, position]` for each run of neighbours, and where they are brought. */
+/**
+ * One `[word, shift, mask, position]` per run of adjacent bits: its source in the vector, and its gathered position.
+ */
 export type Runs = Int32Array
 
-/** Where the bits of these fields are. */
+/** The runs of bits that these fields occupy. */
 export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   const runs: Array<[word: number, shift: number, bits: number, position: number]> = []
   let position = 0
@@ -34,7 +38,7 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   return Int32Array.from(runs.flatMap(([word, shift, bits, at]) => [word, shift, (1 << bits) - 1, at]))
 }
 
-/** The number that these bits of the state at `words[base]` make together. */
+/** Gathers runs of bits from the state at `words[base]` into one number. */
 export const gathered = (runs: Runs, words: Int32Array, base: number): number => {
   let place = 0
   for (let run = 0; run < runs.length; run += RUN) {
@@ -48,8 +52,8 @@ export const gathered = (runs: Runs, words: Int32Array, base: number): number =>
 export type Gather = (words: Int32Array, base: number, places: Int32Array) => void
 
 /**
- * A function with a line of code for each number, in which all places are constants; or none where code may not be made of text, as on a page
- * whose security policy forbids it.
+ * Generates an unrolled gather function with constant offsets. Returns undefined if code generation is forbidden, for
+ * example by a Content Security Policy.
  */
 const compiled = (all: ReadonlyArray<Runs>): Gather | undefined => {
   const words = new Set<number>()
@@ -64,7 +68,7 @@ const compiled = (all: ReadonlyArray<Runs>): Gather | undefined => {
   })
   const read = Array.from(words, (word) => `const w${word} = words[base + ${word}]`)
   try {
-    // Nothing but numbers of our own comes into this code.
+    // Only the engine's own numbers are interpolated into this code.
     return new Function("words", "base", "places", [...read, ...lines].join("\n")) as Gather
   } catch (cause) {
     if (cause instanceof EvalError) return undefined
@@ -73,8 +77,8 @@ const compiled = (all: ReadonlyArray<Runs>): Gather | undefined => {
 }
 
 /**
- * What gathers several numbers at once. To go through all runs takes as long as all else that is done with a state, so a function is
- * made for them, once it is worth that.
+ * Creates a function that gathers several numbers. Looping over the runs costs as much as all other work on a state, so
+ * it switches to generated code after enough calls.
  */
 export const gatherer = (all: ReadonlyArray<Runs>): Gather => {
   let calls = 0

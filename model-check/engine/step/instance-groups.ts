@@ -1,10 +1,10 @@
 /**
  * Instance groups: one call decides all instances of an action that agree on the arguments that the call reads.
  *
- * The instances of an action with many bindings start as one group. A group is a question with a decision tree of its
- * own, and runs the action on shared arguments (`shared-arguments.ts`). Its answer is either an outcome, which holds
- * for all its instances, or a *split*: the action read an argument on which they differ, so the subgroups that agree on
- * it are asked instead. Small subgroups are asked instance by instance.
+ * The instances of an action with many bindings start as one group. A group is a memoised call with a decision tree of
+ * its own, and runs the action on shared arguments (`shared-arguments.ts`). Its result is either an outcome, which
+ * holds for all its instances, or a *split*: the action read an argument on which they differ, so the subgroups that
+ * agree on it are evaluated instead. Small subgroups are evaluated instance by instance.
  *
  * A *member* of a split or of a joint tree is the number of an instance, or `−1 − n` for group `n`.
  *
@@ -26,7 +26,7 @@ const MEMBER = 24
 /** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
 class CallFailed extends Error {}
 
-/** What the groups of one action have in common. */
+/** The data shared by the groups of one action. */
 interface Family {
   readonly action: number
   readonly root: Part
@@ -34,21 +34,21 @@ interface Family {
   room: number
 }
 
-/** Instances of one action that are asked together. */
+/** Instances of one action that are evaluated together. */
 export interface Group {
   readonly family: Family
   /** In ascending order. */
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
-  /** Answers `2 · outcome`, or `2 · split + 1`. */
+  /** Returns `2 · outcome`, or `2 · split + 1`. */
   readonly question: Question
   /** Per split: the part of the arguments, and its members once they are needed. */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
-  /** Set when a call failed: where its tree has no answer, its instances are asked. */
+  /** Set when a call has failed. From then on, a tree miss evaluates the instances individually. */
   hasFailed: boolean
 }
 
-/** What a group's answer means: the outcome of all its instances, or the members to ask instead. */
+/** A group's decoded result: the outcome of all its instances, or the members to evaluate instead. */
 export type Decision = number | ReadonlyArray<number>
 
 const isSplit = (answer: number): boolean => answer % 2 === 1
@@ -61,9 +61,9 @@ export class InstanceGroups {
   readonly #roots = new Map<number, number>()
 
   /**
-   * Groups the instances that exist in every state. Those over the elements of a set have their gates.
+   * Groups the instances that exist in every state. Instances that range over set elements use gates instead.
    *
-   * @param isOn - whether there are any groups.
+   * @param isOn - whether grouping is enabled.
    */
   constructor(transitions: Transitions, isOn: boolean) {
     this.#transitions = transitions
@@ -81,7 +81,7 @@ export class InstanceGroups {
     return this.#groups[-1 - member] as Group
   }
 
-  /** The largest groups that are worth asking. A group that splits before it reads the state is not. */
+  /** The largest groups that are worth evaluating. A group that splits before it reads the state is not. */
   useful(): ReadonlyArray<number> {
     const { trees } = this.#transitions.questions
     const below = (member: number): ReadonlyArray<number> => {
@@ -96,7 +96,7 @@ export class InstanceGroups {
   }
 
   /**
-   * Asks a group about the state at `words[base]`.
+   * Evaluates a group on the state at `words[base]`.
    *
    * @throws `Paused`; a ModelError if the action is impure.
    */
@@ -115,14 +115,14 @@ export class InstanceGroups {
     }
   }
 
-  /** What an answer of a group means. */
+  /** Decodes a group's result. */
   decision(group: Group, answer: number): Decision {
     if (!isSplit(answer)) return answer >> 1
     const split = group.splits[answer >> 1] as Group["splits"][number]
     return split.members ??= this.#split(group, split.part)
   }
 
-  /** The question whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
+  /** The call whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
   deciding(instance: number, words: Int32Array, base: number): Question {
     const { instances, questions: { trees } } = this.#transitions
     const { action, question } = instances[instance] as Instance
@@ -167,7 +167,7 @@ export class InstanceGroups {
       instances,
       shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
       question: transitions.questions.add({
-        // Whatever is wrong with a shared call is wrong with the first instance.
+        // Any error in a shared call also applies to the first instance.
         asked: (transitions.instances[instances[0] as number] as Instance).question.asked,
         steps: false,
         answer: () => this.#answer(group),
@@ -197,14 +197,14 @@ export class InstanceGroups {
       return 0
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
-    // An argument that was once written to the state is identical to what is read there; its stand-in is not.
+    // An argument that was once written to the state is identical to the value read back; its stand-in is not.
     const part = call.differing ?? (call.replaced && this.#mayHaveReadObject(question) ? call.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)
     return 2 * (split < 0 ? splits.push({ part }) - 1 : split) + 1
   }
 
-  /** Whether the last call may have obtained an object from the state. A direct question may have no log. */
+  /** Whether the last call may have obtained an object from the state. A direct call may have no log. */
   #mayHaveReadObject({ direct }: Question): boolean {
     const { layout, questions: { recorder: { log } } } = this.#transitions
     if (direct) return true

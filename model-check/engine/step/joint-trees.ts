@@ -10,7 +10,7 @@
  * the same field next.
  *
  * A group of instances (`instance-groups.ts`) is traversed like one instance, until its tree gives an outcome for all
- * of them, or splits it. Its subgroups then take its place. So instances of a disabled group are never looked at.
+ * of them, or splits it. Its subgroups then take its place. So instances of a disabled group are never visited.
  *
  * @module
  */
@@ -23,13 +23,13 @@ import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts
 import { InstanceGroups } from "./instance-groups.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
-/** Members (instances and groups) that go on by reading the same field. */
+/** Members (instances and groups) that read the same field next. */
 interface Branch {
   readonly field: number
   readonly members: Array<number>
   /** Per member: the node of its own tree that reads the field. */
   readonly nodes: Array<number>
-  /** The branch that leads here, and the value by which it does. */
+  /** The parent branch, and the value that leads from it to this one. */
   readonly parent: Branch | undefined
   readonly value: number
 }
@@ -52,13 +52,13 @@ const valueOnPath = (field: number, last: Branch, value: number): number => {
   return -1
 }
 
-/** What a branch takes, and an instance in it, in bytes. */
+/** Estimated sizes in bytes: a branch, and each instance in it. */
 const BRANCH = 250
 const INSTANCE = 16
 
-/** The joint trees of one model. A tree is known by its number. */
+/** The joint trees of one model, identified by number. */
 export class JointTrees {
-  /** What {@link walk} has found: instances, in their order, and their outcomes, or -1 where these must be asked for. */
+  /** The output of {@link walk}: instances in ascending order, and their outcomes, or -1 if they must be evaluated. */
   instances: Int32Array<ArrayBuffer>
   outcomes: Int32Array<ArrayBuffer>
 
@@ -69,9 +69,11 @@ export class JointTrees {
   readonly #added: Array<Array<number>> = []
   readonly #sizes: Array<number> = []
   readonly #roots: Array<number> = []
-  /** The number of changes to decision trees as of which these were made. */
+  /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
   #changes = -1
-  /** How often instances are still asked one by one: where trees keep changing, joint ones are not worth what it takes to make them. */
+  /**
+   * The walks left that evaluate instances individually. While decision trees keep changing, rebuilding does not pay.
+   */
   #rest = 0
   #pool: Int32Array<ArrayBuffer>
   #used = NOTHING + JOINT_HEADER
@@ -82,7 +84,7 @@ export class JointTrees {
   readonly #children: Children
   #bytes = 0
   #waiting: Int32Array<ArrayBuffer>
-  /** The groups that the last walk must ask, in order; how many it has asked; and the instances found so far. */
+  /** The groups that the last walk must evaluate, in order; how many are done; and the instances found so far. */
   readonly #undecided: Array<number> = []
   #decided = 0
   #found = 0
@@ -104,7 +106,7 @@ export class JointTrees {
     this.#children = new Children(memory)
   }
 
-  /** Plants a tree, and returns its number. */
+  /** Adds an empty tree, and returns its number. */
   plant(): number {
     this.#roots.push(0)
     this.#sizes.push(0)
@@ -122,7 +124,7 @@ export class JointTrees {
     this.#waiting = memory.grown(this.#waiting, size + 1)
   }
 
-  /** Fells all trees. */
+  /** Removes all trees. */
   clear(): void {
     this.#added.length = 0
     this.#sizes.length = 0
@@ -133,7 +135,7 @@ export class JointTrees {
   /**
    * Looks for the instances of a tree that are, or may be, enabled in the state at `words[base]`.
    *
-   * @returns how many they are. If it {@link isUndecided}, there may be more: call {@link decide}.
+   * @returns their count. If it {@link isUndecided}, there may be more: call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
     if (this.isUndecided) this.#undecided.length = this.#decided = 0
@@ -142,13 +144,13 @@ export class JointTrees {
     return count
   }
 
-  /** Whether the last walk has found groups whose trees have no answer yet. */
+  /** Whether the last walk has found groups whose trees have no result yet. */
   get isUndecided(): boolean {
     return this.#undecided.length > 0
   }
 
   /**
-   * Completes the last walk by asking these groups.
+   * Completes the last walk by evaluating its undecided groups.
    *
    * @returns how many instances have been found in all.
    * @throws `Paused`; the next call continues.
@@ -223,13 +225,13 @@ export class JointTrees {
     return count
   }
 
-  /** The node with which a tree begins; 0 where it does not know anything now. */
+  /** The root node of a tree; 0 if it is not built or is stale. */
   root(tree: number): number {
     const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#rest === 0
     return isReady ? this.#roots[tree] as number : 0
   }
 
-  /** As the kernel sees them. */
+  /** Moves the trees to the kernel's heap, and returns the address of their struct. */
   image(heap: Heap): Address {
     return heap.struct("JointTrees", {
       pool: (this.#pool = heap.house(this.#pool)).byteOffset,
@@ -239,7 +241,7 @@ export class JointTrees {
     })
   }
 
-  /** Brings what was found into the order of the instances, so that steps are taken as they were declared. */
+  /** Sorts the output by instance, so that steps are taken in declaration order. */
   #sort(count: number): void {
     const { instances, outcomes } = this
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
@@ -286,7 +288,7 @@ export class JointTrees {
     return this.#roots[tree] = this.#join(start, 0)
   }
 
-  /** Finds members whose functions must be asked. */
+  /** Adds members to the output for individual evaluation. */
   #ask(members: ReadonlyArray<number>, found: number): number {
     let count = found
     for (const member of members) {
@@ -299,7 +301,7 @@ export class JointTrees {
     return count
   }
 
-  /** The node to which a value leads a branch; 0 if a member has not learned that yet, or there is no room. */
+  /** Builds the child of a branch for a value; 0 if a member's tree has not learned that path, or the pool is full. */
   #join(from: Branch, value: number): number {
     const { trees } = this.#transitions.questions
     const joined: Joined = { enabled: [], asked: [], branches: new Map() }
@@ -335,7 +337,7 @@ export class JointTrees {
     return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member] as Instance).question
   }
 
-  /** Enters a member whose tree continues with `next` after a branch and a value; false if that is not learned. */
+  /** Adds a member whose tree continues with `next` after a branch and a value; false if that is not learned. */
   #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
     if (next > 0) {
       const field = this.#transitions.questions.trees.fieldAt(next)
@@ -357,7 +359,7 @@ export class JointTrees {
     return true
   }
 
-  /** Enters a member of a split. Its tree starts with the reads that its group has made, which the path answers. */
+  /** Adds a member of a split. Its tree starts with the reads of its group, whose values are known from the path. */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.questions
     const { direct, tree } = this.#questionOf(member)
@@ -377,7 +379,7 @@ export class JointTrees {
   #forget(): void {
     this.#changes = this.#transitions.questions.trees.changes
     this.#roots.fill(0)
-    // Nothing has been made since.
+    // Nothing was built since the last reset.
     if (this.#used === NOTHING + JOINT_HEADER) return
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0

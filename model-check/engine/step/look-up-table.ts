@@ -10,7 +10,7 @@ import type { Address, Heap, Numbers } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { gathered, type Runs, runsOf } from "./gather.ts"
 
-/** The number of bits that these fields take together; infinite if one of them is sparse, or has no place yet. */
+/** The total width of these fields in bits; `Infinity` if one is sparse or has no position yet. */
 export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
   let bits = 0
   for (const field of fields) bits += layout.sparse[field] === 0 ? layout.bits(field) : Infinity
@@ -20,12 +20,12 @@ export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
 /** A table with a cell for each combination of the values of some fields. */
 export class LookUpTable<Cells extends Numbers = Int32Array<ArrayBuffer>> {
   readonly fields: ReadonlySet<number>
-  /** What is known, or 0. */
+  /** The cached entries; 0 if unknown. */
   cells: Cells
-  /** Where the bits of the fields are. */
+  /** The runs of bits that the fields occupy. */
   readonly runs: Runs
 
-  /** @param make - makes the cells, so many. */
+  /** @param make - allocates `size` cells. */
   constructor(layout: Layout, fields: ReadonlySet<number>, make: (size: number) => Cells) {
     const bits = denseBits(layout, fields)
     if (bits === Infinity) {
@@ -36,13 +36,13 @@ export class LookUpTable<Cells extends Numbers = Int32Array<ArrayBuffer>> {
     this.cells = make(1 << bits)
   }
 
-  /** Where the kernel finds it. */
+  /** Moves the table to the kernel's heap, and returns its addresses. */
   addresses(heap: Heap): { readonly runs: Address; readonly cells: Address } {
     this.cells = heap.house(this.cells)
     return { runs: heap.once(this.runs, () => heap.list(this.runs)), cells: this.cells.byteOffset }
   }
 
-  /** The place of the cell for the state at `words[base]`. */
+  /** The index of the cell for the state at `words[base]`. */
   at(words: Int32Array, base: number): number {
     return gathered(this.runs, words, base)
   }

@@ -5,37 +5,37 @@
  */
 import type { Question } from "../ask/question.ts"
 
-/** Who wants to know what is true of every state. It is asked between two states, where a question may be interrupted. */
+/** Evaluates predicates on every new state. It runs between states, where a call may be paused. */
 export interface Labeller {
-  /** What is asked about states. */
+  /** The predicates to evaluate. */
   readonly asked: ReadonlyArray<Question>
   /**
-   * Asks about a new state, which lies at `words[base]`.
+   * Labels the new state at `words[base]`.
    *
-   * @throws `Paused`; then it is asked again, and nothing is noted twice.
+   * @throws `Paused`; it is then called again, and must record nothing twice.
    */
   label(state: number, words: Int32Array, base: number): void
 }
 
 /**
- * Who follows a search. States have numbers from 0, in the order in which they are found; instances of actions have theirs in the
- * {@link Transitions}. An observer may not ask the model anything, for that could be interrupted.
+ * Receives the events of a search. States are numbered from 0 in order of discovery, and action instances as in {@link
+ * Transitions}. An observer must not call the model, because such a call could be paused.
  */
 export interface Observer {
   /**
-   * A state was found, by a step that an instance makes out of another state. It lies at `words[base]`, as long as the call lasts.
+   * Called for each new state, with the step that reached it. The vector at `words[base]` is valid only during the
+   * call.
    *
-   * @param from - -1 where it is an initial state; `instance` then says which.
+   * @param from - -1 for an initial state; `instance` is then its index.
    */
   found?(state: number, from: number, instance: number, words: Int32Array, base: number): void
   /**
-   * An instance leads from one state to another, or to the same. Whoever has this method is told of every step, and the search is slower
-   * for that: none may be passed over because it leads to what is known. Where a search comes back to a state by a shorter path, it tells the
-   * steps again.
+   * Called for every step, including self-loops. Defining it slows the search, which can then no longer skip steps to
+   * known states. If the search reaches a state again by a shorter path, it reports that state's steps again.
    *
-   * @param isFault - whether something goes wrong in the step.
+   * @param isFault - whether the step is a fault.
    */
   step?(from: number, instance: number, to: number, isFault: boolean): void
-  /** A state was expanded: all steps out of it are told before the search ends. */
+  /** Called when a state is expanded. All its steps are reported before the search ends. */
   expanded?(state: number): void
 }

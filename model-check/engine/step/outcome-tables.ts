@@ -18,15 +18,15 @@ import type { Instance, Transitions } from "./transitions.ts"
 
 interface Table {
   readonly instances: ReadonlyArray<number>
-  /** Per word of the vector: the bits of the gates of these instances. They are open in a new row, which begins with them. */
+  /** Per vector word: the mask of these instances' gates. A new row starts with a copy, so all its gates are open. */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
 
-/** What stands for the table of instances that have none: it has one cell. */
+/** The runs of the one-cell dummy table for instances that have no table. */
 const NO_TABLE = new Int32Array(0)
 
-/** The numbers in a row of a table. */
+/** The length of a table's rows, in words. */
 const lengthOf = ({ instances, open }: Table): number => open.length + instances.length
 
 /** The tables of one model. */
@@ -36,31 +36,31 @@ export class OutcomeTables {
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
-   * The rows: per word the gates that are open, and then outcomes + 1, or 0 where nothing is known. In the first row all gates are open and
-   * nothing is known; it is for tables that have no room for theirs, and for instances without a table.
+   * The rows: a mask of open gates per vector word, then `outcome + 1` per instance, or 0 if unknown. The first row has
+   * all gates open and no outcomes. It is the fallback when the cells are full, and for instances without a table.
    */
   #cells: Int32Array<ArrayBuffer>
   #used = 1
-  /** Where the rows of tables begin, by the values of their fields. */
+  /** Row offsets, by table and gathered field values. */
   readonly #rows: Children
-  /** Per table: where the row of the state begins that was entered last. Instances without a table have 0 for it, and the first row. */
+  /** Per table: the offset of the current state's row. Instances without a table use table 0 and the first row. */
   #entered = new Int32Array(1)
   #gather: Gather = gatherer([NO_TABLE])
-  /** The words of a vector as of which the tables were made. */
+  /** The layout's stride when the tables were built. */
   #stride = 0
   /** Per instance: its table, and its column there. */
   #tableOf = new Int32Array(0)
   #columnOf = new Int32Array(0)
-  /** Per instance in a table: the columns of those there that range over the same element. */
+  /** Per tabulated instance: the columns of all instances in its table that share its gate. */
   #alike: Array<ReadonlyArray<number> | undefined> = []
   /** Per word: the bits of the gates that are open in every state, since not all instances behind them are in tables. */
   #alwaysOpen: Int32Array<ArrayBuffer>
-  /** Per instance: 1 if its table is about all that it reads, and not only about what it reads where it is not enabled. */
+  /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
   #isWhole = new Uint8Array(0)
   #epoch = -1
-  /** The moves of the layout as of which the tables were made. */
+  /** The value of `layout.moves` when the tables were built. */
   #moves = -1
-  /** By their trees: the instances in tables. And those of them whose trees have changed since they were checked. */
+  /** The tabulated instances by tree, and those whose trees have changed since the last check. */
   readonly #byTree = new Map<number, number>()
   readonly #changed = new Set<number>()
   /** The number of instances that {@link #alwaysOpen} accounts for. */
@@ -103,7 +103,7 @@ export class OutcomeTables {
     this.#rows.keep(() => false)
     memory.free(this.#cells)
     this.#tables = tables
-      // One tree by itself is looked up as fast as a table.
+      // A single tree is as fast as a table.
       .filter(({ instances }) => instances.length > 1)
       .toSorted((one, other) => other.instances.length - one.instances.length)
       .slice(0, MAX_OUTCOME_TABLES)
@@ -145,13 +145,13 @@ export class OutcomeTables {
     this.#check()
   }
 
-  /** Makes the tables anew if fields have moved, and takes instances from them that have come to look at other fields. */
+  /** Rebuilds the tables if fields have moved, and evicts the instances that now read other fields. */
   revalidate(): void {
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
     else this.#check()
   }
 
-  /** Turns to the state at `words[base]`. */
+  /** Selects the rows for the state at `words[base]`, which becomes the current state. */
   enter(words: Int32Array, base: number): void {
     const entered = this.#entered
     this.#gather(words, base, entered)
@@ -162,10 +162,10 @@ export class OutcomeTables {
     }
   }
 
-  /** The bits of the gates in a word behind which something may be enabled in the state that was entered. */
+  /** The mask of the gates in a word that may have enabled instances in the current state. */
   open(word: number): number {
     let open = this.#alwaysOpen[word] as number
-    // Words that vectors did not have when the tables were made have no gates of theirs.
+    // Words added after the tables were built hold no tabulated gates.
     if (word >= this.#stride) return open
     for (let table = this.#tables.length; table > 0; table--) {
       open |= this.#cells[(this.#entered[table] as number) + word] as number
@@ -174,9 +174,9 @@ export class OutcomeTables {
   }
 
   /**
-   * The outcome of an instance in the state that was entered, or -1 if it is not known.
+   * The outcome of an instance in the current state, or -1 if it is unknown.
    *
-   * @param copies - how many copies there are of the element that it ranges over: tables are about one.
+   * @param copies - the number of copies of its element. Tables cover only a count of 1.
    */
   outcome(instance: number, copies: number): number {
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
@@ -184,18 +184,18 @@ export class OutcomeTables {
     return (this.#cells[row + (this.#columnOf[instance] as number)] as number) - 1
   }
 
-  /** Learns the outcome of an instance in the state that was entered. */
+  /** Stores the outcome of an instance in the current state. */
   learn(instance: number, copies: number, outcome: number): void {
     if (copies !== 1 || instance >= this.#tableOf.length) return
     const row = this.#entered[this.#tableOf[instance] as number] as number
-    // It may have turned out just now that the tree reads other fields.
+    // The call may just have added fields to the tree's read set.
     if (row === 0 || (outcome !== DISABLED && this.#isWhole[instance] === 0)) return
     if (this.#epoch !== this.#transitions.epoch) return
     this.#cells[row + (this.#columnOf[instance] as number)] = outcome + 1
     if (outcome === DISABLED) this.#close(instance, row)
   }
 
-  /** As the kernel sees them, until they are revalidated. */
+  /** The kernel's image of the tables. It is valid until they are revalidated. */
   image(heap: Heap): Address {
     const { instances, layout } = this.#transitions
     const perInstance = (numbers: ArrayLike<number>) => heap.copy(instances.map((_, at) => numbers[at] ?? 0))
@@ -212,7 +212,7 @@ export class OutcomeTables {
     })
   }
 
-  /** Closes the gate of an instance in a row, if nothing there that is behind it is enabled. */
+  /** Closes an instance's gate in a row, if all instances of the table that share the gate are disabled. */
   #close(instance: number, row: number): void {
     for (const column of this.#alike[instance] as ReadonlyArray<number>) {
       if (this.#cells[row + column] !== DISABLED + 1) return
@@ -223,7 +223,7 @@ export class OutcomeTables {
     this.#cells[at] = (this.#cells[at] as number) & ~(1 << (shift[gate] as number))
   }
 
-  /** Looks at the instances that are new or have changed, so it costs nothing for the others. */
+  /** Revalidates incrementally: only new and changed instances are examined. */
   #check(): void {
     const { instances, layout: { memory, stride }, questions: { trees } } = this.#transitions
     this.#epoch = this.#transitions.epoch
@@ -251,7 +251,7 @@ export class OutcomeTables {
     }
   }
 
-  /** The fields of a table, and as far as there is room those that many of its instances read where they are enabled. */
+  /** Extends a table's fields, within the bit limit, by those that many of its instances read when enabled. */
   #extended(fields: ReadonlySet<number>, instances: ReadonlyArray<number>): ReadonlySet<number> {
     const { layout, questions: { trees } } = this.#transitions
     const readers = new Map<number, number>()
@@ -269,7 +269,7 @@ export class OutcomeTables {
     return extended
   }
 
-  /** What an instance reads where it is not enabled, apart from the element that it is known to find. */
+  /** The fields that an instance reads on paths where it is disabled, excluding its gate. */
   #refusing(number: number): Set<number> {
     const { members: [gate], question: { tree } } = this.#transitions.instances[number] as Instance
     const fields = new Set([...this.#transitions.questions.trees.readsOfZero(tree)].map((read) => read >> 1))
@@ -277,7 +277,7 @@ export class OutcomeTables {
     return fields
   }
 
-  /** The fields of values that an instance reads, which are those of the process that a message is for. */
+  /** The value fields that an instance reads. For a delivery, these are the state of the receiving process. */
   #values(number: number): Set<number> {
     const { instances, layout: { slotOf, valueField }, questions: { trees } } = this.#transitions
     const reads = Array.from(trees.reads((instances[number] as Instance).question.tree), (read) => read >> 1)

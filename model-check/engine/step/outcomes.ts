@@ -6,38 +6,37 @@
 import { NumberLists } from "../../../src/model/number-lists.ts"
 import type { Memory } from "../memory.ts"
 
-/** What an outcome takes, and one of its numbers, in bytes. */
+/** Estimated sizes in bytes: an outcome, and each number in it. */
 const OUTCOME = 60
 const WRITTEN = 8
 
 /**
- * What a step writes: `[field, number, field, number, …]`, by field. A number below 0 says how many copies more there are of an element of a
- * bag: who only adds some need not know how many there were.
+ * The writes of a step: `[field, number, field, number, …]`, sorted by field. A negative number `−n` adds `n` copies of
+ * a bag element, so that an insertion need not read the old count.
  */
 export type Written = ReadonlyArray<number>
 
-/** What a field holds that held `before`, once this number is written. */
+/** The value of a field that held `before`, after `number` is written. */
 export const after = (before: number, number: number): number => number < 0 ? before - number : number
 
-/** What is being written, in whatever order. It is made for one step after the other. */
+/** A reusable buffer that collects the writes of a step in any order, and keeps them sorted by field. */
 export class Writes {
-  /** The writes until now. Only the first {@link length} numbers count. */
+  /** The writes so far. Only the first {@link length} numbers are valid. */
   readonly list: Array<number> = []
   length = 0
 
-  /** Begins with nothing written. */
   clear(): this {
     this.length = 0
     return this
   }
 
-  /** What is written to a field, if anything is. */
+  /** The number written to a field, if any. */
   get(field: number): number | undefined {
     const at = this.#place(field)
     return at < this.length && this.list[at] === field ? this.list[at + 1] : undefined
   }
 
-  /** Writes a number to a field, in place of what was written there. */
+  /** Writes a number to a field, replacing any earlier write. */
   set(field: number, number: number): void {
     const { list } = this
     const at = this.#place(field)
@@ -57,7 +56,7 @@ export class Writes {
     return this.list.slice(0, this.length).filter((_, at) => at % 2 === 0)
   }
 
-  /** Where a field is, or would be. Mostly fields are written in their order. */
+  /** Binary search for a field's index or insertion point, with a fast path for the usual ascending writes. */
   #place(field: number): number {
     const { list } = this
     let from = 0
@@ -72,9 +71,9 @@ export class Writes {
   }
 }
 
-/** Something that is worked out once for each outcome that needs it. */
+/** A cache with one lazily computed value per outcome. */
 export class ByOutcome<A> {
-  /** Without gaps: of an array that has wide ones, JavaScript makes a hash table. */
+  /** Padded to avoid holes, because JavaScript engines turn sparse arrays into hash tables. */
   #known: Array<A | undefined> = []
 
   get(outcome: number): A | undefined {
@@ -93,13 +92,13 @@ export class ByOutcome<A> {
 
 /** The outcomes of one model. */
 export class Outcomes {
-  /** Per outcome: what it writes. The first is that of no step at all. */
+  /** Per outcome: its writes. Outcome 0 is `DISABLED`. */
   readonly lists: Array<Written> = [[]]
-  /** Per outcome: whether something goes wrong in the step. */
+  /** Per outcome: whether the step is a fault. */
   readonly faults: Array<boolean> = [false]
 
   readonly #memory: Memory
-  /** The numbers of the outcomes, by what they write and whether they are faults. */
+  /** Outcome numbers, keyed by the writes and the fault flag. */
   readonly #numbers: NumberLists
 
   constructor(memory: Memory) {
@@ -107,10 +106,10 @@ export class Outcomes {
     this.#numbers = new NumberLists(memory)
   }
 
-  /** The number of the outcome that writes this, given out if it is new. */
+  /** Interns an outcome, and returns its number. */
   number({ length, list }: Writes, isFault: boolean): number {
     const bytes = OUTCOME + WRITTEN * length
-    // A number that is given out must have its place in the lists, so there is room for that first.
+    // Reserve the memory first, so that every assigned number has an entry in the lists.
     this.#memory.take(bytes)
     list[length] = Number(isFault)
     const outcome = this.#numbers.number(list, length + 1, this.lists.length)

@@ -11,27 +11,29 @@ import type { Frontier } from "../state/frontier.ts"
 import { RECENT } from "../thresholds.ts"
 import type { Successors } from "./successors.ts"
 
-/** The fingerprints that were listed last. */
+/** A direct-mapped cache of recently listed fingerprints. */
 export class Recent {
   /** Their lanes, at `2 · (lo mod RECENT)`. */
   #lanes: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 
-  /** @param classOf - where it matters by whom they were listed: states of one class and one depth count as one, others do not. */
+  /** @param classOf - if given, a successor is a duplicate only if its parents also agree in class and depth. */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     this.#lanes = memory.words(2 * RECENT)
     this.#classOf = classOf
-    // No fingerprint has its place where its low bits say otherwise, so the empty slots hold none; but slot 0 would hold
-    // (0, 0), the fingerprint of a state in which all sets and bags are empty and there is nothing else.
+    // A zeroed slot matches no fingerprint that maps to it, except in slot 0: (0, 0) is the fingerprint of a state that
+    // consists only of empty sets and bags.
     this.#lanes[0] = 1
   }
 
-  /** Where the kernel finds them. */
+  /** Moves the cache to the kernel's heap, and returns its address. */
   address(heap: Heap): Address {
     return (this.#lanes = heap.house(this.#lanes)).byteOffset
   }
 
-  /** Drops them from a batch of successors of the current page, and notes the others; says how many these are. */
+  /**
+   * Drops cached fingerprints from a batch of the current page's successors, and caches the rest. Returns their count.
+   */
   drop(batch: Successors, { current: { words }, stride }: Frontier): number {
     const { count, hi, instances, lo, outcomes, parents } = batch
     const lanes = this.#lanes
@@ -56,7 +58,7 @@ export class Recent {
       const differs = ((lanes[slot] as number) ^ nextLo ^ saltLo) | ((lanes[slot + 1] as number) ^ nextHi ^ saltHi)
       lanes[slot] = nextLo ^ saltLo
       lanes[slot + 1] = nextHi ^ saltHi
-      // 1 unless it is 0. No processor could foresee a branch here.
+      // Adds 1 if `differs` is non-zero, without a branch, which would be unpredictable.
       kept += (differs | (0 - differs)) >>> 31
     }
     return kept

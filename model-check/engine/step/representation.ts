@@ -23,7 +23,7 @@ interface Counters {
   readonly numbers: ReadonlyArray<number>
   /** Whether it has a number that the view erases, other than 0. */
   readonly erases: boolean
-  /** The number or field of its images, by the amounts by which its numbers are lowered. */
+  /** The number or field of each image, keyed by the amounts subtracted from its counters. */
   readonly images: Map<number | string, number>
 }
 
@@ -32,8 +32,8 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The numbers that mean something else in a representative, by owner. Of the kind `order`, those that were replaced or
- * reused; of the kind `difference`, all.
+ * The counter values whose meaning changes in the representative, by owner. For the kind `order`, these are the
+ * replaced or reused values; for `difference`, all values.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 
@@ -146,14 +146,14 @@ export class Representation {
     return changes
   }
 
-  /** What a number on a scale becomes in the representative of the loaded state. */
+  /** The value of a counter in the representative of the loaded state. */
   #lowered(scale: number, number: number): number {
     return (scale & 1) === 0
       ? number - (this.#surplus[scale >> 1] as number)
       : (this.#ordered[scale >> 1] as ReadonlyArray<number>).indexOf(number) + 1
   }
 
-  /** The number of a renumbered value, or the field of a renumbered element; nothing if it stays as it is. */
+  /** The number of a renumbered value, or the field of a renumbered element; undefined if it is unchanged. */
   #imageOf(field: number, number: number, { erases, images, numbers }: Counters): number | undefined {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {

@@ -8,13 +8,13 @@
  */
 import { CHANGE, FAULTY, OWED, STUTTER } from "../abi.ts"
 
-/** The same kinds of steps in which something goes wrong. */
+/** Converts step kinds to the corresponding fault kinds. */
 export const faulty = (kinds: number): number => kinds << FAULTY
 
 /**
  * The kind of a step.
  *
- * @param isFair - whether its action is. What goes wrong is never owed.
+ * @param isFair - whether its action is fair. Fairness never applies to faults.
  */
 export const kindOf = (changes: boolean, isFault: boolean, isFair = false): number => {
   const kind = changes ? CHANGE : STUTTER

@@ -32,47 +32,47 @@ import { kindOf } from "./step-kind.ts"
 import { type Cluster, IDLE, TransitionTable } from "./transition-table.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
-/** The step that is taken out of a state, where that is one and not all. */
+/** The step selected from a state, in a search that takes only one. */
 export interface Chosen {
   /** The instance that makes it, or -1 if none is taken. */
   readonly instance: number
-  /** The kinds of all steps that could be taken, as far as somebody wants to know whether the state is the last. */
+  /** The kinds of the enabled steps, as far as needed to decide whether the state is terminal. */
   readonly kinds: number
 }
 
 /**
- * Chooses the one step that is taken out of the state at `words[base]`, so that the functions of others need not be called.
+ * Selects one step from the state at `words[base]`, so that the other instances need not be evaluated.
  *
  * @param open - the instances that may be enabled: the first `count` of them.
  */
 export type Choice = (open: Int32Array, count: number, words: Int32Array, base: number) => Chosen
 
-/** What is listed. */
+/** Options for successor generation. */
 export interface Listing {
-  /** How many are listed before they are looked up. */
+  /** The number of successors to list before probing the visited set. */
   readonly batch?: number
-  /** Where one step is taken out of each state, and not all: which. */
+  /** If given, selects one step per state instead of listing all. */
   readonly choice?: Choice | undefined
-  /** Whether it is noted which instances change nothing, and their outcomes. */
+  /** Whether to record stuttering instances and their outcomes. */
   readonly stutters: boolean
 }
 
-/** What a batch has of each successor. */
+/** The batch's parallel arrays, each with one entry per successor. */
 const BATCHED = ["instances", "outcomes", "lo", "hi", "parents", "found"] as const
 
-/** The batch of successors. All of one state lie together. */
+/** The batch of successors. The successors of one state are contiguous. */
 export class Successors implements Batch {
   count = 0
-  /** Of the state that was listed last: of which kinds the steps are. */
+  /** The step kinds of the last listed state. */
   kinds = 0
-  /** Of the same: the instances that are enabled and change nothing, each followed by its outcome, if they are noted. */
+  /** The stuttering steps of the last listed state, as pairs of instance and outcome, if they are recorded. */
   readonly stutters: Array<number> = []
   lo: Int32Array<ArrayBuffer> = new Int32Array(0)
   hi: Int32Array<ArrayBuffer> = new Int32Array(0)
   found: Int32Array<ArrayBuffer> = new Int32Array(0)
   instances: Int32Array<ArrayBuffer> = new Int32Array(0)
   outcomes: Int32Array<ArrayBuffer> = new Int32Array(0)
-  /** The position, on the current page, of the record whose successor it is. */
+  /** Per successor: the index of its parent record on the current page. */
   parents: Int32Array<ArrayBuffer> = new Int32Array(0)
   readonly table: TransitionTable
 
@@ -84,15 +84,17 @@ export class Successors implements Batch {
   readonly #notesStutters: boolean
   readonly #choice: Choice | undefined
   #scratch: Int32Array
-  /** Where the next successor is listed. Those of a record count when all of them are listed. */
+  /** The index of the next successor. `count` advances only once a record is fully listed. */
   #next = 0
-  /** Whether the listing of a record has begun, and not ended: a question may pause it. It knows where the fields of its state lie. */
+  /**
+   * Whether a record is partly listed, because a call paused it. Its progress depends on the current field positions.
+   */
   isPaused = false
-  /** How far it has come: whether the clusters have been listed, how many of the instances that the joint tree has found, and how many behind gates. */
+  /** The progress within the record: whether the clusters are listed, and how many ungated and gated instances are. */
   #areClustersListed = false
   #ungated = 0
   #gated = 0
-  /** How many of these are to be looked at; -1 until the joint tree has been walked, and the gates have been scanned. */
+  /** The numbers of ungated and gated candidates; -1 until the joint tree is walked or the gates are scanned. */
   #walked = -1
   #open = -1
   #enabled = 0
@@ -115,12 +117,12 @@ export class Successors implements Batch {
     this.#makeRoom()
   }
 
-  /** How many records others may list by the tables as they are. */
+  /** The number of records that the kernel may list before the tables must be updated. */
   get steady(): number {
     return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#questions.states
   }
 
-  /** Where the kernel finds the batch. */
+  /** Moves the batch to the kernel's heap, and returns its addresses. */
   addresses(heap: Heap): Record<typeof BATCHED[number], Address> {
     const addresses = BATCHED.map((name) => [name, (this[name] = heap.house(this[name])).byteOffset])
     return Object.fromEntries(addresses) as Record<typeof BATCHED[number], Address>
@@ -132,11 +134,11 @@ export class Successors implements Batch {
   }
 
   /**
-   * Lists the successors of a record of the current page. `weight` is 0 when it was expanded before, and so is not counted
-   * again.
+   * Lists the successors of a record of the current page. `weight` is 0 when it was expanded before, and so is not
+   * counted again.
    *
    * @returns how many instances are enabled.
-   * @throws `Paused`; the next call goes on with the same record.
+   * @throws `Paused`; the next call resumes the same record.
    */
   list(record: number, weight: 0 | 1): number {
     if (this.#choice !== undefined) return this.#listOne(this.#choice, record)
@@ -171,7 +173,7 @@ export class Successors implements Batch {
     this.isPaused = true
   }
 
-  /** Finds the lists that the tables of clusters have for the state of a record, and fills the cells that have none yet. */
+  /** Looks up each cluster's successor list for a record, and fills the cells that miss. */
   #findLists(record: number, words: Int32Array, at: number): void {
     const { clusters, gather, places } = this.table
     gather(words, at + HEADER, places)
@@ -182,7 +184,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Lists what these say. Nothing is asked meanwhile. */
+  /** Copies the clusters' successor lists into the batch. It never calls the model. */
   #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { clusters, places } = this.table
     const { hi, instances, lo, outcomes, parents } = this
@@ -218,7 +220,7 @@ export class Successors implements Batch {
     this.#areClustersListed = true
   }
 
-  /** Lists the steps of the loose instances that are looked at in every state. */
+  /** Lists the steps of the instances that have neither a cluster nor a gate. */
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
@@ -281,7 +283,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Lists the successor that is chosen. What changes nothing is chosen by those alone who want it. */
+  /** Lists the chosen successor, even if it stutters: avoiding such steps is up to the chooser. */
   #listOne(choice: Choice, record: number): number {
     if (this.table.stale) this.#revalidate()
     const { words } = this.#frontier.current
@@ -300,7 +302,7 @@ export class Successors implements Batch {
     return instance < 0 && kinds === 0 ? 0 : 1
   }
 
-  /** Fills the cell of a cluster for the state of a record, and says where its list is. */
+  /** Fills the cell of a cluster for the state of a record, and returns the offset of its list. */
   #fill(cluster: Cluster, place: number, record: number): number {
     const { joint } = this.table
     const { current, stride } = this.#frontier
@@ -332,7 +334,7 @@ export class Successors implements Batch {
         (mask[field] as number)
       let after = writes[write + 1] as number
       if (after < 0) {
-        // So many copies may be new, and with their key all keys have moved.
+        // A new count needs a key, which may reallocate the key arrays.
         after = layout.count(field, before - after)
         ;({ keyHi, keyLo } = layout)
       }
@@ -356,7 +358,7 @@ export class Successors implements Batch {
     this.hi[count] = hi
   }
 
-  /** The outcome of an instance. Mostly its tree knows it. */
+  /** The outcome of an instance, usually from its decision tree. */
   #ask(instance: number, record: number): number {
     const { current, stride } = this.#frontier
     const at = record * stride
@@ -365,7 +367,7 @@ export class Successors implements Batch {
     return this.#questions.answer(question, current.words, at + HEADER)
   }
 
-  /** Keeps, of the successors from a place of the batch on, those that these instances give. */
+  /** Filters the batch from index `from`, keeping only the successors of these instances. */
   keep(from: number, instances: ReadonlySet<number>): void {
     let kept = from
     for (let index = from; index < this.count; index++) {
@@ -397,7 +399,7 @@ export class Successors implements Batch {
     this.#makeRoom()
   }
 
-  /** The batch has room for all successors of one state beyond the number at which it is looked up. */
+  /** Grows the batch, so that it can exceed its nominal size by all successors of one state. */
   #makeRoom(): void {
     const room = this.#batch + this.#transitions.instances.length
     for (const name of BATCHED) {

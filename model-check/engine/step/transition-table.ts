@@ -5,7 +5,7 @@
  * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
  * filled lazily from the trees. Instances that depend on too many bits stay *loose*, and use their trees. Loose
  * instances that range over the members of a set are *gated*: they are evaluated only if their element is present.
- * Instances that are asked in groups (`instance-groups.ts`) always stay loose.
+ * Instances that are evaluated in groups (`instance-groups.ts`) always stay loose.
  *
  * @module
  */
@@ -22,17 +22,17 @@ import { after, type Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
-/** The numbers per instance that changes nothing, which come after the successors: instance and outcome. */
+/** The words per stuttering step (instance and outcome). In a list, these follow the successors. */
 export const IDLE = 2
 
 /** Instances that are looked up together. */
 export interface Cluster {
   readonly instances: ReadonlyArray<number>
-  /** The joint tree that tells which of them are enabled where this is not known yet. */
+  /** The joint tree that finds the enabled instances on a table miss. */
   readonly tree: number
-  /** Per combination of values: where its list is, or 0 if it is not known yet. */
+  /** Per combination of values: the offset of its successor list, or 0 if unknown. */
   readonly table: LookUpTable
-  /** The lists. */
+  /** The pool of successor lists. */
   lists: Int32Array<ArrayBuffer>
   used: number
 }
@@ -43,27 +43,27 @@ interface Group {
   readonly fields: Set<number>
 }
 
-/** The clusters of one model, and what is left over. */
+/** The clusters and loose instances of one model. */
 export class TransitionTable {
   clusters: ReadonlyArray<Cluster> = []
-  /** Per cluster: the place of the cell of the state for which {@link TransitionTable.gather} was called last. */
+  /** Per cluster: the cell index from the last call of {@link TransitionTable.gather}. */
   places: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
-  /** The loose instances, and where to look at them. */
+  /** The loose instances, indexed by gate. */
   readonly gates: Gates
   readonly groups: InstanceGroups
   /** The number of instances without a gate. */
   ungated = 0
   /** The trees by which instances without a gate are looked up together. */
   readonly joint: JointTrees
-  /** That of the loose ones among them. */
+  /** The joint tree of the loose, ungated instances. */
   loose: number
-  /** What these trees have answered. */
+  /** The cached outcomes of gated instances. */
   readonly outcomes: OutcomeTables
-  /** Per instance: how often it was enabled, as far as that is known from loose answers and from former clusters. */
+  /** Per instance: how often it was enabled while loose, or in a cluster that has since been dissolved. */
   readonly enabled: Array<number> = []
 
-  /** Grows whenever it is revalidated. */
+  /** Incremented by each revalidation. */
   version = 0
 
   readonly #transitions: Transitions
@@ -73,14 +73,14 @@ export class TransitionTable {
   #instances = 0
   /** Per instance: 1 if the loose joint tree has a group in its place. */
   #isGrouped = new Uint8Array(0)
-  /** By their trees: the instances that are in a cluster. */
+  /** The clustered instances, by tree. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
-  /** The trees of those that may have come to depend on other fields since the last revalidation. */
+  /** The trees of clustered instances whose read or write sets may have grown since the last revalidation. */
   readonly #changed = new Set<number>()
-  /** The kernel's room for the steps of one state. */
+  /** The kernel's scratch space for the steps of one state. */
   #steps = new Int32Array(0)
 
-  /** @param listsAll - whether all steps of a state are listed, so that it pays to ask instances in groups. */
+  /** @param listsAll - whether all steps of a state are listed, so that it pays to evaluate instances in groups. */
   constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
     this.places = transitions.layout.memory.words(16)
@@ -96,14 +96,14 @@ export class TransitionTable {
     })
   }
 
-  /** Whether what is said here may no longer be true: {@link revalidate} it before it is used. */
+  /** Whether the tables may be out of date. If so, call {@link revalidate} before using them. */
   get stale(): boolean {
     return this.#epoch !== this.#transitions.epoch
   }
 
   /**
-   * Dissolves the clusters whose instances have come to depend on other fields, or whose fields have moved, and takes instances from
-   * outcome tables likewise; new instances become loose. The layout must have settled.
+   * Dissolves the clusters whose instances now depend on other fields, or whose fields have moved, and evicts such
+   * instances from outcome tables. New instances start loose. The layout must have settled.
    */
   revalidate(): void {
     const { instances, layout } = this.#transitions
@@ -132,12 +132,12 @@ export class TransitionTable {
     this.outcomes.revalidate()
   }
 
-  /** Clusters all instances anew. */
+  /** Reclusters all instances, greedily by the number of shared bits. */
   rebuild(): void {
     this.revalidate()
     const { layout, questions } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
-    /** By the fields on which instances depend: the group of the last such instance, and how often groups had changed when it joined. */
+    /** Per field set: the group that its last instance joined, and the value of `changes` at that time. */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
     const groups: Array<Group> = []
@@ -160,7 +160,7 @@ export class TransitionTable {
       const name = [...fields].toSorted((one, other) => one - other).join()
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
-        // There may be thousands that depend on the same.
+        // A fast path, since thousands of instances may depend on the same fields.
         last.instances.push(number)
         return
       }
@@ -184,10 +184,10 @@ export class TransitionTable {
   }
 
   /**
-   * Fills the entry of an index with the instances of the cluster that are enabled in the state at `words[base]`, and their outcomes.
-   * If they have come to depend on more, this is true of that state alone, and the cluster is dissolved before the next.
+   * Fills a cell with the cluster's enabled instances and their outcomes in the state at `words[base]`. If they now
+   * depend on more fields, the entry is valid only for that state, and the cluster is dissolved before the next one.
    *
-   * @returns where the list is.
+   * @returns the offset of the successor list.
    */
   fill(cluster: Cluster, index: number, enabled: ReadonlyArray<number>, words: Int32Array, base: number): number {
     const { layout } = this.#transitions
@@ -204,7 +204,7 @@ export class TransitionTable {
       let changes = false
       for (let at = 0; at < writes.length; at += 2) {
         const field = writes[at] as number
-        // It has never written there before, and no decision tree can tell.
+        // Decision trees track only reads, so a first write to a field must be detected here.
         if (!cluster.table.fields.has(field)) this.#outgrow(instance)
         const before = layout.get(words, base, field)
         const number = writes[at + 1] as number
@@ -239,7 +239,7 @@ export class TransitionTable {
     return enabled
   }
 
-  /** As the kernel sees it. It must not be stale. */
+  /** The kernel's image of the table, which must not be stale. */
   image(heap: Heap): Address {
     const { instances, questions: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
@@ -265,7 +265,7 @@ export class TransitionTable {
     if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.loose, number)
   }
 
-  /** Plants the joint tree of the loose instances, with the groups in it. */
+  /** Creates the joint tree of the loose instances, and adds the instance groups to it. */
   #plantLoose(): number {
     const tree = this.joint.plant()
     const useful = this.groups.useful()
@@ -289,7 +289,7 @@ export class TransitionTable {
     return fields
   }
 
-  /** Whether the table of a cluster is still about all that an instance depends on. */
+  /** Whether a cluster's table still covers an instance's read and write sets. */
   #covers({ fields }: LookUpTable, number: number): boolean {
     const instance = this.#transitions.instances[number] as Instance
     if (instance.question.direct) return false

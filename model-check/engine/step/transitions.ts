@@ -35,13 +35,13 @@ import { Updates } from "./updates.ts"
 /** An action with its arguments bound. */
 export interface Instance {
   readonly question: Question
-  /** The fields of the elements that its parameters range over: where one of these is absent, it is not enabled. */
+  /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
   readonly members: ReadonlyArray<number>
   /** The fields that its outcomes write, until it is evaluated directly. */
   readonly writes: ReadonlySet<number>
-  /** The position of its action among the model's. */
+  /** The index of its action in the model. */
   readonly action: number
-  /** Whether that is fair. */
+  /** Whether its action is fair. */
   readonly isFair: boolean
 }
 
@@ -52,23 +52,23 @@ interface BoundInstance extends Instance {
 /** Shared by all instances that have written nothing; never modified. */
 const NO_WRITES = new Set<number>()
 
-/** What an instance takes, in bytes. */
+/** The estimated size of an instance, in bytes. */
 const INSTANCE = 1_200
 
 /** How to compile a model. */
 export interface CompileOptions extends Asker {
-  /** Where all that is learned is entered. */
+  /** The memory account for all caches and tables. */
   readonly memory?: Memory
   /** The seed of the fingerprints. */
   readonly seed?: number
-  /** Makes what numbers the values; unless given, the layout has an interner of its own. */
+  /** Creates the interner. By default, the layout has its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
-  /** The names that the model must treat alike; it may do what it likes, unless given. */
+  /** The names that the model must treat symmetrically. By default, symmetry is not checked. */
   readonly symmetric?: SymmetricNames | undefined
 }
 
 /**
- * Compiles a model: gives it a layout, and binds its actions. Nothing has been asked yet.
+ * Compiles a model: gives it a layout, and binds its actions. No action is evaluated yet.
  *
  * @throws a ModelError.
  */
@@ -86,7 +86,7 @@ export const compile = (
 
 /** The instances and outcomes of one model. */
 export class Transitions implements KnownByOutcome {
-  /** An outcome writes the same for ever. */
+  /** Constant, because outcomes are immutable. */
   readonly version = 0
   readonly questions: Questions
   readonly layout: Layout
@@ -94,19 +94,19 @@ export class Transitions implements KnownByOutcome {
   readonly instances: Array<Instance> = []
   /** Per instance: its `isFair`, which is faster to read here when thousands are enabled. */
   readonly areFair: Array<boolean> = []
-  /** Per outcome: what it writes. */
+  /** Per outcome: its writes. */
   readonly outcomes: ReadonlyArray<Written>
-  /** Per outcome: whether something goes wrong in the step. */
+  /** Per outcome: whether the step is a fault. */
   readonly faults: ReadonlyArray<boolean>
-  /** The milestones that steps have reached: every way to answer is run once, so none is missed. */
+  /** The milestones that steps have reached. Memoisation loses none, since each distinct path runs at least once. */
   readonly milestones = new Set<string>()
 
   /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
   readonly copiesArguments: ReadonlyArray<boolean>
 
-  /** Writes what the model's functions return. */
+  /** Translates the return values of the model's functions into writes. */
   readonly updates: Updates
-  /** Per action and parameter that has samples: how it gains a value. */
+  /** Per action and sampled parameter: the function that adds a value. */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
   readonly #writes = new Writes()
@@ -152,22 +152,22 @@ export class Transitions implements KnownByOutcome {
     questions.prover?.assertClosed("action", model.actions)
   }
 
-  /** Binds an action to other arguments than samples, as far as these stand for them. */
+  /** Adds these arguments to an action's sampled parameters, if the samples represent them. */
   admit(action: string, args: Bound): void {
     for (const [name, admit] of this.#samples.get(action) ?? []) if (Object.hasOwn(args, name)) admit(args[name])
   }
 
-  /** Changes whenever there are more instances, a tree reads more, or fields have moved: what is derived of them compares it. */
+  /** A version number for derived tables. It changes when an instance is added, a read set grows, or a field moves. */
   get epoch(): number {
     return this.instances.length + this.questions.trees.shape + this.layout.moves
   }
 
-  /** Whether one state stands for all that are like it. */
+  /** Whether the model has a view, under which one representative replaces all equivalent states. */
   get hasView(): boolean {
     return this.#view !== undefined
   }
 
-  /** The outcome by which a state becomes the one that stands for it; `DISABLED` where it does itself. Slices do not end here. */
+  /** The outcome that maps a state to its representative; `DISABLED` if it is its own representative. Never pauses. */
   represented(words: Int32Array): number {
     if (this.#view === undefined) return DISABLED
     const writes = this.#writes.clear()
@@ -184,12 +184,12 @@ export class Transitions implements KnownByOutcome {
     return this.#view?.renumbered(words) ?? []
   }
 
-  /** The number of the outcome that writes this. */
+  /** Interns the outcome with these writes. */
   outcomeOf(writes: Writes, isFault: boolean): number {
     return this.#outcomes.number(writes, isFault)
   }
 
-  /** An outcome as the kernel sees it. */
+  /** The kernel's image of an outcome. */
   imageOf(heap: Heap, outcome: number): Address {
     const writes = this.outcomes[outcome] as Written
     const address = heap.struct("Outcome", { isFault: Number(this.faults[outcome]), length: writes.length })
@@ -202,7 +202,7 @@ export class Transitions implements KnownByOutcome {
     return this.questions.answer((this.instances[instance] as Instance).question, words, base)
   }
 
-  /** Makes the step of an outcome, in place. */
+  /** Applies an outcome to a vector, in place. */
   apply(outcome: number, words: Int32Array, base: number): void {
     const writes = this.outcomes[outcome] as Written
     for (let at = 0; at < writes.length; at += 2) {
@@ -212,7 +212,7 @@ export class Transitions implements KnownByOutcome {
     }
   }
 
-  /** Whether there is room in a vector for all that an outcome writes. So many copies in a bag may be new: they have room once the layout has settled. */
+  /** Whether all writes of an outcome fit their fields. A new bag count may fit only once the layout has settled. */
   #hasRoom(outcome: number, words: Int32Array): boolean {
     return (this.outcomes[outcome] as Written).every((field, at, writes) => {
       if (at % 2 === 1) return true
@@ -222,12 +222,12 @@ export class Transitions implements KnownByOutcome {
     })
   }
 
-  /** Takes these instances, one after the other, from a state. Each of them has been taken from there before. */
+  /** Replays a previously explored sequence of instances from a state, in place. */
   *#take(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
     for (const number of taken) {
       const instance = this.instances[number] as Instance
       const outcome = this.questions.recall(instance.question, words, 0)
-      // A function that is not pure may come to something new now, for which no vector has room: nothing is known of what follows.
+      // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#hasRoom(outcome, words)) return
       this.apply(outcome, words, 0)
       const represented = this.represented(words)
@@ -237,14 +237,14 @@ export class Transitions implements KnownByOutcome {
     }
   }
 
-  /** Where a behaviour leads that takes these instances from a state. */
+  /** The state reached by taking these instances from `start`. */
   after(start: Int32Array, taken: ReadonlyArray<number>): Int32Array {
     const words = start.slice()
     for (const _ of this.#take(words, taken));
     return words
   }
 
-  /** The behaviour that takes these instances from a state, as {@link wrong} says what goes wrong in it. */
+  /** The trace that takes these instances from `start`. See {@link wrong} for its faults. */
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
@@ -254,7 +254,7 @@ export class Transitions implements KnownByOutcome {
     return { steps }
   }
 
-  /** The faults of that behaviour: how each of them goes wrong. */
+  /** The kind of each fault on the path that takes these instances from `start`. */
   wrong(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
     return Array.from(this.#take(start.slice(), taken))
       .flatMap(({ action, outcome }) =>
@@ -263,10 +263,10 @@ export class Transitions implements KnownByOutcome {
   }
 
   /**
-   * Packs an initial state of the model into a vector, for which the layout settles.
+   * Packs an initial state of the model into a vector, and settles the layout.
    *
-   * @param index - which of them.
-   * @throws a ModelError that names it, and the variable.
+   * @param index - the index of the initial state.
+   * @throws a ModelError that names the state and the variable.
    */
   initial({ initial, name }: Model<any>, index: number): Int32Array {
     const which = initial.length === 1 ? {} : { number: index + 1 }
@@ -291,7 +291,7 @@ export class Transitions implements KnownByOutcome {
     for (const field of members) {
       if (this.questions.recorder.read(0, field) === 0) return DISABLED
     }
-    // A view that is returned is read in the update, and a function of what is there is called, so it belongs to the run.
+    // Applying the update reads returned views and calls updater functions, so it is part of the run.
     const outcome = this.questions.run(
       asked,
       () =>
@@ -311,7 +311,7 @@ export class Transitions implements KnownByOutcome {
     return (run as (state: object, args: Bound) => unknown)(this.questions.recorder.view(0), args)
   }
 
-  /** Numbers the outcome of what an action has returned. Use it within the same {@link Questions.run}. */
+  /** Interns the outcome of an action's return value. Use it within the same {@link Questions.run}. */
   outcomeOfUpdate(action: number, asked: Asked, returned: unknown): number {
     return this.#number(asked, returned, (this.#definitions[action] as Action<any>).fault !== undefined)
   }
@@ -326,7 +326,7 @@ export class Transitions implements KnownByOutcome {
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)
   }
 
-  /** An outcome in words. */
+  /** Formats an outcome for error messages. */
   show(outcome: number): string {
     if (outcome === DISABLED) return "not enabled"
     const writes = this.outcomes[outcome] as Written

@@ -16,10 +16,10 @@ import type { Writes } from "./outcomes.ts"
 /** A part of the state: a slot, the slots of a list, or a record of parts. All have the same fields, for V8's sake. */
 interface Shape {
   readonly kind: "slot" | "list" | "record"
-  /** The keys that lead there, and the last of them as it was declared: a number or a string. */
+  /** The path to this part, and its last key with the declared type: a number or a string. */
   readonly path: ReadonlyArray<string>
   readonly key: string | number
-  /** The one slot, or those of a list, of which the length comes first. */
+  /** The single slot, or the slots of a list, starting with its length. */
   readonly slots: Array<number>
   readonly parts: Map<string, Shape>
 }
@@ -65,18 +65,18 @@ export class Updates {
     this.#root = shapeOf(this.#layout.slots)
   }
 
-  /** Writes what changes in a step: one update, or a sequence of them. */
+  /** Writes the changes of a step: one update, or a sequence of updates. */
   write(asked: Asked, returned: unknown, writes: Writes): void {
     if (isSequence(returned)) this.#sequence(asked, returned, writes, new Set())
     else this.#update(asked, this.#root, returned, writes)
   }
 
-  /** Writes an initial state, which says something of each variable. */
+  /** Writes an initial state, which must define every variable. */
   initial(asked: Asked, initial: unknown, writes: Writes): void {
     this.#initial(asked, this.#root, initial, writes)
   }
 
-  /** Updates one after the other. `written` are the slots that the updates before have written. */
+  /** Applies updates in order. `written` holds the slots that earlier updates have written. */
   #sequence(asked: Asked, sequence: Sequence<unknown>, writes: Writes, written: Set<number>): void {
     if (isSpread(sequence)) throw new SpreadSequence({ asked, trace: this.#questions.trace() })
     for (const update of sequence[SEQUENCE]) {
@@ -132,17 +132,17 @@ export class Updates {
     }
   }
 
-  /** Whether an update says what is added and removed, and so keeps what else there is. */
+  /** Whether an update is an `{ add, remove }` delta, which preserves the other elements. */
   #isChange(slot: number, update: unknown): boolean {
     return (this.#layout.valueField[slot] as number) < 0 && !isIterable(update)
   }
 
-  /** Writes a list to these of its slots. */
+  /** Writes a list to the given subset of its slots. */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
     for (const slot of list) writes.set(this.#layout.valueField[slot] as number, this.#layout.held(slot, items))
   }
 
-  /** Writes behind the end of a list, of which nothing but the length is read, unless an error must show the whole. */
+  /** Appends to a list. It reads only the length, unless an overflow error must show the whole list. */
   #append(list: ReadonlyArray<number>, items: ReadonlyArray<unknown>, writes: Writes): void {
     const [length, ...places] = list as [number, ...ReadonlyArray<number>]
     const { recorder } = this.#questions
@@ -160,7 +160,8 @@ export class Updates {
     const { name } = this.#layout.slots[slot] as Slot
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // What is replaced is read, so only what changes is written: elements seen later are absent wherever this is known.
+      // Reading the whole set makes it enough to clear its current members: elements discovered later are absent in
+      // every state to which this outcome applies.
       for (const element of [...this.#questions.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
@@ -197,7 +198,7 @@ export class Updates {
     return this.#layout.slots[slot]?.kind === "set"
   }
 
-  /** What is written of a bag's element. What its count was is read only where some copies are removed. */
+  /** The number to write for a bag element. The old count is read only if copies are removed. */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)
     if (less === 0) {
@@ -213,7 +214,7 @@ export class Updates {
   /**
    * The elements of a set or a bag as fields, with the number of times each is mentioned: in a set, once.
    *
-   * @throws OutsideDomain when they are not iterable, or one of them does not belong there.
+   * @throws OutsideDomain when they are not iterable, or one of them is outside the slot's domain.
    */
   copies(slot: number, elements: unknown, given = elements): ReadonlyMap<number, number> {
     if (!isIterable(elements)) throw this.#noElements(slot, given)
@@ -264,7 +265,7 @@ export class Updates {
     }
   }
 
-  /** What says something of some of these parts, and of nothing else: of no symbol either, but what belongs to the step. */
+  /** Validates the value for a record: a plain object with no symbol keys, except the step's markers at the root. */
   #object(
     asked: Asked,
     { parts, path }: Shape,

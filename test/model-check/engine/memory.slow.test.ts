@@ -10,8 +10,8 @@ import { add, append, bag, type Model, range, remove, set, tail, variables } fro
 import { slots } from "../../../src/model/slot.ts"
 import { long } from "../../slow.ts"
 
-describe("the memory of an exploration", () => {
-  it("holds what is allocated, and while an array grows its copy too", () => {
+describe("memory accounting", () => {
+  it("counts allocations, including the temporary copy of a growing array", () => {
     const memory = new Memory()
     const array = memory.words(100)
     memory.take(50)
@@ -28,7 +28,7 @@ describe("the memory of an exploration", () => {
     expect(memory.held).toBe(0)
   })
 
-  it("allocates nothing that does not fit, and an array that cannot be doubled grows by less", () => {
+  it("rejects allocations over the limit, and grows an array by less if it cannot double", () => {
     const memory = new Memory(10, 1_000)
     const array = memory.words(400)
     memory.limit = 1_600 + 2_000
@@ -44,7 +44,7 @@ describe("the memory of an exploration", () => {
   })
 })
 
-/** Has all that grows: elements that turn up, values, counts, fields that widen, instances, steps and paths. */
+/** A model in which everything grows: elements, values, counts, field widths, instances, steps and paths. */
 const everything = (): Model<any> => {
   const { action, always, each, model, reachable, refines, step } = variables({
     sent: set(Schema.Int),
@@ -94,11 +94,11 @@ const MODES: ReadonlyArray<SearchOptions> = [
   { search: "dfs", maxDepth: 30 },
 ]
 
-/** What a search that was ended by a limit says must be a part of what one says that was not. */
+/** Asserts that the results of a search stopped by a limit are a subset of those of the full search. */
 const isPartOf = (report: Report, whole: Report): void => {
   expect(report.verdict).not.toBe("holds")
   expect(report.distinct).toBeLessThanOrEqual(whole.distinct)
-  // To a depth, a state may be reached on a shorter path later.
+  // Compare only last states: a depth-bounded search may later find a shorter path.
   const told = ({ name, trace, verdict }: Report["properties"][number]) => ({
     name,
     verdict,
@@ -108,8 +108,8 @@ const isPartOf = (report: Report, whole: Report): void => {
   expect(whole.properties.map(told)).toEqual(expect.arrayContaining(decided))
 }
 
-describe("a search that reaches a limit wherever that may be", () => {
-  it.each(MODES)("says so, and what it has found before is right: %j", { timeout: 60_000 }, (mode) => {
+describe("a search that reaches a memory limit at any point", () => {
+  it.each(MODES)("reports the limit, with correct partial results: %j", { timeout: 60_000 }, (mode) => {
     const whole = explored(mode)
     expect(whole.stopped).not.toBe("memory")
     const least = explored({ ...mode, memory: 1 }).peakMemoryBytes
@@ -128,7 +128,7 @@ describe("a search that reaches a limit wherever that may be", () => {
     expect(new Set(stopped.map(({ distinct }) => distinct)).size).toBeGreaterThan(5)
   })
 
-  it.each(MODES)("says so when a map of JavaScript has no room: %j", { timeout: 60_000 }, (mode) => {
+  it.each(MODES)("stops when a JavaScript Map is full: %j", { timeout: 60_000 }, (mode) => {
     const whole = explored(mode)
     for (const entries of [1, 2, 5, 8, 13, 21]) {
       const report = explored(mode, new Memory(entries))
@@ -137,7 +137,7 @@ describe("a search that reaches a limit wherever that may be", () => {
     }
   })
 
-  it("says so when the places in an array are not numbers of 32 bits any more, and what trees know stays right", () => {
+  it("stops at the maximum array length, without corrupting its trees", () => {
     const layout = new Layout(
       slots({ n: Schema.Int, m: Schema.Literals(range(0, 31)) }),
       0,
@@ -174,7 +174,7 @@ describe("a search that reaches a limit wherever that may be", () => {
     }
   })
 
-  it("ends even if the function that was running catches whatever is thrown", () => {
+  it("stops even if the running function catches every exception", () => {
     const { action, always, model } = variables({ sent: set(Schema.Int), n: Schema.Int })
     const catching = model({
       name: "catching",
@@ -216,7 +216,7 @@ describe("a large set", () => {
   }
 
   it(
-    "that each of a thousand actions reads needs no tree with as many paths for each of them",
+    "read by a thousand actions does not need a thousand paths per action",
     { timeout: 60_000 },
     () => {
       const { distinct, peakMemoryBytes, verdict } = searched(1_000, "by name")
@@ -225,7 +225,7 @@ describe("a large set", () => {
     },
   )
 
-  long("of ten thousand elements is explored to its end", () => {
+  long("of ten thousand elements is explored completely", () => {
     const { distinct, peakMemoryBytes, verdict } = searched(10_000, "one by one")
     expect({ distinct, verdict }).toEqual({ distinct: 10_001, verdict: "holds" })
     expect(peakMemoryBytes).toBeLessThan(100 * 2 ** 20)

@@ -8,7 +8,7 @@ import { modelDescription, randomModel, soundDescription } from "../../random-mo
 import { largeModel, largeModelDescription, randomValueModel, valueModelDescription } from "../../random-value-model.ts"
 import { models, replay } from "../../replay.ts"
 
-/** Models are made of `described`, and the twin, which is slow, passes over those with more states than `most`. */
+/** Generates models from `described`. The naive twin is slow, so it skips those with more than `most` states. */
 const generator = <A>(
   described: fc.Arbitrary<A>,
   modelOf: (description: A) => Model<any>,
@@ -49,7 +49,7 @@ it.each([
   expect(Math.max(...sizes)).toBeGreaterThan(5)
 }, 7_200_000)
 
-it("reports one and the same trace, however often it is asked", () => {
+it("reports the same trace in every run", () => {
   const traceOf = (model: Model<any>) => {
     const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 500 })
     while (!search.run(60_000));

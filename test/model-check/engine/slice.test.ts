@@ -5,7 +5,7 @@ describe("a slice", () => {
   beforeEach(() => void vi.spyOn(performance, "now").mockReturnValue(10))
   afterEach(() => void vi.restoreAllMocks())
 
-  it("that is over makes one call, so that each gets on, and no other", () => {
+  it("allows exactly one call if it starts past its deadline, to guarantee progress", () => {
     const slice = new Slice()
     slice.begin(5)
     slice.beforeCall()
@@ -14,17 +14,17 @@ describe("a slice", () => {
     slice.beforeCall()
   })
 
-  it("that is over ends after much work, whether a function is called or not", () => {
+  it("pauses past its deadline after enough work, even without calls", () => {
     const slice = new Slice()
     slice.begin(5)
     slice.done(1)
     expect(slice.unit).toBe(1)
     expect(() => slice.done(2 ** 30)).toThrow(Paused)
-    // It is done nevertheless.
+    // The unit still counts as completed.
     expect(slice.unit).toBe(2)
   })
 
-  it("that is not over goes on, until something is found that should be known", () => {
+  it("continues before its deadline, unless it is ended early", () => {
     const slice = new Slice()
     slice.begin(20)
     for (let call = 0; call < 3; call++) slice.beforeCall()
@@ -32,7 +32,7 @@ describe("a slice", () => {
     expect(() => slice.beforeCall()).toThrow(Paused)
   })
 
-  it("reads the clock before every eighth call only after many short ones, and not once they take longer", () => {
+  it("reads the clock on every eighth call after many short calls, and on every call once they slow down", () => {
     const slice = new Slice()
     const clock = vi.mocked(performance.now)
     const looks = (calls: number): number => {
@@ -50,7 +50,7 @@ describe("a slice", () => {
     expect(looks(20)).toBe(20)
   })
 
-  it("without an end is not cut, since nobody looks between two", () => {
+  it("is not ended early if it has no deadline", () => {
     const slice = new Slice()
     slice.begin(Infinity)
     slice.cut()
@@ -58,7 +58,7 @@ describe("a slice", () => {
     expect(() => slice.beforeCall()).not.toThrow()
   })
 
-  it("knows the unit that is under way; before the first slice there is none", () => {
+  it("tracks the current unit across slices, and has none before the first", () => {
     const slice = new Slice()
     expect(slice.isCurrent(slice.unit)).toBe(false)
     slice.begin(20)

@@ -10,15 +10,15 @@ import { largeModel, largeModelDescription, randomValueModel, valueModelDescript
 import { models, replay } from "../../replay.ts"
 import { slow, slowRows } from "../../slow.ts"
 
-/** How long it took, and what tables there were at the moment when they were weighed, may differ. */
+/** Erases time and memory, which depends on the tables that existed when it was measured. */
 const said = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
 
-/** What a report says; or what went wrong. */
+/** The report of a search, or its error. */
 const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number) => {
   try {
     const search = new ExplicitSearch(model, options)
     try {
-      // Whoever looks at it between two slices changes nothing.
+      // Requesting a report between slices must have no effect.
       for (let slice = 0; !search.run(milliseconds); slice++) if (slice % 7 === 0) search.report()
     } catch (error) {
       return { report: said(search.report()), error: String(error) }
@@ -29,7 +29,7 @@ const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number
   }
 }
 
-/** The result of a search in slices of no time at all, each of which makes one call; and its result in one slice. */
+/** The result of a search in zero-length slices, each of which makes one call, and its result in a single slice. */
 const outcomes = (model: Model<any>, options: SearchOptions) => ({
   sliced: outcome(model, options, 0),
   whole: outcome(model, options, Infinity),
@@ -94,10 +94,10 @@ slow("does not depend on slices where functions read too much for their trees", 
   expect(sliced).toEqual(whole)
 }, 600_000)
 
-it("does not depend on when somebody looks at a counterexample, though its steps may have to be asked for again", () => {
+it("does not depend on when a counterexample is requested, though its steps may be re-evaluated", () => {
   const keys = names("k", 80)
   const { action, always, model } = variables({ n: Schema.Int, all: record(keys, Schema.Int) })
-  // After some states it is known that its tree is of no use.
+  // Its tree is abandoned after a few states.
   const go = action((s) => keys.every((key) => s.all[key] === 0) && s.n < 50 && { n: s.n + 1 })
   const reading = model({
     name: "reads much",

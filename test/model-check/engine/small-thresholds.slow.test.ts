@@ -29,7 +29,7 @@ import { finished, lengths, liveSystems, paintedGraphs } from "./liveness/live-m
 import { everyKind, load } from "./threads/random-source.ts"
 import { said } from "./threads/said.ts"
 
-it("is as narrow as can be", () => {
+it("relocates on every new element under minimal thresholds", () => {
   lower({ WORD_BITS: 1, INTERNED_BITS: 1 })
   const layout = new Layout(slots({ n: Schema.Int, sent: set(Schema.Int) }), 0)
   let relocations = 0

@@ -6,7 +6,7 @@
  * @module
  */
 
-/** What stands for no address. */
+/** The null address. */
 export const NONE: usize = 0
 
 /** An array of numbers, or of addresses. */
@@ -24,14 +24,14 @@ export class Words {
     store<i32>(changetype<usize>(this) + (at << 2), word)
   }
 
-  /** What begins at a place. */
+  /** The subarray that starts at an index. */
   @inline
   from(at: i32): Words {
     return changetype<Words>(changetype<usize>(this) + (at << 2))
   }
 }
 
-/** An array that begins with its length. */
+/** A length-prefixed array. */
 @unmanaged
 export class List<Item> {
   length: i32
@@ -43,7 +43,7 @@ export class List<Item> {
   }
 }
 
-/** Per outcome: an image, where it has been asked for. There is no step of the outcome 0, so the length is in its place. */
+/** Per outcome: its image, once requested. Outcome 0 is never a step, so its entry holds the length. */
 @unmanaged
 export class ByOutcome<Image> {
   length: i32

@@ -24,7 +24,7 @@ import { List, Words } from "./arrays"
 /** The results of the current call. */
 export const results = changetype<Results>(0)
 
-/** The number that some bits of a vector make together, as in `gather.ts`. */
+/** Gathers runs of bits from a vector into one number, as in `gather.ts`. */
 export function gathered(runs: List<i32>, vector: Words): i32 {
   let place = 0
   for (let run = 0, end = runs.length; run < end; run += RUN) {
@@ -51,7 +51,7 @@ export function childOf(children: Children, node: i32, value: i32): i32 {
   return entry[2]
 }
 
-/** The answer of the decision tree with this root, or -1 if it has not been learned. */
+/** The result of the decision tree with this root, or -1 if it has not been learned. */
 export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i32 {
   let child = root
   while (child > 0) {

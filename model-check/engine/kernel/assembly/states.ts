@@ -22,7 +22,7 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
   return true
 }
 
-/** Writes the answers of the trees with these roots; false if one of them is not known. */
+/** Writes the results of the trees with these roots; false if any is unknown. */
 function label(search: Search, roots: List<i32>, vector: Words, answers: Words): bool {
   for (let at = 0; at < roots.length; at++) {
     const answer = walk(search.trees, roots[at], search.layout, vector)
@@ -32,7 +32,7 @@ function label(search: Search, roots: List<i32>, vector: Words, answers: Words):
   return true
 }
 
-/** Makes a step, in place; false where there is no room for what it writes. */
+/** Applies an outcome in place; false if a written value does not fit its field. */
 function apply(search: Search, outcome: Outcome, vector: Words): bool {
   const layout = search.layout
   for (let at = 0; at < outcome.length; at += 2) {
@@ -49,14 +49,14 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
 }
 
 /**
- * Builds the records of the successors that are new, from a place of the batch on.
+ * Builds the records of the new successors in the batch, starting at index `from`.
  *
- * @param built - where they are put, so many at most.
+ * @param built - the output buffer, for up to `most` records.
  * @param steps - per record: the number of its parent, followed by the instance.
- * @param roots - the trees of the questions that liveness asks about every state.
- * @param answers - per record: their answers.
- * @param first - the number of the first of them.
- * @returns the place before which it has ended.
+ * @param roots - the trees of the predicates that liveness evaluates on every state.
+ * @param answers - per record: the results of those predicates.
+ * @param first - the state number of the first new record.
+ * @returns the index of the first unprocessed successor.
  */
 export function build(
   search: Search,

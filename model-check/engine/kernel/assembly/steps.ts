@@ -7,7 +7,10 @@ import { AbstractStep, ALLOWED, DEPTH, HEADER, Search, StepTable, Trees, UNSEEN 
 import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./images"
 
-/** The first step, from a place on, of which it is not known that it satisfies the predicates of steps. Per outcome there is a table for each group. */
+/**
+ * The first step at or after `from` that is not known to satisfy the step predicates. Each outcome has one table per
+ * group.
+ */
 export function firstUnknownStep(
   search: Search,
   table: StepTable,
@@ -36,7 +39,7 @@ export function firstUnknownStep(
   return count
 }
 
-/** The first step, from a place on, of which it is not known that the abstract model allows it. */
+/** The first step at or after `from` that the abstract model is not known to allow. */
 export function firstUnknownRefined(
   search: Search,
   trees: Trees,
@@ -44,7 +47,7 @@ export function firstUnknownRefined(
   from: i32,
   count: i32,
 ): i32 {
-  /** The cell that was looked at last, its table, and its state: most steps out of one state have the same. */
+  /** The last cell used, with its table and state: most steps from one state share a cell. */
   let cell = 0
   let cells = 0
   let record = -1

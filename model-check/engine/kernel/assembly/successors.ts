@@ -41,13 +41,13 @@ import {
 import { ByOutcome, List, NONE, Words } from "./arrays"
 import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from "./images"
 
-/** What is returned in place of a count where something is not known. */
+/** Returned instead of a count on a cache miss. */
 const UNKNOWN = -1
 
 /** Insertion sort is quadratic, so a state whose steps need more moves than this is left to JavaScript. */
 const MOST_MOVES = 1 << 14
 
-/** Notes the steps of the instances without a gate, in their order; says how many numbers that takes. */
+/** Collects the steps of ungated instances in instance order, and returns the number of words written. */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
   if (root == 0) return UNKNOWN
   const joint = table.joint
@@ -58,7 +58,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   joint.waiting[length++] = root
   while (length > 0) {
     const node = joint.pool.from(joint.waiting[--length])
-    // These have no trees.
+    // Directly evaluated instances have no trees.
     if (node[JOINT_DIRECT] > 0) return UNKNOWN
     let at = JOINT_HEADER
     for (let left = node[JOINT_STEPS]; left > 0; left--, at += 2, count += 2) {
@@ -81,7 +81,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   return count
 }
 
-/** The outcome of an instance behind a gate. It is unknown too where a table has yet to learn it from the tree. */
+/** The outcome of a gated instance. It is also unknown if an outcome table has yet to learn it from the tree. */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
@@ -91,7 +91,7 @@ function gatedOutcome(search: Search, table: TransitionTable, instance: i32, cop
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
-/** Notes the steps of the instances whose elements are present, behind the numbers that there are; says how many there are then. */
+/** Appends the steps of the instances whose gate elements are present, and returns the new number of words. */
 function noteGated(search: Search, table: TransitionTable, count: i32, vector: Words): i32 {
   const gates = table.gates
   const tables = table.outcomes
@@ -126,13 +126,13 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
   return count
 }
 
-/** Of the state that is being listed: where its next successor is listed, how many instances are enabled, and of which kinds the steps are. */
+/** For the current state: the batch index of its next successor, its enabled instances, and the kinds of its steps. */
 let next = 0
 let enabled = 0
 let kinds = 0
 /** Per instance: `OWED` if its action is fair, else 0. Absent without liveness properties. */
 let owed = changetype<Words>(NONE)
-/** Where steps that change nothing are noted, if they are, and the words that are used there. */
+/** The optional output buffer for stuttering steps, and the number of words used in it. */
 let stutters = changetype<Words>(NONE)
 let noted = 0
 
@@ -143,7 +143,7 @@ function noteStutter(number: i32, instance: i32, outcome: i32): void {
   noted += RELISTED
 }
 
-/** Lists what the clusters say; false if one of them does not know. */
+/** Lists the successors from the clusters' tables; false on a miss. */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
   const record = recordOf(search, number)
   const parentLo = record[LO]
@@ -178,7 +178,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
   return true
 }
 
-/** Lists the steps that were noted; false if something is new. */
+/** Lists the collected steps; false on a new outcome or copy count. */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
   const layout = search.layout
@@ -200,7 +200,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
       let after = writesOf(outcome)[at + 1]
       if (after < 0) {
         after = before - after
-        // So many copies have no room yet, or no key.
+        // This copy count does not fit its field yet, or has no fingerprint key.
         if ((after & ~layout.mask[field]) != 0 || (keyLo[keys + after] | keyHi[keys + after]) == 0) return false
       }
       changed |= before ^ after
@@ -223,7 +223,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
   return true
 }
 
-/** Whether it is known that a behaviour may end in a state, for all who take it for the last one. */
+/** Whether a state is known to satisfy every terminal-state predicate that regards it as terminal. */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
     if ((kinds & ends[at]) == 0 && walk(search.trees, ends[at + 1], search.layout, vector) != TRUE) return false
@@ -231,7 +231,7 @@ function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   return true
 }
 
-/** Lists the successors of a record; false if that cannot be done here. Nothing is counted before everything is known. */
+/** Lists the successors of a record; false if JavaScript must do it. Counters change only on success. */
 function listRecord(
   search: Search,
   table: TransitionTable,
@@ -266,10 +266,10 @@ function listRecord(
 }
 
 /**
- * Lists the successors of records, until the batch has enough, one of them is too deep, or something is not known.
+ * Lists the successors of records until the batch is full, a record is too deep, or a cache misses.
  *
- * @param root - where the joint tree of the instances without a gate begins; 0 if it does not know anything.
- * @returns the record before which it has ended.
+ * @param root - the root of the joint tree of ungated instances; 0 if it is empty.
+ * @returns the first unprocessed record.
  */
 export function list(
   search: Search,
@@ -293,7 +293,7 @@ export function list(
   return number
 }
 
-/** Lists the steps of a record that was expanded before; false if that cannot be done here. Nothing is counted. */
+/** Lists the steps of a record that was expanded before; false if JavaScript must do it. Nothing is counted. */
 function relistRecord(
   search: Search,
   table: TransitionTable,
@@ -321,10 +321,10 @@ function relistRecord(
 }
 
 /**
- * Lists the steps of expanded records again for `liveness/expander.ts`, until there are enough or something is not known.
+ * Lists the steps of expanded records again for `liveness/expander.ts`, until the batch is full or a cache misses.
  *
- * @param idle - where the steps that change nothing are noted; absent if they do not matter.
- * @returns the record before which it has ended.
+ * @param idle - the output buffer for stuttering steps; absent if they are not needed.
+ * @returns the first unprocessed record.
  */
 export function relist(
   search: Search,

@@ -1,6 +1,4 @@
-/**
- * Sets, bags, records and lists of a state are compared with what people compare them with: the answer is right, or refused.
- */
+/** Common ways of comparing a state's sets, bags, records and lists must either give the right result or throw. */
 import { Effect, Equal, Result, Schema } from "effect"
 import assert from "node:assert"
 import { inspect, isDeepStrictEqual } from "node:util"
@@ -35,7 +33,7 @@ const initial = {
   moved: 0,
 } as const
 
-/** What a check says of a property that should be true everywhere. */
+/** The verdict or error for a property that should hold in every state. */
 const verdict = (property: ReturnType<typeof always> | ReturnType<typeof step>) => {
   const one = model({
     name: "compared",
@@ -75,7 +73,7 @@ describe.each([
     ["a set within a value", (s) => s.tags, () => new Set(["a"])],
     ["the members of a set", (s) => new Set(s.votes), () => new Set(["a"])],
     ["the members of a bag", (s) => [...s.sent], () => ["a", "a"]],
-  ])("finds equal what is: %s", (_, one, other) => {
+  ])("recognises equal values: %s", (_, one, other) => {
     expect(both(one, other)).toEqual(["holds", "holds"])
   })
 
@@ -85,7 +83,7 @@ describe.each([
     ["sent", "[...s.sent]", (s) => s.sent, () => ["a", "a"]],
     ["sent", "[...s.sent]", (s) => s.sent, () => new Map([["a", 2]])],
     ["nested.votes", "new Set(s.nested.votes)", (s) => s.nested, () => ({ n: 1, votes: new Set(["a"]) })],
-  ])("is refused %s, and told to write %s", (variable, instead, one, other) => {
+  ])("throws on %s, and suggests %s", (variable, instead, one, other) => {
     for (const said of both(one, other)) {
       expect(said).toMatch(/^NeverEqual: property same compares /)
       expect(said).toContain(`compares ${variable} as a whole, but a ${variable === "sent" ? "bag" : "set"} in the`)
@@ -93,7 +91,7 @@ describe.each([
     }
   })
 
-  it("is refused two sets of the state", () => {
+  it("throws on two sets of the state", () => {
     expect(verdict(always((s) => equal(s.votes, s.known)))).toMatch(/^NeverEqual: .* compares votes as a whole/)
     expect(verdict(step((before, after) => equal(before.votes, after.votes)))).toMatch(/^NeverEqual: /)
   })
@@ -105,21 +103,21 @@ describe("===", () => {
     ["votes", step((before, after) => before.votes !== after.votes)],
     ["queue", step((before, after) => after.moved === 0 || !Object.is(before.queue, after.queue))],
     ["lit", always((s) => new Set([s.lit, s.lit]).size === 2)],
-  ])("is refused of %s", (variable, property) => {
+  ])("is rejected on %s", (variable, property) => {
     const said = verdict(property)
     expect(said).toContain(
       `NeverEqual: property same compares ${variable} with ===, which is always false for two objects`,
     )
   })
 
-  it("says nothing where it compares a part of the state with something else", () => {
+  it("is reported as vacuous if it compares a state object with an outside value", () => {
     const all: unknown = new Set(["a"])
     expect(verdict(always((s) => s.votes !== all))).toBe(
       "holds; it accesses votes but never reads its contents; === is always false for two objects in the state",
     )
   })
 
-  it("is not taken for that where parts are had and not looked into", () => {
+  it("is not suspected when state objects are received but not read", () => {
     expect(
       verdict(always(({ lit, moved, queue, votes }) => moved < 2 || (lit.a && votes.has("a") && queue[0] === "a"))),
     )
@@ -128,11 +126,11 @@ describe("===", () => {
   })
 })
 
-it("is told as its members in JSON", () => {
+it("serialises sets and bags to JSON as their members", () => {
   expect(verdict(always((s) => JSON.stringify([s.votes, s.sent]) === "[[\"a\"],[\"a\",\"a\"]]"))).toBe("holds")
 })
 
-it.each(["votes", "sent", "queue", "lit", "nested"] as const)("lets console.log look at %s", (name) => {
+it.each(["votes", "sent", "queue", "lit", "nested"] as const)("lets console.log print %s", (name) => {
   expect(verdict(always((s) => inspect(s[name]) !== "" && s.moved < 2))).toBe("holds")
 })
 
@@ -148,7 +146,7 @@ it("shows util.inspect the contents of records, lists and sets", () => {
   expect(Effect.runSync(checked).verdict).toBe("violated")
 })
 
-it("does not blame an action that keeps a part of the state, into which the checker looks more often while it is new", () => {
+it("accepts an action that stores a state object, though the checker accesses a new value more often", () => {
   const inner = struct({ on: Schema.Boolean })
   const keeping = variables({ outer: struct({ inner }), kept: Schema.Unknown, count: Schema.Int })
   const one = keeping.model({
@@ -157,7 +155,7 @@ it("does not blame an action that keeps a part of the state, into which the chec
     actions: {
       keep: keeping.action((s) => ({
         kept: () => s.outer,
-        // It takes one part without looking into it, and looks into many after that.
+        // Accesses one object without reading it, and then reads many.
         count: () => [s.outer, ...Array.from({ length: 9 }, () => s.outer.inner.on)].length,
       })),
     },

@@ -9,7 +9,7 @@ import { slots } from "../../../../src/model/slot.ts"
 const variables = { a: Schema.Literals(range(0, 3)), b: Schema.Int, sent: set(Schema.Int) }
 type S = State<typeof variables>
 
-/** Trees, and how they learn what a function answers. */
+/** Empty trees, with helpers to build vectors and to learn a function's result. */
 const planted = () => {
   const layout = new Layout(slots(variables), 0)
   const recorder = new Recorder(layout)
@@ -31,7 +31,7 @@ const planted = () => {
   return { layout, learn, trees, vector }
 }
 
-it("answers for all states that agree in what was read, and for no others", () => {
+it("returns a result exactly for the states that agree on the read set", () => {
   const { learn, trees, vector } = planted()
   const tree = trees.add()
   const of = (s: S) => s.a === 0 ? 9 : s.b
@@ -42,14 +42,14 @@ it("answers for all states that agree in what was read, and for no others", () =
   expect([trees.paths(tree), [...trees.reads(tree)]]).toEqual([2, [0, 2]])
 })
 
-it("has room for more children than a node", () => {
+it("stores children that overflow a node", () => {
   const { learn, trees, vector } = planted()
   const tree = trees.add()
   for (const b of range(0, 99)) learn(tree, vector(0, b), (s) => s.b + 1)
   expect(range(0, 99).every((b) => trees.walk(tree, vector(3, b), 0) === b + 1)).toBe(true)
 })
 
-it("knows that an element which turned up later was absent when it learned", () => {
+it("applies learned paths only where a later-discovered element is absent", () => {
   const { learn, trees, vector } = planted()
   const tree = trees.add()
   const of = (s: S) => s.sent.size
@@ -60,7 +60,7 @@ it("knows that an element which turned up later was absent when it learned", () 
   expect([trees.walk(tree, vector(0, 0, [1]), 0), trees.walk(tree, later, 0)]).toEqual([1, -1])
 })
 
-it("refuses a function that answers differently, or asks for something else, after the same reads", () => {
+it("throws if the same reads lead to a different result or a different next read", () => {
   const { learn, trees, vector } = planted()
   const tree = trees.add()
   learn(tree, vector(0, 0), (s) => s.a)
@@ -68,7 +68,7 @@ it("refuses a function that answers differently, or asks for something else, aft
   expect(() => learn(tree, vector(0, 0), (s) => s.b)).toThrow(Inconsistent)
 })
 
-it("gives the memory of a tree that is forgotten to others, which keep what they know", () => {
+it("reuses the memory of a forgotten tree without affecting other trees", () => {
   const { learn, trees, vector } = planted()
   const [one, other] = [trees.add(), trees.add()]
   for (const b of range(0, 40)) {

@@ -15,7 +15,7 @@ import { slow } from "../../../slow.ts"
 
 const HELD = { 1: "a", 2: "b", "-1": "c", 0.5: "d" }
 
-/** A view that is of a copy, the one that it stands for, and how often the first has read. */
+/** A copy-backed view, the equivalent record view, and a count of getter calls. */
 const views = () => {
   const asked = { times: 0 }
   const getters = new Map(Object.entries(HELD).map(([key, value]) => [key, () => (asked.times++, value)]))
@@ -24,7 +24,7 @@ const views = () => {
   return { asked, copied: view(), plain: recordView(getters, ["row"])() }
 }
 
-/** What comes of doing something with a view: a value, or the kind of refusal. */
+/** The result of an operation on a view: a value, or the kind of error. */
 const tried = (use: (view: any) => unknown, view: object): unknown => {
   try {
     return use(view)
@@ -60,7 +60,7 @@ const uses: ReadonlyArray<(view: any) => unknown> = [
   (view) => Object.setPrototypeOf(view, null),
 ]
 
-it("answers and refuses as the view of any record does, whatever was done with it before", () => {
+it("returns and throws like a record view, after any sequence of operations", () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...uses), { maxLength: 8 }), (some) => {
       const { copied, plain } = views()
@@ -76,7 +76,7 @@ it("reads nothing once it has a copy", () => {
   expect([{ ...copied }, asked.times]).toEqual([HELD, before])
 })
 
-describe("of a recorder that has made copies", () => {
+describe("a recorder with copy-backed views", () => {
   const variables = { grid: record([1, 2], record([1, 2], Schema.Int)) }
   const recording = () => {
     const layout = new Layout(slots(variables), 0)
@@ -105,13 +105,13 @@ describe("of a recorder that has made copies", () => {
     expect(corner()).toBe(6)
   })
 
-  it("logs what is read, and nothing else, when that is wanted again", () => {
+  it("logs exactly the fields read once recording resumes", () => {
     const { corner, field, five, recorder } = recording()
     recorder.begin()
     expect([corner(), recorder.log]).toEqual([5, [2 * field, five]])
   })
 
-  it("shows what is written, or shown, in place of that state", () => {
+  it("shows pending writes and overrides instead of the loaded state", () => {
     const { corner, field, recorder, six } = recording()
     recorder.written = new Map([[field, six]])
     expect(corner()).toBe(6)
@@ -122,9 +122,9 @@ describe("of a recorder that has made copies", () => {
   })
 })
 
-slow("leads to the states of the game of life that the naive twin finds, also once its tree is given up", () => {
+slow("agrees with the naive twin on the Game of Life, even after the tree is abandoned", () => {
   const life = GameOfLife(4)
-  // From all grids at once, no state would be new.
+  // If every grid were initial, no state would be new.
   const model = { ...life, initial: life.initial.filter((_, index) => index % 31 === 0) }
   const { distinct, generated } = naiveTwin(model)
   expect(Effect.runSync(check(model))).toMatchObject({ distinct, generated })

@@ -190,7 +190,7 @@ it("rejects the replay of a trace", () => {
   expect(() => replay(modelOf({ actions: { grant } }), trace)).toThrow("insertion order of queue")
 })
 
-it("combines what two threads have seen, each in one order", () => {
+it("detects a dependence when merging two threads that each saw one order", () => {
   const [one, other] = ["abc", "cba"].map((order) => {
     const compiled = new CompiledModel(modelOf({ actions: { grant } }))
     compiled.step(compiled.state({ ...initial, queue: new Set(order) }), order === "abc" ? "count" : "grant")

@@ -13,7 +13,7 @@ const variables = {
   seen: set(Schema.Struct({ kind: Schema.Literals(["x", "y"]), n: Schema.Int })),
 }
 type Seen = { readonly kind: "x" | "y"; readonly n: number }
-/** A state as a test keeps it. */
+/** A state as plain data. */
 interface Plain {
   readonly a: number
   readonly n: number
@@ -27,7 +27,7 @@ const state = fc.record({
   seen: fc.uniqueArray(element, { maxLength: 4, selector: ({ kind, n }) => kind + n }),
 })
 
-/** A function of a state, as data: what it reads, and where it goes on for each answer. */
+/** A function of a state, as data: a read, and a continuation for each of its results. */
 type Program = { readonly leaf: number } | { readonly read: Read; readonly next: ReadonlyArray<Program> }
 type Read =
   | { readonly kind: "a" | "n" | "size" | "sum" }
@@ -92,7 +92,7 @@ const view = ({ a, n, seen }: Plain): State<typeof variables> => {
   }
 }
 
-/** Questions about models of these variables, and what packs their states. */
+/** A call cache over these variables, with helpers to pack states and to memoise functions. */
 const setUp = () => {
   const layout = new Layout(slots(variables), 0)
   const questions = new Questions(layout)
@@ -118,8 +118,8 @@ const setUp = () => {
   return { layout, questions, pack, ask }
 }
 
-describe("a question", () => {
-  it("is answered by its tree as by its function, while values and elements turn up", () => {
+describe("a memoised call", () => {
+  it("agrees with its function while values and elements are discovered", () => {
     fc.assert(
       fc.property(program, fc.array(state, { minLength: 1, maxLength: 60 }), (program, states) => {
         const { ask, pack, questions } = setUp()
@@ -127,7 +127,7 @@ describe("a question", () => {
         for (const state of [...states, ...states]) {
           expect(questions.answer(question, pack(state), 0)).toBe(run(program, view(state)))
         }
-        // All has been learned: nothing is asked a third time.
+        // Every path is learned, so a third pass makes no calls.
         const calls = questions.userCalls
         for (const state of states) questions.answer(question, pack(state), 0)
         expect(questions.userCalls).toBe(calls)
@@ -136,7 +136,7 @@ describe("a question", () => {
     )
   })
 
-  it("about a step is answered by what was read on either side", () => {
+  it("on a step is keyed by the reads of both states", () => {
     fc.assert(
       fc.property(program, program, fc.array(fc.tuple(state, state), { maxLength: 30 }), (one, other, steps) => {
         const { ask, pack, questions } = setUp()
@@ -154,7 +154,7 @@ describe("a question", () => {
     )
   })
 
-  it("is asked once per distinct way of reading, not once per state", () => {
+  it("runs once per distinct sequence of reads, not once per state", () => {
     const { ask, pack, questions } = setUp()
     const question = ask("p", false, (s) => s.a === 0 ? 1 : s.seen.has({ kind: "x", n: 1 }) ? 2 : 3)
     for (const n of range(0, 99)) {
@@ -164,12 +164,12 @@ describe("a question", () => {
         }
       }
     }
-    // Five ways, each asked twice because it is among the first.
+    // Five paths, each run twice for the purity check.
     expect(questions.trees.paths(question.tree)).toBe(5)
     expect(questions.userCalls).toBe(10)
   })
 
-  it("keeps what it has learned when an element turns up that a search did not know of", () => {
+  it("keeps its paths when a new element matches one of its searches", () => {
     const { ask, pack, questions } = setUp()
     const question = ask("p", false, (s) => s.seen.where({ kind: "x" }).length * 10 + s.a)
     for (const a of [0, 1, 2]) questions.answer(question, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)
@@ -183,7 +183,7 @@ describe("a question", () => {
     expect(questions.userCalls).toBe(calls)
   })
 
-  slow("that reads too much is asked directly, and its answers stay right", () => {
+  slow("falls back to direct evaluation if it reads too much, with the same results", () => {
     const { ask, pack, questions } = setUp()
     const question = ask("p", false, (s) => s.n % 10)
     for (const n of range(0, 49_999)) {
@@ -194,7 +194,7 @@ describe("a question", () => {
     expect(questions.answer(question, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
   })
 
-  it("that reads the whole state is asked directly soon, and one that leaves something out is not", () => {
+  it("falls back to direct evaluation early only if it reads the whole state", () => {
     const { ask, pack, questions } = setUp()
     const whole = ask("whole", false, (s) => s.a + s.n + s.seen.size)
     const part = ask("part", false, (s) => s.a + s.n)
@@ -205,7 +205,7 @@ describe("a question", () => {
     expect([whole.direct, part.direct]).toEqual([true, false])
   })
 
-  it("that answers differently is found out: at once, when reads do not fit, or when asked again", () => {
+  it("detects impurity by an immediate repeat, by inconsistent reads, or by a cross-check", () => {
     const { ask, pack, questions } = setUp()
     const words = pack({ a: 1, n: 1, seen: [] })
     let calls = 0
@@ -234,7 +234,7 @@ describe("a question", () => {
   })
 })
 
-it("says before a function is called that it is, and then that it has returned or thrown", () => {
+it("notifies onCall before a function runs, and again after it returns or throws", () => {
   const said: Array<string> = []
   const asked = { kind: "property", name: "p", parameters: {} } as const
   const questions = new Questions(new Layout(slots(variables), 0), {

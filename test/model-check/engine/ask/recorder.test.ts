@@ -24,35 +24,35 @@ const recording = () => {
   return { fields: { field, one, two, three }, layout, recorder, s: recorder.views[0] as State<typeof variables> }
 }
 
-it("logs each field that a function reads, once, with the number that it found there", () => {
+it("logs each field read once, with its value number", () => {
   const { fields: { field, one, three }, layout, recorder, s } = recording()
   expect([s.n, s.n, s.sent.has(1), s.sent.has(3), s.sent.has(1)]).toEqual([5, 5, true, false, true])
   expect(recorder.log).toEqual([2 * field, layout.number(field, 5), 2 * one, 1, 2 * three, 0])
 })
 
-it("logs of a search all that it looked at, and that it would have looked at more", () => {
+it("logs every element that a search examined, followed by a mark", () => {
   const { fields: { one, three, two }, recorder, s } = recording()
   expect(s.sent.size).toBe(2)
   expect(recorder.log.filter((_, at) => at % 2 === 0).slice(0, 3)).toEqual([2 * one, 2 * two, 2 * three])
   expect(recorder.log[6]).toBeLessThan(0)
-  // An element that turns up later is looked at by the same search.
+  // The search is reused, so that it also covers elements discovered later.
   const before = recorder.searches.length
   recorder.begin()
   expect(s.sent.size).toBe(2)
   expect(recorder.searches.length).toBe(before)
 })
 
-it("logs nothing where nobody wants to know", () => {
+it("logs nothing in an unrecorded run", () => {
   const { recorder, s } = recording()
   recorder.begin(false)
   expect([s.n, [...s.sent]]).toEqual([5, [1, 2]])
   expect(recorder.log).toEqual([])
 })
 
-it("shows the state after a step on the side of the state before it", () => {
+it("overlays pending writes on the loaded state", () => {
   const { fields: { field, one }, layout, recorder, s } = recording()
   recorder.written = new Map([[field, layout.number(field, 7)], [one, 0]])
   expect([s.n, s.sent.has(1), s.sent.has(2)]).toEqual([7, false, true])
-  // What is written is not read.
+  // Overwritten fields are not logged.
   expect(recorder.log).toHaveLength(2)
 })

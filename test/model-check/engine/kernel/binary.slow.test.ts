@@ -7,6 +7,6 @@ it("has the constants and structs that the engine has", () => {
   expect(readFileSync(ROOT + ABI, "utf8")).toBe(abiModule())
 })
 
-it("is what `npm run build:kernel` makes of the sources", () => {
+it("matches the output of `npm run build:kernel`", () => {
   expect(readFileSync(ROOT + BINARY, "utf8")).toBe(kernelModule())
 }, 120_000)

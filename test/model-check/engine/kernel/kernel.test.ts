@@ -48,7 +48,7 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
   maxStates: fc.integer({ min: 100, max: 3_000 }),
 }).map(({ maxDepth, ...others }) => maxDepth === undefined ? others : { ...others, maxDepth })
 
-/** All that a search says, but for its time and its memory: the traces too, and how often it has called the model. */
+/** The report of a search, including traces and call counts, but not time or memory. */
 const said = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
   try {
     const search = new ExplicitSearch(model, options, { kernel })
@@ -65,7 +65,7 @@ const configurations = suites.flatMap(({ configurations, name }) =>
   configurations.map((configuration) => ({ ...configuration, name: `${name}/${configuration.name}` }))
 )
 
-/** Random models are odd, and small. Those of the suites have more states that look alike, as tables need it. */
+/** Random models are small and irregular. The suites' models have more similar states, which tables need for hits. */
 const sources = [
   ...everyKind({ graphs: 30, models: 150, systems: 30, "models with a constraint": 30, "symmetric models": 30 })
     .filter(({ kind }) => kind !== "models of rich values")
@@ -87,7 +87,7 @@ const sources = [
 ]
 
 it.each(sources)(
-  "says exactly the same with the kernel and without it, of $runs random $kind",
+  "gives identical reports with and without the kernel on $runs random $kind",
   ({ described, make, runs }) => {
     const built = vi.spyOn(Kernel.prototype, "build")
     let states = 0
@@ -118,7 +118,7 @@ it.each(sources)(
   7_200_000,
 )
 
-/** Its bits are set in any order, so there are many states before the last one, and every table has been asked long before. */
+/** The bits are set in any order, so the tables are warm long before the last state. */
 const { action, deadlockFree, each, model, step } = variables({
   bits: record(range(1, 8), Schema.Boolean),
   lamp: Schema.Boolean,
@@ -181,7 +181,7 @@ it("does not expand a state before it is known to be within the constraint", () 
   expect(said(bounded, {}, 0)).toMatchObject({ distinct: 1 + 8 + 28 + 56 + 70 + 56, outside: 56 })
 })
 
-slow("does without the kernel where there is no WebAssembly", () => {
+slow("falls back to JavaScript if WebAssembly is unavailable", () => {
   lower({})
   const model = TwoPhase({ rms: 5 })
   const listed = vi.spyOn(Kernel.prototype, "list")

@@ -1,5 +1,6 @@
 /**
- * Models in which something is wrong only once all their steps are known. Mostly what is wrong is also new, and so the kernel never comes near it.
+ * Models whose violations occur only after all their steps are memoised. Otherwise, a violation is usually a cache
+ * miss, which the kernel never handles.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import type { Model, Property } from "../../../../src/model/model.ts"
 
 const isLater = (state: any): boolean => state.isSecondRound
 
-/** The same property, of the second round alone. */
+/** Restricts a property to the second round. */
 const later = (property: Property): Property =>
   property.about === "states" || property.about === "steps"
     ? {
@@ -20,7 +21,7 @@ const later = (property: Property): Property =>
     }
     : property
 
-/** A model that has each of its states twice: from each one of the first round, where nothing is claimed, a step leads to the second. */
+/** Duplicates a model's states. Properties are off in the first round, and each state has a step to its copy. */
 export const withSecondRound = (model: Model<any>): Model<any> => ({
   ...model,
   variables: { ...model.variables, isSecondRound: Schema.Boolean },

@@ -20,7 +20,7 @@ const push = (layout: Layout, frontier: PagedFrontier, value: number): void => {
   layout.set(page.words, at + HEADER, 0, number)
 }
 
-/** The values on the current page, each checked to be whole. */
+/** The values on the current page, each checked for corruption. */
 const current = (layout: Layout, { current: { count, words }, stride }: PagedFrontier): ReadonlyArray<number> =>
   Array.from({ length: count }, (_, record) => {
     const at = record * stride

@@ -12,7 +12,7 @@ const all = slots({ n: Schema.Int, any: Schema.Unknown, sent: set(Schema.Unknown
 const [n, any, sent] = [0, 1, 2]
 
 describe("an interner", () => {
-  it("gives equal values one number, and others another, from 0 on in each slot", () => {
+  it("numbers distinct values consecutively from 0 in each slot", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom(any, sent), fc.jsonValue())), (values) => {
         const interner = new LocalInterner(all, new Memory())
@@ -30,7 +30,7 @@ describe("an interner", () => {
     )
   })
 
-  it("does not take a text, or a number, for the object that it stands for", () => {
+  it("does not confuse an object with its encoding or its ID", () => {
     const interner = new LocalInterner(all, new Memory())
     const values = [[1], encode([1]), ...range(1, 50)]
     expect([...values, ...values].map((value) => interner.number(any, value))).toEqual([
@@ -39,7 +39,7 @@ describe("an interner", () => {
     ])
   })
 
-  it("keeps a copy that nobody changes", () => {
+  it("stores an immutable copy", () => {
     const interner = new LocalInterner(all, new Memory())
     const list = [1, 2]
     const number = interner.number(any, list)
@@ -48,14 +48,14 @@ describe("an interner", () => {
     expect(() => (interner.value(any, number) as Array<number>).push(4)).toThrow(TypeError)
   })
 
-  it("refuses what does not belong to the slot, and keeps nothing of it", () => {
+  it("rejects invalid values without interning them", () => {
     const interner = new LocalInterner(all, new Memory())
     expect(() => interner.number(n, "one")).toThrow(OutsideDomain)
     expect(() => interner.number(any, () => 1)).toThrow(UnencodableValue)
     expect([interner.number(n, 1), interner.number(any, 1)]).toEqual([0, 0])
   })
 
-  it("takes no more than there is room for, and then has no number for what is new", () => {
+  it("throws at the memory limit without assigning a number", () => {
     const memory = new Memory()
     const interner = new LocalInterner(all, memory)
     interner.number(n, 1)
@@ -71,7 +71,7 @@ describe("an interner", () => {
     const values = [5, 3, 8, 1, 9, 2, 7, 4, 6, 0, 11, 15, 12, 19, 13, 17, 18, 14]
     const fingerprints = [values, values.toReversed()].map((order, which) => {
       const layout = layouts[which] as Layout
-      // One of them knows everything before the other begins.
+      // The first layout interns every value before the second starts.
       for (const value of order) {
         layout.number(n, value)
         layout.element(sent, value)

@@ -22,7 +22,7 @@ const at = (name: string): number => all.findIndex((slot) => slot.name === name)
 const VALUES = ["phase", "big", "n", "m", "by.p", "by.q"]
 const SETS = ["point.seen", "sent"]
 
-/** What a test knows of a vector: the number of each field that was written. */
+/** The expected contents of a vector: the number in each written field. */
 type Known = Map<number, number>
 
 const value = fc.oneof(fc.nat(600), fc.record({ n: fc.nat(20) }))
@@ -32,7 +32,7 @@ const operation = fc.oneof(
   fc.record({ kind: fc.constant("many" as const), from: fc.nat(500), count: fc.nat(300) }),
 )
 
-/** A value that the slot's domain has. */
+/** A value in the slot's domain. */
 const valueOf = (slot: string, of: unknown): unknown => {
   const n = typeof of === "number" ? of : (of as { n: number }).n
   switch (slot) {
@@ -66,7 +66,7 @@ describe("the layout", () => {
         })
         const known: Known = new Map()
         const write = (field: number, number: number) => {
-          // What is new is in no vector, before it has a place and after.
+          // A new field is 0 in every vector, before and after it is positioned.
           expect(layout.get(words, 0, field)).toBe(known.get(field) ?? 0)
           layout.settle()
           layout.set(words, 0, field, number)
@@ -93,7 +93,7 @@ describe("the layout", () => {
         for (const [field, number] of known) layout.set(anew, 0, field, number)
         expect(words).toEqual(anew)
 
-        // Incremental: what a write changes of the fingerprint is the key of the old value and that of the new one.
+        // A write XORs the fingerprint with the keys of the old and the new value.
         const [before, after] = [new Int32Array(2), new Int32Array(2)]
         layout.fingerprint(words, 0, before)
         let [lo, hi] = before as unknown as [number, number]
@@ -113,7 +113,7 @@ describe("the layout", () => {
     )
   })
 
-  it("gives a state the same fingerprint whatever was discovered first", () => {
+  it("gives a state the same fingerprint in any discovery order", () => {
     const fingerprint = (elements: ReadonlyArray<number>): ReadonlyArray<number> => {
       const layout = new Layout(slots({ n: Schema.Int, seen: set(Schema.Int) }), 0)
       const fields = new Map(elements.map((element) => [element, layout.element(1, element)]))
@@ -135,7 +135,7 @@ describe("the layout", () => {
     )
   })
 
-  it("moves nothing until it settles, and refuses to write what has no place yet", () => {
+  it("moves nothing until it settles, and rejects writes that do not fit yet", () => {
     const layout = new Layout(slots({ n: Schema.Int, seen: set(Schema.Int) }), 0)
     let relocations = 0
     layout.onRelocate(() => relocations++)
@@ -156,7 +156,7 @@ describe("the layout", () => {
     expect(layout.stride).toBeGreaterThan(3)
   })
 
-  it("does not begin to settle where there is no room for all vectors", () => {
+  it("stays unchanged if there is not enough memory to relocate all vectors", () => {
     const layout = new Layout(slots({ seen: set(Schema.Int) }), 0)
     layout.onRelocate(() => {}, (stride) => 1_000 * stride)
     for (const element of range(0, 63)) layout.element(0, element)
@@ -168,7 +168,7 @@ describe("the layout", () => {
     expect([layout.stride, layout.mask[0]]).toEqual([2, 1])
   })
 
-  it("tells apart variables whose names, joined by dots, are the same", () => {
+  it("distinguishes variables with the same dotted name", () => {
     const layout = new Layout(slots({ "a.b": Schema.Literals([1, 2]), a: struct({ b: Schema.Literals([1, 2]) }) }), 0)
     const fingerprint = (one: number, other: number) => {
       const words = new Int32Array(layout.stride)
@@ -214,7 +214,7 @@ describe("the layout", () => {
     expect(Object.getPrototypeOf(plain)).toBe(Object.prototype)
   })
 
-  it("refuses values outside a domain, and says what is expected", () => {
+  it("rejects values outside a domain, and describes the expected ones", () => {
     const layout = new Layout(slots({ ...variables, none: Schema.Literals([]), large: Schema.Literals([1n, 2n]) }), 0)
     const refusal = (name: string, value: unknown): string => {
       try {
@@ -233,7 +233,7 @@ describe("the layout", () => {
     expect(() => layout.element(at("point.seen"), "one")).toThrow(OutsideDomain)
   })
 
-  it("is dense where there are few values, and sparse where there are many", () => {
+  it("uses dense fields for small domains, and sparse fields for large ones", () => {
     const layout = new Layout(slots(variables), 0)
     const fieldOf = (name: string) => layout.valueField[at(name)] as number
     expect(["phase", "only", "big"].map((name) => layout.bits(fieldOf(name)))).toEqual([2, 0, 7])

@@ -37,7 +37,7 @@ it("freezes plain data at any depth, sets, maps and dates too", () => {
   ])
 })
 
-it("copies what the caller may change, frozen or not, and leaves it to the caller", () => {
+it("copies even shallowly frozen data, and leaves the original mutable", () => {
   const inner = { n: 1, list: [1], set: new Set([1]), date: new Date(0) }
   const outer = Object.freeze({ inner })
   const kept = snapshot(outer)
@@ -50,7 +50,7 @@ it("copies what the caller may change, frozen or not, and leaves it to the calle
   expect(snapshot({ again: kept.inner }).again).toBe(kept.inner)
 })
 
-it("has fields of any name, values where there were getters, and one zero", () => {
+it("preserves any key, evaluates getters, and normalises -0", () => {
   let n = 0
   const kept = snapshot({
     get live() {
@@ -66,7 +66,7 @@ it("has fields of any name, values where there were getters, and one zero", () =
   expect(Object.is((kept.zeros[1] as Map<string, number>).get("a"), 0) && Object.is(kept.zeros[0], 0)).toBe(true)
 })
 
-it("makes an instance of a class anew, and freezes neither", () => {
+it("rebuilds a class instance, and freezes neither the copy nor the original", () => {
   const some = Option.some([1])
   const kept = snapshot({ some })
   expect(kept.some).not.toBe(some)
@@ -78,12 +78,12 @@ it("makes an instance of a class anew, and freezes neither", () => {
   expect(isUnchanged(kept)).toBe(false)
 })
 
-it("leaves what is no object", () => {
+it("returns primitives unchanged", () => {
   expect(snapshot(null)).toBe(null)
   expect(snapshot("text")).toBe("text")
 })
 
-it("is encoded by whoever asks where instances are within, since Schemas say what these stand for", () => {
+it("does not share the encoding of class instances between encoders, since it depends on the Schema", () => {
   const options = instancesOf(Schema.Array(Schema.Union([Schema.Duration, Schema.Option(Schema.Int)])))
   const value = snapshot([Option.some(1)], options)
   expect(encoder(options)(value)).toBe(encoder(options)([Option.some(1)]))

@@ -20,7 +20,7 @@ type Fingerprint = readonly [lo: number, hi: number]
 
 const NO_VECTOR = () => new Int32Array(1)
 
-/** Looks fingerprints up in batches, and says what was found for each. */
+/** Inserts fingerprints in batches, and returns the probe result of each. */
 const insert = (set: VisitedSet, fingerprints: ReadonlyArray<Fingerprint>, size: number): ReadonlyArray<number> =>
   range(0, Math.ceil(fingerprints.length / size) - 1).flatMap((at) => {
     const some = fingerprints.slice(at * size, (at + 1) * size)
@@ -34,7 +34,7 @@ const insert = (set: VisitedSet, fingerprints: ReadonlyArray<Fingerprint>, size:
     return [...batch.found]
   })
 
-/** What a JavaScript `Map` says: the number of the state, or that it is new. */
+/** The expected probe results, computed with a `Map`. */
 const expected = (pairs: ReadonlyArray<readonly [number, number]>, numbered: boolean): ReadonlyArray<number> => {
   const numbers = new Map<string, number>()
   return pairs.map(([lo, hi]) => {
@@ -46,7 +46,7 @@ const expected = (pairs: ReadonlyArray<readonly [number, number]>, numbered: boo
   })
 }
 
-/** Few values, so that some are repeated, and so close together that they probe into each other. */
+/** Favours a few adjacent values, to cause duplicates and probe collisions. */
 const lane = fc.oneof(
   fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
   fc.constantFrom(0, 1, -1, 2 ** 31 - 1, -(2 ** 31)),
@@ -59,11 +59,11 @@ const many = (count: number, of: (index: number) => Fingerprint): ReadonlyArray<
 const mixed = (index: number): number => Math.imul(index, 0x9e3779b1) ^ (index >>> 3)
 
 describe("a set of fingerprints", () => {
-  it("answers like a Map", () => {
+  it("agrees with a Map", () => {
     fc.assert(fc.property(fingerprints, fc.integer({ min: 1, max: 40 }), fc.boolean(), (some, size, numbered) => {
       const set = new FingerprintSet(new Memory(), numbered)
       const found = insert(set, [...some, ...some], size)
-      // (0, 0) is kept as (0, 1).
+      // (0, 0) is stored as (0, 1).
       const kept = some.map(([lo, hi]): Fingerprint => [lo, lo === 0 && hi === 0 ? 1 : hi])
       expect(found).toEqual(expected([...kept, ...kept], numbered))
       expect(set.count).toBe(found.filter((answer) => answer === FRESH).length)
@@ -86,7 +86,7 @@ describe("a set of fingerprints", () => {
     }
   })
 
-  it("does not lose a part of the states silently, as a hash compaction has: without room it says so", () => {
+  it("reports that it is full instead of silently dropping states", () => {
     const memory = new Memory()
     const set = new FingerprintSet(memory, true)
     const slots = 12 * 4_096
@@ -94,19 +94,19 @@ describe("a set of fingerprints", () => {
     const all = many(60_000, (index) => [mixed(index), mixed(~index)])
     const found = insert(set, all, 1_000)
     const room = found.indexOf(FULL)
-    // The fullest segment is at 95 in 100, and the others are not much emptier.
+    // The fullest segment is 95% full, and the others are not much emptier.
     expect(room).toBeGreaterThan(0.6 * slots)
     expect(room).toBeLessThan(0.95 * slots)
     expect(found.slice(0, room).every((answer) => answer === FRESH)).toBe(true)
     expect(found.slice(room).every((answer) => answer === FULL)).toBe(true)
     expect(set.count).toBe(room)
-    // What it has is still found.
+    // Stored fingerprints are still found.
     expect(insert(set, all.slice(0, room), 1_000)).toEqual(range(0, room - 1))
   })
 
-  describe("that is told how many there will be", () => {
+  describe("with an expected size", () => {
     const all = many(60_000, (index) => [mixed(index), mixed(~index)])
-    /** The bytes that it holds after a tenth of them, and after all. */
+    /** The memory used after a tenth of the fingerprints, and after all. */
     const held = (expected: number, limit = Infinity) => {
       const memory = Object.assign(new Memory(), { limit })
       const set = new FingerprintSet(memory, true, expected)
@@ -117,20 +117,20 @@ describe("a set of fingerprints", () => {
       return [early, memory.held] as const
     }
 
-    it("has its last size early, and loses none", () => {
+    it("reaches its final size early, and loses no fingerprint", () => {
       const [[small, last], [early, late]] = [held(0), held(all.length)]
       expect(small).toBeLessThan(last / 4)
       expect(early).toBeGreaterThan(0.9 * last)
       expect(late).toBeLessThan(1.1 * last)
     })
 
-    slow("grows as ever where the number is far too large, or too small, or memory is not ample", () => {
+    slow("grows normally if the estimate is far too large or too small, or memory is tight", () => {
       const usual = held(0)
       expect([held(1e9), held(100), held(all.length, 2 * usual[1])]).toEqual([usual, usual, usual])
     })
   })
 
-  it("says how many bytes it holds", () => {
+  it("accounts for its memory", () => {
     for (const [numbered, bytes] of [[false, 8], [true, 12]] as const) {
       const memory = new Memory()
       const set = new FingerprintSet(memory, numbered)
@@ -147,7 +147,7 @@ describe("a set of fingerprints", () => {
 describe("an exact set", () => {
   const layout = () => new Layout(slots({ n: Schema.Int, m: Schema.Int }), 0)
 
-  /** Looks pairs up, all with the same fingerprint. */
+  /** Inserts pairs with colliding fingerprints. */
   const insertPairs = (layout: Layout, set: ExactSet, pairs: ReadonlyArray<readonly [number, number]>) =>
     pairs.map(([n, m]) => {
       const numbers = [layout.number(0, n), layout.number(1, m)] as const
@@ -159,7 +159,7 @@ describe("an exact set", () => {
       return batch.found[0]
     })
 
-  it("takes no two states for one, whatever their fingerprints, and survives relocations", () => {
+  it("distinguishes states despite fingerprint collisions, and survives relocations", () => {
     const pair = fc.tuple(fc.nat(40), fc.nat(40))
     fc.assert(fc.property(fc.array(pair, { maxLength: 200 }), (pairs) => {
       const of = layout()
@@ -168,7 +168,7 @@ describe("an exact set", () => {
     }))
   })
 
-  slow("keeps what it has when it grows", () => {
+  slow("keeps its states when it grows", () => {
     const of = layout()
     const set = new ExactSet(of)
     const pairs = range(0, 9_999).map((n) => [n % 100, Math.floor(n / 100)] as const)
@@ -176,7 +176,7 @@ describe("an exact set", () => {
     expect(insertPairs(of, set, pairs)).toEqual(range(0, 9_999))
   })
 
-  it("says when there is no room", () => {
+  it("reports when it is full", () => {
     const of = layout()
     const set = new ExactSet(of)
     insertPairs(of, new ExactSet(of), [[1, 1]])

@@ -10,10 +10,10 @@ import { slots } from "../../../../src/model/slot.ts"
 const domains = { low: set(range(0, 9)), high: set(range(0, 9)), n: Schema.Int }
 const { each } = variables(domains)
 
-/** Elements that turn up in one of the sets. */
+/** Elements to discover in one of the sets. */
 const seen = fc.array(fc.tuple(fc.constantFrom("low" as const, "high" as const), fc.nat(9)), { maxLength: 12 })
 
-it("all combinations of arguments are bound, each once, however late an element turns up", () => {
+it("binds each combination of arguments once, however late an element is discovered", () => {
   fc.assert(
     fc.property(seen, seen, (before, after) => {
       const layout = new Layout(slots(domains), 0)
@@ -25,7 +25,7 @@ it("all combinations of arguments are bound, each once, however late an element 
       bind(layout, "a test", parameters, (args, members) => {
         const { a, b, c } = args as { readonly a: number; readonly b: number; readonly c: number }
         bound.push(encode([a, b, c]))
-        // In the order of the parameters: the elements that must be there.
+        // The required elements, in parameter order.
         expect(members.map((field) => layout.elementOf(field))).toEqual(a > 5 ? [a] : [a, c])
       })
       after.forEach(turnUp)

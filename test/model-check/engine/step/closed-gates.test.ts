@@ -3,7 +3,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { bag, range, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 
-it("looks behind the gate of an element whose count has got a wider field long after tables were made", () => {
+it("evaluates gated instances whose count field widens long after the tables were built", () => {
   const { action, each, model } = variables({
     hour: range(0, 15),
     minute: range(0, 15),

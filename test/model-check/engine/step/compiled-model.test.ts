@@ -9,7 +9,7 @@ import { models, replay } from "../../../replay.ts"
 import { slowRows } from "../../../slow.ts"
 import { lower } from "../../../thresholds.ts"
 
-// Vectors move whenever anything is new: a state that is kept must not notice.
+// Every new value relocates vectors, which must not affect retained states.
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1 }))
 
 const MOST = 150
@@ -18,7 +18,7 @@ describe("a compiled model", () => {
   it.each(slowRows([
     { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
     { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-  ]))("leads to the states and steps that the naive twin finds in random $what", ({ described }) => {
+  ]))("finds the same states and steps as the naive twin in random $what", ({ described }) => {
     fc.assert(
       fc.property(described, (modelOf) => {
         const model = modelOf()
@@ -41,7 +41,7 @@ describe("a compiled model", () => {
           }
         }
         expect([states.size, generated]).toEqual([twin.distinct, twin.generated])
-        // A state that was kept all the time is still what it was.
+        // States are still valid after all these relocations.
         const start = compiled.initial()
         const steps = compiled.enabled(start).slice(-1)
         expect(naiveReplay(model, compiled.trace(start, steps), "")).toBe("there is no ")
@@ -50,7 +50,7 @@ describe("a compiled model", () => {
     )
   }, 7_200_000)
 
-  it("names the action that there is not", () => {
+  it("names an unknown action in its error", () => {
     const compiled = new CompiledModel(TwoPhase({ rms: 2 }))
     expect(compiled.layout.stride).toBeGreaterThan(2)
     expect(() => compiled.step(compiled.initial(), "commit")).toThrow(

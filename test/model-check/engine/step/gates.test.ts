@@ -6,7 +6,7 @@ import { Gates } from "../../../../model-check/engine/step/gates.ts"
 import { bag, range, set } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
 
-/** What is done, one thing after the other: an instance is added, or a state is looked at. */
+/** A sequence of operations, each of which adds an instance or scans a state. */
 const doing = fc.array(
   fc.oneof(
     fc.record({ add: fc.option(fc.nat(60), { nil: undefined }) }),
@@ -19,7 +19,7 @@ const doing = fc.array(
   { maxLength: 40 },
 )
 
-it.each(["set", "bag"] as const)("instances are looked at where their element of a %s is present", (kind) => {
+it.each(["set", "bag"] as const)("selects the instances whose element of a %s is present", (kind) => {
   fc.assert(
     fc.property(doing, (steps) => {
       const layout = new Layout(slots({ n: Schema.Int, sent: kind === "set" ? set(Schema.Int) : bag(Schema.Int) }), 0)
@@ -43,7 +43,7 @@ it.each(["set", "bag"] as const)("instances are looked at where their element of
         const expected = [...gateOf].filter(([, gate]) => gate === undefined || step.present.includes(gate))
         expect(found.size).toBe(open)
         expect(found).toEqual(new Map(expected.map(([instance, gate]) => [instance, gate === undefined ? 1 : copies])))
-        // Closed gates hide what is behind them where there is one copy.
+        // A closed gate hides its instances if the element's count is 1.
         const mayOpen = new Int32Array(layout.stride).fill(-1)
         for (const element of step.closed.filter((element) => step.present.includes(element))) {
           const field = layout.element(1, element)

@@ -8,7 +8,7 @@ import { slots } from "../../../../src/model/slot.ts"
 
 afterEach(() => void vi.unstubAllGlobals())
 
-/** What the engine says to those who make code of text, where that is forbidden. */
+/** Imitates `Function` in a runtime that forbids code generation. */
 const forbidden = function() {
   throw new EvalError("Code generation from strings disallowed for this context")
 }
@@ -16,7 +16,7 @@ const forbidden = function() {
 it.each([
   { where: "where a function may be made for them", make: Function },
   { where: "where that is forbidden", make: forbidden },
-])("brings the values of some fields together, $where", ({ make }) => {
+])("gathers the values of several fields, $where", ({ make }) => {
   vi.stubGlobal("Function", make)
   fc.assert(
     fc.property(

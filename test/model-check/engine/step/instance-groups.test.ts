@@ -148,7 +148,7 @@ describe("on random actions", () => {
       properties: { low: always((s) => s.y + s.sent.size < 3), up: reachable((s) => s.up[1] === true) },
     })
 
-  /** Small trees are abandoned, so that groups are also asked directly. */
+  /** Small trees are abandoned, so that groups are also evaluated directly. */
   const thresholds = fc.record({ FEW_BYTES: fc.constantFrom(600, 2 ** 20), SMALLEST_GROUP: fc.constantFrom(2, 4) })
 
   it("groups agree with the naive twin", () => {
@@ -195,7 +195,7 @@ const resultOf = (actions: Model<typeof domains>["actions"]) => {
   return result
 }
 
-it("continues a subgroup by the values that its group has read", () => {
+it("advances a subgroup's tree with the values that its group has read", () => {
   const made = model({
     name: "split late",
     initial: range(0, 3).map((n) => ({ ...initial, up: { 0: n % 2 === 1, 1: n > 1 } })),
@@ -248,7 +248,7 @@ describe("an action in groups is rejected if it", () => {
     expect(resultOf({ compare })).toContain("with ===")
   })
 
-  it("changes its answer later", () => {
+  it("changes its result later", () => {
     let isLate = false
     const late = action({ pair: PAIRS }, () => isLate && { x: 1 })
     const count = action((s) => (isLate ||= s.y > 0, s.y < 50 && { y: s.y + 1 }))

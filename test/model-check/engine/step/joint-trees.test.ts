@@ -4,7 +4,7 @@ import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { range, set, variables } from "../../../../src/index.ts"
 
-it("finds those that are enabled, and asks for what no decision tree has learned", () => {
+it("finds the enabled instances, and flags those whose decision tree misses", () => {
   const { action, model } = variables({ n: range(0, 3), sent: set(Schema.Int) })
   const steps = model({
     name: "steps",
@@ -27,7 +27,7 @@ it("finds those that are enabled, and asks for what no decision tree has learned
   const found = (words: Int32Array) =>
     Array.from({ length: joint.walk(tree, words, 0) }, (_, at) => [joint.instances[at], joint.outcomes[at]])
   for (const index of steps.initial.keys()) {
-    // The third state has an element that was not looked at before: what was known is not true of it.
+    // The third state has a new element, so the learned paths do not apply to it.
     const words = transitions.initial(steps, index)
     const unknown = found(words).filter(([, outcome]) => outcome === -1)
     expect(unknown.length).toBeGreaterThan(0)

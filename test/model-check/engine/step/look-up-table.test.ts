@@ -43,7 +43,7 @@ describe("a look-up table", () => {
     )
   })
 
-  it("is not made of fields that may move, or have no place yet", () => {
+  it("rejects fields that may move or have no position yet", () => {
     const layout = new Layout(slots({ n: Schema.Int, sent: set(Schema.Int) }), 0)
     for (const field of [0, layout.element(1, 7)]) {
       expect(() => new LookUpTable(layout, new Set([field]), (size) => new Int32Array(size))).toThrow("may move")

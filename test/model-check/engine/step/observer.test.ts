@@ -17,7 +17,7 @@ beforeEach(() =>
 
 const MOST = 150
 
-/** All steps, each as a text, and the states from which one in which something is true cannot be reached. */
+/** All steps as strings, and the number of states from which no goal state is reachable. */
 const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
   const states = new Map(naiveInitial(model).map((state) => [text(state), state]))
   const steps: Array<string> = []
@@ -37,16 +37,16 @@ const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
 
 const search = (model: Model<any>, options: ConstructorParameters<typeof ExplicitSearch>[1]) => {
   const search = new ExplicitSearch(model, options)
-  // In many slices: nobody may be told anything twice.
+  // Many slices, to check that no event is delivered twice.
   while (!search.run(0));
   return search.report()
 }
 
-describe("who follows a search", () => {
+describe("an observer", () => {
   it.each([
     { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
     { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-  ])("is told of all states and steps of random $what: the state graph, and properties of it", ({ described }) => {
+  ])("receives all states and steps of random $what, for the state graph and its properties", ({ described }) => {
     let violated = 0
     fc.assert(
       fc.property(described, (modelOf) => {
@@ -82,7 +82,7 @@ describe("who follows a search", () => {
   }, 7_200_000)
 })
 
-describe("a follower that is at fault is named by its property", () => {
+describe("the error of a graph observer names its property", () => {
   const { action, model } = variables({ n: [0, 1] })
   const following = (follower: object) =>
     model({
@@ -98,11 +98,11 @@ describe("a follower that is at fault is named by its property", () => {
     throw new Error("oops")
   }
 
-  it.each(["state", "step", "expanded", "violatedIn"])("where %s throws", (name) => {
+  it.each(["state", "step", "expanded", "violatedIn"])("if %s throws", (name) => {
     expect(() => search(following({ [name]: fail }), {})).toThrow("property possible threw: oops")
   })
 
-  it("where it tells of a state that nobody has found", () => {
+  it("if it reports an unknown state", () => {
     expect(search(following({ violatedIn: () => 1 }), {}).verdict).toBe("violated")
     for (const state of [2, -1, 0.5]) {
       expect(() => search(following({ violatedIn: () => state }), {})).toThrow(

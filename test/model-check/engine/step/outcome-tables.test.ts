@@ -16,7 +16,7 @@ const narrow = (bits: number): void => lower({ WORD_BITS: 8, INTERNED_BITS: 1, C
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
   { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-])("know only outcomes that instances of random $what have, and come to know them", ({ described }) => {
+])("learns outcomes of random $what, and returns only correct ones", ({ described }) => {
   let known = 0
   const numbers = fc.array(fc.nat(), { minLength: 20, maxLength: 60, size: "max" })
   fc.assert(
@@ -55,7 +55,7 @@ it.each([
   expect(known).toBeGreaterThan(inFull(100))
 })
 
-it("forgets that an instance was not enabled when an element turns up that it looked for", () => {
+it("invalidates a disabled outcome when an element that the instance searched for is discovered", () => {
   narrow(31)
   const { action, each, model } = variables({ n: range(0, 9), held: set(Schema.Int), sent: set(Schema.Int) })
   const looking = model({
@@ -70,7 +70,7 @@ it("forgets that an instance was not enabled when an element turns up that it lo
   const tables = new OutcomeTables(transitions)
   const told: Array<ReadonlyArray<number>> = []
   goThrough(looking, transitions, Array<number>(9).fill(0), (words, state) => {
-    // The first instance counts.
+    // Instance 0 is `count`.
     const takes = [1, 2, 3]
     if (state === 1) tables.build(takes)
     else tables.revalidate()

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { Memory } from "../../../../model-check/engine/memory.ts"
 import { Outcomes, Writes } from "../../../../model-check/engine/step/outcomes.ts"
 
-it("gives equal writes one number, in whatever order they are made, unless one step is a fault; and never that of no step", () => {
+it("numbers outcomes from 1 by their writes and fault flag, regardless of write order", () => {
   const step = new Writes()
   const writes = fc.uniqueArray(fc.tuple(fc.nat(30), fc.nat(5)), { selector: ([field]) => field, maxLength: 12 })
   fc.assert(fc.property(fc.array(fc.tuple(writes, fc.boolean()), { minLength: 1, maxLength: 200 }), (all) => {
@@ -11,7 +11,7 @@ it("gives equal writes one number, in whatever order they are made, unless one s
     const known = new Map<string, number>()
     for (const [some, isFault] of all) {
       step.clear()
-      // What is written twice is what was written last.
+      // The last write to a field wins.
       for (const [field, number] of some) step.set(field, number + 1)
       for (const [field, number] of some) step.set(field, number)
       expect(some.map(([field]) => step.get(field))).toEqual(some.map(([, number]) => number))

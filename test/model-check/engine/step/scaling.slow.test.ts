@@ -67,7 +67,7 @@ it("does not regroup all properties whenever one of them learns or is decided", 
 })
 
 it.each(["variables with invariants", "set elements with invariants"])(
-  "looks again only at the trees that have changed, for %s",
+  "re-examines only the trees that have changed, for %s",
   (name) => {
     const size = 300
     const reads = vi.spyOn(DecisionTrees.prototype, "reads")

@@ -25,7 +25,7 @@ const narrow = (bits: number, bytes: number, states: number): void =>
 it.each([
   { what: "models", described: soundDescription.map((of) => () => randomModel(of)) },
   { what: "systems", described: systemDescription.map((of) => () => randomSystem(of)) },
-])("are all steps out of a state of random $what, with the fingerprints of where they lead", ({ described }) => {
+])("lists all steps from a state of random $what, with the fingerprints of their targets", ({ described }) => {
   const numbers = fc.array(fc.nat(), { minLength: 20, maxLength: 120, size: "max" })
   let listed = 0
   fc.assert(
@@ -51,7 +51,7 @@ it.each([
         }
         goTo(transitions.initial(model, 0))
         for (const [step, choice] of choices.entries()) {
-          // From now on tables are what they are, and must notice what they do not know.
+          // Stop rebuilding the tables, so that they must detect their own staleness.
           if (step === last) narrow(bits, bytes, 1_000_000)
           successors.count = 0
           const enabled = successors.list(0, 1)

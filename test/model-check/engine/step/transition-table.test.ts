@@ -5,7 +5,7 @@ import { range, record, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { slow } from "../../../slow.ts"
 
-slow("does not take a step for another when an action comes to write to what it has never written to before", () => {
+slow("lists correct steps after a clustered action first writes a new field", () => {
   const FLAGS = range(1, 7)
   const { action, model } = variables({
     up: record(FLAGS, Schema.Boolean),
@@ -20,9 +20,9 @@ slow("does not take a step for another when an action comes to write to what it 
       raise: action({ flag: FLAGS }, (s, { flag }) => !s.up[flag] && { up: { [flag]: true } }),
       tick: action((s) => s.time < 30 && { time: s.time + 1 }),
       turn: action((s) => s.time === 30 && { n: 1 }),
-      // It adds 1 when tables have long been built from what it does where `n` is 0.
+      // It first adds 1 long after the tables were built from states in which `n` is 0.
       send: action((s) => ({ sent: { add: [s.n] } })),
-      // This reads a flag, and so is looked up with others than `send`.
+      // This reads a flag, and so is in a different cluster from `send`.
       put: action((s) => s.up[1] && { sent: { add: [1] } }),
     },
     properties: {},
@@ -31,11 +31,11 @@ slow("does not take a step for another when an action comes to write to what it 
   while (!search.run(Infinity));
   const { distinct, generated, stuttering } = search.report()
   const twin = naiveTwin(late)
-  // In the last state, `send` adds what is there.
+  // In the last state, `send` stutters.
   expect([distinct, generated, stuttering]).toEqual([twin.distinct, twin.generated, twin.stuttering])
 })
 
-it("does not know what an action does any more when that comes to read much more than before", () => {
+it("invalidates a cluster when the read set of its action grows", () => {
   const FLAGS = range(1, 70)
   const { action, model } = variables({
     hour: range(0, 3),
@@ -54,7 +54,7 @@ it("does not know what an action does any more when that comes to read much more
     actions: {
       tick: action((s) => s.minute < 63 ? { minute: s.minute + 1 } : s.hour < 3 && { hour: s.hour + 1, minute: 0 }),
       cross: action((s) => s.side === 1 && s.hour === 1 && s.minute === 40 && { side: 0 }),
-      // For a while it looks at the time and the side alone, and what it does then is in a table.
+      // At first it reads only the time and the side, and so is clustered.
       skip: action((s) => 60 * s.hour + s.minute > 80 + s.side && FLAGS.every((flag) => s.up[flag]) && { minute: 0 }),
     },
     properties: {},

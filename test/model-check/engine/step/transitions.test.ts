@@ -10,7 +10,7 @@ const callsOf = (model: Model<any>) => {
   return { distinct, userCalls }
 }
 
-it("asks who adds to a bag only once, however many copies there are, and who looks at them each time", () => {
+it("calls an action that adds to a bag once per count only if it reads the count", () => {
   const { action, model } = variables({ sent: bag(Schema.String) })
   const sending = (looks: boolean) =>
     callsOf(model({
@@ -28,24 +28,24 @@ it("asks who adds to a bag only once, however many copies there are, and who loo
 })
 
 it.each([{ what: "set", sent: set(Schema.String) }, { what: "bag", sent: bag(Schema.String) }])(
-  "takes up an element of a $what that turns up when all else is known",
+  "binds an element of a $what that is discovered after the read sets are stable",
   ({ sent }) => {
     const { action, each, model } = variables({ n: range(0, 30), sent, taken: [0, 1] })
     const late = model({
       name: "late",
       initial: { n: 0, sent: [], taken: 0 },
       actions: {
-        // What it reads is known from the start.
+        // Its read set is complete from the start.
         count: action((s) => s.n < 30 && { n: s.n + 1, sent: { add: s.n === 20 ? ["m"] : [] } }),
         take: action({ m: each("sent") }, (_, { m }) => ({ sent: { remove: [m] }, taken: 1 })),
       },
     })
-    // From the 21st on, it has been taken, or has not.
+    // From n = 21 on, there are two states: before and after `take`.
     expect(callsOf(late).distinct).toBe(31 + 10)
   },
 )
 
-it("tells any number of copies from one less", () => {
+it("distinguishes all counts of a bag element", () => {
   const { action, model } = variables({ sent: bag(Schema.String) })
   const counting = model({
     name: "counting",
