@@ -105,21 +105,21 @@ export interface Conformance {
 
 type AnyOptions = ConformanceOptions<any, any, any, any, any, any>
 
-/** A difference between a system and a model: what it is, and after how many steps. */
+/** A divergence between a system and its model: its description, and the number of steps before it. */
 interface Difference {
   readonly after: number
   readonly lines: ReadonlyArray<string>
 }
 
-/** A shorter walk is looked for in so many milliseconds, since a runner gives a test a few seconds only. */
+/** The time budget for shrinking, in milliseconds. Test runners allow a test only a few seconds. */
 const SHORTENING = 2_000
 
-/** What `setTimeout` can wait for: 24 days. */
+/** The maximum delay of `setTimeout`: 24 days. */
 const LONGEST = 2 ** 31 - 1
 
 class NotOver extends Data.TaggedError("NotOver")<{}> {}
 
-/** In real time, whatever clock a test has: it is a real system that does not answer. */
+/** Times out in real time, even under a test clock, because the system under test is real. */
 const within = (milliseconds: number, effect: Effect.Effect<unknown, unknown, any>) =>
   Effect.raceFirst(
     effect,
@@ -129,7 +129,7 @@ const within = (milliseconds: number, effect: Effect.Effect<unknown, unknown, an
     }),
   )
 
-/** Calls the system: gives what it gives, or what went wrong, in words. */
+/** Calls the system, and returns its result or a description of the failure. */
 const called = (call: () => unknown, milliseconds: number): Effect.Effect<Result.Result<any, string>, never, any> =>
   Effect.suspend(() => {
     const given = call()
@@ -146,7 +146,7 @@ const called = (call: () => unknown, milliseconds: number): Effect.Effect<Result
     }),
   )
 
-/** Refuses options that are for another model. */
+/** Rejects options that are invalid or do not match the model. */
 const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
   withKnownKeys(`the options of conforms for ${name}`, options, OPTIONS)
   validateWalks(options)
@@ -161,7 +161,7 @@ const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
   throw new InvalidDefinition({ reason: `milliseconds is ${showValue(milliseconds)}; expected a positive number` })
 }
 
-/** Does what can be a fault of the model, or of the options. */
+/** Runs engine code, and converts errors in the model or the options into test failures. */
 const attempted = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotAsExpected> =>
   Effect.mapError(
     attempt(model, engine, () => nothingFound(model)),
@@ -169,9 +169,9 @@ const attempted = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotA
   )
 
 /**
- * Drives a new system on the way of a trace, up to the first difference.
+ * Drives a new system along a trace, up to the first divergence.
  *
- * @param onSeen - called with what was seen, where that is no different.
+ * @param onSeen - called with each observation that matches the model.
  */
 const drive = Effect.fnUntraced(function*(
   model: Model<any>,
@@ -206,7 +206,7 @@ const drive = Effect.fnUntraced(function*(
   return undefined
 }, Effect.scoped)
 
-/** The message for a walk on which there is a difference, after it was made as short as there is time for. */
+/** Shrinks a diverging walk within the time budget, and returns the failure message. */
 const told = Effect.fnUntraced(function*(
   model: Model<any>,
   options: AnyOptions,

@@ -41,7 +41,7 @@ export interface AtomicCommitSubject<Participant = any, Coordinator = any> {
   readonly coordinator: (
     context: { readonly participants: Array<Peer<Participant>>; readonly disk: Disk },
   ) => Coordinator & Runner
-  /** Is read after every step. */
+  /** Returns the state of a participant. It is called after every step. */
   readonly state: (participant: Participant) => CommitState
   /** Whether nodes may crash, and the transaction must end after any faults. The default is `false`. */
   readonly recovers?: boolean
@@ -54,8 +54,8 @@ interface Workload {
   /** The longest delay or downtime, and about the time for which faults happen. The protocol's timeouts are unknown. */
   readonly scale: number
   /**
-   * When a prepared participant loses contact with all nodes for a long time. At the last vote, its own may not have
-   * been sent; at the first commit, the decision may be in flight. So both are tried.
+   * When a prepared participant loses contact with all nodes for a long time. At the last vote, its own vote may not
+   * have been sent; at the first commit, the decision may be in flight. So both are tried.
    */
   readonly outageAt: "last vote" | "first commit" | undefined
 }

@@ -20,8 +20,7 @@ import type { WatchedCall } from "./watchdog.ts"
 export interface BalancerUnderTest {
   /** Returns the name of a backend. If none is healthy, it may throw, return nothing, or return any backend. */
   pick(): Async<string | null | undefined>
-  /** Like a periodic health check, the kit also reports a status that has not changed. */
-  /** Reports the result of a health check, which may repeat the last one. */
+  /** Reports the result of a health check. Like a periodic health check, the kit may repeat an unchanged status. */
   setHealth?(name: string, healthy: boolean): unknown
 }
 

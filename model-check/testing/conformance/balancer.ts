@@ -20,7 +20,7 @@ import { watchdog } from "./watchdog.ts"
  * @category Load balancers
  */
 export interface BalancerSubject {
-  /** Round robin must be exact after each cycle, in any order. A random policy must be right statistically. */
+  /** Round robin must be exact after each cycle, in any order. A random policy must pass a statistical test. */
   readonly policy: "roundRobin" | "weightedRoundRobin" | "random" | "weightedRandom"
   /** Creates a balancer whose backends are all healthy. Their weights are 1 unless the policy is weighted. */
   readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
@@ -89,7 +89,7 @@ const scenarioOf = (
     if (healthy.length > 1) reach("choice")
     const cycle = totalWeight(healthy)
     const cycles = isRandom && healthy.length > 1 ? Math.ceil(RANDOM_PICKS / cycle) : CYCLES
-    // A change in the middle of a cycle may leave some backends ahead for good.
+    // A change in the middle of a cycle may leave some backends permanently ahead.
     const tolerance = balancer.tracksHealth && changes.length > 0 ? totalWeight(backends) : 0
     const counts = new Map<unknown, number>()
     for (let done = 1; done <= cycles; done++) {

@@ -1,7 +1,7 @@
 /**
  * The kit for consensus on one value. It checks `agreement` and `validity` of `spec/consensus/agreement.ts` on the
- * results of proposals. Progress is due only after the faults have ended, since no protocol can guarantee it before
- * (Fischer, Lynch and Paterson, 1985).
+ * results of proposals. Progress is required only after the faults have ended, since no protocol can guarantee it
+ * before (Fischer, Lynch and Paterson, 1985).
  *
  * @module
  */
@@ -49,7 +49,7 @@ export interface ConsensusSubject<Node = any> {
 }
 
 interface Workload {
-  /** When each node starts to propose, in eighths of `spread` milliseconds; or that it does not. */
+  /** When each node starts to propose, in eighths of `spread` milliseconds; `null` if it does not. */
   readonly starts: ReadonlyArray<number | null>
   readonly spread: number
   /** Whether the first node that decides is partitioned from the majority, which may not have learnt the decision. */

@@ -80,7 +80,7 @@ class Host {
   readonly #timers = new Map<string, { readonly due: number; readonly handle: NodeJS.Timeout }>()
   readonly #deferred: Array<{ readonly from: string; readonly message: Tagged }> = []
   readonly #replies: Array<unknown> = []
-  /** Each runs after every step, until it returns `true`. */
+  /** Each waiter runs after every step, until it returns `true`. */
   readonly #waiters = new Set<() => boolean>()
 
   constructor(process: AnyProcess, options: HostOptions<Tagged>) {

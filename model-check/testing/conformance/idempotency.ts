@@ -53,7 +53,7 @@ interface Plan {
 const MAX_DELAY = 30_000
 const FAULTS = ["lost", "crash", "late"] as const
 
-/** As an HTTP client does, a caller stops waiting after some milliseconds, and retries while its request still runs. */
+/** The caller's timeout, in milliseconds. Like an HTTP client, it then retries while its first request still runs. */
 const PATIENCE = 2_000
 const RETRY_DELAY = 100
 
@@ -81,7 +81,10 @@ const scenarioOf = <Store extends object>(
   const effect = world.remote("effect", async (key: string) => perform(key), { ordered: false })
   const running: Array<string> = []
 
-  /** Starts a server. Its function sends a request, and says whether the server has returned a receipt for that key. */
+  /**
+   * Starts a server. The returned function sends a request, and reports whether the server has returned a receipt for
+   * that key.
+   */
   const start = (id: string): (key: string, patience?: number) => Promise<boolean> => {
     const handle = subject.handler(store, effect)
     if (typeof handle !== "function") {
@@ -130,7 +133,7 @@ const scenarioOf = <Store extends object>(
       await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
       await send(blocked)
     }
-    // The completed key gets twice as old, since a periodic cleanup may reach it one round later.
+    // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
     await sleep(since + world.now)
     // A new server has no cached receipt.
     if (!await start(id)(completed, timeout) || timesDone(log, completed) > 1) return

@@ -21,17 +21,17 @@ import { excerptOf } from "./diagram-excerpt.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
 
-/** What a kit checks. */
+/** The definition of a kit: its properties and its coverage requirements. */
 export interface Kit<Case extends string> {
   /** The name of its function, such as `checkLock`. */
   readonly name: string
-  /** The sentence of each property that applies to the subject. */
+  /** A one-sentence description of each property that applies to the subject. */
   readonly properties: { readonly [property: string]: string }
   /** The methods that were called, if some are optional: the report shows that a misnamed one was not. */
   readonly methods?: Iterable<string>
   /** The faults that some execution must have, unless they are in `without`. */
   readonly faults: ReadonlyArray<KitFault>
-  /** What some execution must reach. Each text continues "in no execution did …". */
+  /** The cases that some execution must reach. Each text continues "in no execution did …". */
   readonly cases: { readonly [Name in Case]?: string }
   /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
   readonly reference: string
@@ -65,7 +65,7 @@ export const loadFastCheck = (kit: string): Promise<typeof FastCheck> =>
       : error
   })
 
-/** One call of a kit. It adds up what its searches have covered. */
+/** One run of a kit. It accumulates the coverage of its searches. */
 export class KitRun<Case extends string> {
   executions = 0
   readonly #kit: Kit<Case>
@@ -137,7 +137,7 @@ export class KitRun<Case extends string> {
    * The result if no search has found a violation.
    *
    * @param success - the verdict, unless something was cut off or not reached.
-   * @param workloads - what was searched, in words.
+   * @param workloads - a description of the workloads searched.
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
     const { cases, faults, methods, name, properties } = this.#kit
@@ -174,8 +174,8 @@ export class KitRun<Case extends string> {
 /**
  * Runs a kit that is a single random search.
  *
- * @param options - of the simulation, with the seed and the budget.
- * @param workloads - what the scenario generates, in words.
+ * @param options - the simulation's options, with the seed and the budget.
+ * @param workloads - a description of the generated workloads.
  */
 export const runKit = async <Case extends string>(
   kit: Kit<Case>,

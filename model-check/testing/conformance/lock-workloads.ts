@@ -1,5 +1,5 @@
 /**
- * What the clients of a lock do. Times are percentages of the lease.
+ * The workloads of the lock kit. Times are percentages of the lease.
  *
  * @module
  */
@@ -7,10 +7,10 @@ import type * as FastCheck from "fast-check"
 import type { KitFault } from "./options.ts"
 import { clientName, type Workload } from "./store-clients.ts"
 
-/** The ways to get a lock. */
+/** The methods that acquire a lock. */
 export const ACQUIRE_METHODS = ["tryAcquire", "acquire"] as const
 
-/** When a client arrives, and how long it holds the lock each time. It extends between the durations of a turn. */
+/** A client's arrival time, and its hold times in each turn. It calls `extend` between the hold times of one turn. */
 type Script = readonly [arrival: number, ...turns: ReadonlyArray<ReadonlyArray<number>>]
 
 /** A workload of the lock kit. */
@@ -24,7 +24,7 @@ export interface LockPlan {
   readonly isAbandoned?: boolean
 }
 
-/** What a lock offers. */
+/** The optional features of the lock under test. */
 export interface LockFeatures {
   readonly methods: ReadonlyArray<LockPlan["method"]>
   readonly canExtend: boolean
@@ -79,7 +79,7 @@ export const generatedPlans = (
   return fc.record({ method: fc.constantFrom(...methods), scripts: fc.array(script, { minLength: 2, maxLength: 4 }) })
 }
 
-/** A plan in words. */
+/** Describes a plan for the report. */
 export const describePlan = ({ isAbandoned, scripts }: LockPlan, milliseconds: (percent: number) => number): string =>
   (isAbandoned ? "the owner crashes; " : "") + scripts.map(([arrival, ...turns], index) => {
     const durations = turns.map((turn) => turn.map(milliseconds).join(" + ")).join(", then ")

@@ -35,7 +35,7 @@ export interface LockUnderTest<Handle> {
   tryAcquire?(): Async<Handle | false | null | undefined>
   /** Waits for the lock. Any result is a handle. The lease counts from the return or, after a fault, from the call. */
   acquire?(): Async<Handle>
-  /** Gives the lock up. Its lease may have expired already. */
+  /** Releases the lock. Its lease may have expired already. */
   release(handle: Handle): unknown
   /** Starts a new lease, counted from the call, and returns whether the client still has the lock. */
   extend?(handle: Handle): Async<boolean>
@@ -67,7 +67,7 @@ interface Timing extends LeaseTerms {
   readonly milliseconds: (percent: number) => number
 }
 
-/** A client that is refused tries again after these percentages of a lease, which outlast one. */
+/** The delays before retrying a failed acquisition, as percentages of the lease. Together they outlast one lease. */
 const RETRIES = [55, 55, 55]
 
 /** After a fault, the lock must be free within this many leases. */

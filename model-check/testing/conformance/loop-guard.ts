@@ -14,7 +14,7 @@ export class LoopGuard {
   readonly #context = createContext()
   #error: SimulationError | undefined
 
-  /** @param message - that of the error if the call does not return. */
+  /** @param message - the error message if the call does not return. */
   run<A>(call: () => A, message: string): A {
     this.throwIfInterrupted()
     try {

@@ -1,5 +1,5 @@
 /**
- * What the kits for nodes share: their search, their faults, and the failover at the end of an execution.
+ * The shared parts of the node kits: the search, the faults, and the failover at the end of an execution.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export const clusterSize = (kit: string, nodes = 3): number => {
 export const sleep = (milliseconds: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, milliseconds))
 
-/** The result of a promise, or nothing if it takes longer. */
+/** The result of a promise, or undefined on timeout. */
 export const within = <A>(milliseconds: number, promise: Promise<A>): Promise<A | undefined> =>
   new Promise((resolve, reject) => {
     const timer = setTimeout(() => resolve(undefined), milliseconds)
@@ -47,7 +47,7 @@ export const swarm = (steps: number, { effort, seed }: KitSettings): SimulationO
   maxTotalSteps: Math.ceil(steps * effort),
 })
 
-/** The nodes from a position on, wrapping around, as the largest minority and the rest. */
+/** Rotates the nodes to start at `first`, and splits them into the largest minority and the rest. */
 export const split = <Node>(
   nodes: ReadonlyArray<Node>,
   first: number,
@@ -60,7 +60,7 @@ export const split = <Node>(
 export interface Recovery {
   /** A power failure, which only the disks survive. */
   readonly restartsAll: boolean
-  /** Whether the minority from `first` on stops for good. */
+  /** Whether the minority that starts at `first` crashes and stays down. */
   readonly losesMinority: boolean
   readonly first: number
 }

@@ -8,7 +8,7 @@ import { shown } from "../simulation/remote/payload.ts"
 import { atPlace } from "../simulation/source-place.ts"
 
 /**
- * What a method of an implementation may return: a value, a promise, or an Effect that needs no services.
+ * The return type of an implementation's method: a value, a promise, or an Effect that needs no services.
  *
  * @category Options and results
  */

@@ -12,7 +12,7 @@ import { SimulationError } from "../simulation/index.ts"
 interface Call {
   readonly process: string
   readonly isWrite: boolean
-  /** What it writes, or has read. */
+  /** The value written or read. */
   value: string | null
   hasSucceeded: boolean
 }
@@ -26,7 +26,9 @@ export class RegisterHistory {
   readonly #events: Array<readonly ["Invoked" | "Ok", Call]> = []
   readonly #read = new Set<string | null>()
 
-  /** Records the invocation of a write, or of a read if there is no value. The result records its success. */
+  /**
+   * Records the invocation of a write, or of a read if there is no value. The returned function records its success.
+   */
   invoke(process: string, written: string | null): (value: string | null) => void {
     const call: Call = { process, isWrite: written !== null, value: written, hasSucceeded: false }
     this.#events.push(["Invoked", call])

@@ -1,8 +1,8 @@
 /**
  * The kit for replicated key-value stores: each key must be a linearizable register (Herlihy and Wing, 1990).
  *
- * The kit knows neither the leader nor the timeouts. It takes the node that completed the last write for the leader,
- * and the time until the first write for the length of an election.
+ * The kit knows neither the leader nor the timeouts. It treats the node that completed the last write as the leader,
+ * and the time until the first write as the length of an election.
  *
  * @module
  */
@@ -63,9 +63,9 @@ interface Session {
 
 interface Phase {
   /**
-   * What happens to `node`: a partition of its minority, or only of the link to the next node; or a restart. After a
-   * `failover` partition, the phase lasts until the majority has completed a write. `tornWrite` partitions the
-   * node in the middle of a write.
+   * The fault that hits `node`: a partition of its minority, or only of the link to the next node; or a restart. After
+   * a `failover` partition, the phase lasts until the majority has completed a write. `tornWrite` partitions the node
+   * in the middle of a write.
    */
   readonly fault: "none" | "partition" | "link" | "failover" | "tornWrite" | "restart"
   readonly node: number | "leader"
@@ -117,7 +117,7 @@ const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings):
   })
 }
 
-/** Calls the nodes, and checks what they return. */
+/** Calls the nodes, and checks their results. */
 class Clients {
   /** The node that completed the last write. */
   leader: SimulatedNode<Replica> | undefined
@@ -156,12 +156,12 @@ class Clients {
     const isSurprising = value !== history.latest
     succeed(value)
     if (written !== null) this.leader = node
-    // The check at the end would find the same violation, but the schedule would go on beyond it.
+    // The final check would find the same violation, but with a longer schedule.
     else if (isSurprising) this.check(key)
     return true
   }
 
-  /** Tries the nodes in turn, with growing patience. Returns whether a call succeeds in time. */
+  /** Tries the nodes in turn, with exponentially growing timeouts. Returns whether a call succeeds in time. */
   async retry(
     nodes: ReadonlyArray<SimulatedNode<Replica>>,
     method: Method,

@@ -5,7 +5,7 @@
  */
 
 /**
- * What a kit found.
+ * The result of a kit.
  *
  * @category Options and results
  */
@@ -19,7 +19,7 @@ export interface KitResult {
   readonly verdict: "holds" | "passed" | "violated" | "incomplete"
   /** The name of the violated property. */
   readonly property?: string
-  /** The verdict for people: what was checked, or the schedule of the violation. */
+  /** A readable report: the coverage of the search, or the schedule of the violation. */
   readonly report: string
   /** The executions of the search, not counting those for shrinking. */
   readonly executions: number

@@ -14,7 +14,7 @@ import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
 import { checkMethods } from "./validation.ts"
 
-/** What the clients do, as JSON, and the fault that may hit one of them. */
+/** The clients' plan, as JSON, and the fault that may hit one of them. */
 export interface Workload<Plan> {
   readonly plan: Plan
   readonly fault?: KitFault | undefined
@@ -97,7 +97,7 @@ export const runClientKit = async <Case extends string, Plan>(
     let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
     let waiting = open.size
     for (const workload of open) {
-      // Later workloads get what earlier ones leave. One long execution may overrun its share, at no cost to them.
+      // Unused budget passes to later workloads. One long execution may overrun its share, at no cost to them.
       const share = left / waiting--
       const result = await search(workload, share, { search: kind, ...kind === "random" && { seed } })
       if (result.violation !== undefined) return run.violated(result, labelOf(workload))

@@ -1,5 +1,5 @@
 /**
- * Checks what a user hands to a kit, so that a mistake in the test is not reported as a bug of the implementation.
+ * Validates the arguments of a kit, so that a mistake in the test is not reported as a bug of the implementation.
  *
  * @module
  */
@@ -19,7 +19,7 @@ const TYPES = {
 
 type Type = keyof typeof TYPES
 
-/** Rejects unknown keys, and values of the wrong type. A type that ends in `?` is that of an optional key. */
+/** Rejects unknown keys, and values of the wrong type. A type that ends in `?` marks an optional key. */
 export const checkShape = <Given extends object>(
   what: string,
   given: Given,

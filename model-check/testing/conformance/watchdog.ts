@@ -1,5 +1,5 @@
 /**
- * The part of `progress` that says that a call ends.
+ * Checks the part of `progress` that requires every call to terminate.
  *
  * @module
  */

@@ -12,7 +12,7 @@ import type { SimulationError } from "./simulation-error.ts"
 /** A FIFO channel. Only its first event is enabled. */
 export type Lane = Array<PendingEvent>
 
-/** Something that will happen to an actor. The order of these events is what the search explores. */
+/** An event scheduled for an actor. The search explores the orders of these events. */
 export interface PendingEvent {
   readonly kind: "start" | "timer" | "task" | "request" | "reply" | "resume"
   /** The actor to which it happens; for a request, the sender. */
@@ -21,9 +21,9 @@ export interface PendingEvent {
   readonly serial: number
   /** Runs user code, or resolves a promise that user code awaits. */
   readonly run: () => void
-  /** The step in words. Only called in a traced execution. Reports leave out a step whose text is empty. */
+  /** Describes the step. Only called in a traced execution. Reports leave out a step whose text is empty. */
   readonly describe: () => string
-  /** A hash of what the event carries, by which two executions are compared. */
+  /** A hash of the event's payload, used to compare executions. */
   readonly content?: number
   readonly lane?: Lane | undefined
   /** Events of the same thread share a priority in a random search. The default is the actor. */
@@ -38,7 +38,7 @@ export interface PendingEvent {
   isBackground?: boolean
   /** A late message, or the end of a pause: it happens after `since`, and by `until`. */
   held?: { readonly since: number; readonly until: number } | undefined
-  /** The fault that a message between nodes has met, for the report. */
+  /** The fault injected into a message between nodes, for the report. */
   readonly fate?: "late" | "duplicate" | "lost" | "timed out" | "partitioned" | undefined
   /** The step of a traced execution in which the event was scheduled. */
   scheduledAt?: number
@@ -50,7 +50,7 @@ export interface Message {
   /** Distinguishes the replies to one call, of which a subscription has several. */
   readonly ordinal: number
   readonly label: () => string
-  /** What happens instead of `run` if the message is lost. Absent if it cannot be. */
+  /** Runs instead of `run` if the message is lost. Absent if it cannot be lost. */
   readonly lose: (() => void) | undefined
   /** Whether the caller has aborted this request, so that it may never have been sent. */
   isAbandoned?: boolean
@@ -58,7 +58,7 @@ export interface Message {
   readonly isLocal?: boolean
 }
 
-/** What the code of an actor needs from its execution. */
+/** The services that an execution provides to its actors. */
 export interface Environment {
   /** Virtual milliseconds since the execution started. */
   readonly now: number
@@ -89,7 +89,7 @@ export interface Environment {
   abort(error: SimulationError): SimulationError
 }
 
-/** Whether an execution must go on while an event is pending. */
+/** Whether a pending event keeps its execution alive. */
 export const keepsAlive = ({ actor, isBackground, timer }: PendingEvent): boolean =>
   !isBackground && !(actor.isDaemon && timer !== undefined)
 
@@ -115,7 +115,7 @@ export class Actor {
   isPaused = false
   /** Whether a remote has done real I/O, so that its calls complete in real time. */
   isReal = false
-  /** The first real I/O of a remote, in words. */
+  /** Describes the first real I/O of a remote. */
   firstIo: (() => string) | undefined
   readonly #crashListeners: Array<() => void> = []
   #serial = 0
@@ -148,7 +148,7 @@ export class Actor {
     return this.status === "returned" || this.status === "crashed"
   }
 
-  /** A name that tells it from its earlier incarnations. */
+  /** A name that distinguishes it from its earlier incarnations. */
   get label(): string {
     return this.restarts === 0 ? this.name : `${this.name} after restart ${this.restarts}`
   }
@@ -182,7 +182,7 @@ export class Actor {
     return context.run(this, code)
   }
 
-  /** Runs a callback as this actor. As in the event loop, nobody catches what it throws. */
+  /** Runs a callback as this actor. As in the event loop, an exception counts as uncaught. */
   dispatch(callback: () => void): void {
     try {
       context.run(this, callback)

@@ -10,7 +10,7 @@ import type { Actor, PendingEvent } from "./actor.ts"
 import type { FaultBudgets } from "./options.ts"
 
 /**
- * What can happen next. `drop` discards a request that may not have been sent before a crash or an abort. `choose` is
+ * A possible next step. `drop` discards a request that may not have been sent before a crash or an abort. `choose` is
  * one of the values that code asks for in the middle of a step.
  */
 export type Choice =
@@ -40,7 +40,7 @@ export class Agenda {
   last: Actor | undefined
   /** Sorted by actor and serial, so that the order does not depend on how independent steps were interleaved. */
   readonly events: Array<PendingEvent> = []
-  /** The faults that are left. */
+  /** The remaining fault budgets. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
   readonly #delaysAnyEvent: boolean
 

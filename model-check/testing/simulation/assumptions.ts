@@ -1,5 +1,6 @@
 /**
- * Notices what a search leaves out: the assumptions that excluded a schedule, and scenarios without any concurrency.
+ * Detects the coverage gaps of a search: the assumptions that excluded a schedule, and scenarios without any
+ * concurrency.
  *
  * @module
  */

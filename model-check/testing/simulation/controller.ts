@@ -1,5 +1,5 @@
 /**
- * What a world and its nodes need from their execution.
+ * The interface of an execution to its world and its nodes.
  *
  * @module
  */

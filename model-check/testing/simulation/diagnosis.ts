@@ -26,7 +26,7 @@ interface Waiting {
   readonly stack: string | undefined
 }
 
-/** Where an error was thrown, and what it says. */
+/** Formats an error's source location and message. */
 export const thrown = ({ trace }: Stopped, error: unknown): string =>
   isError(error)
     ? `${atPlace(trace && error.stack)}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
@@ -38,7 +38,7 @@ export const remedyForIo = (stack: string): string =>
     ? "Give the pool to world.postgres, so that its statements are scheduled."
     : "Put the client behind world.remote, so that its calls are scheduled."
 
-/** What each unfinished process waits for, and where. */
+/** The call or `await` on which each unfinished process is blocked, with its stack. */
 export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
   population.processes.filter(({ isDaemon, status }) => status === "running" && !isDaemon).map((actor) => {
     const { request } = [...openCalls].findLast((call) => call.request.actor === actor) ?? {}
@@ -47,7 +47,7 @@ export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyAr
       : { actor, text: request.describe().replace(" → ", " waits for "), stack: request.stack }
   })
 
-/** What kept an execution alive until it reached `maxSteps`. */
+/** Explains why an execution was still alive at `maxSteps`. */
 export const whyCut = (execution: Stopped): string => {
   const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`
   const unfinished = waitingIn(execution).map(({ actor, stack }) => `${actor.name} has not returned${atPlace(stack)}`)

@@ -5,7 +5,7 @@
  */
 
 /**
- * Why an execution is wrong.
+ * A violation found in an execution.
  *
  * @category Running simulations
  */
@@ -21,7 +21,7 @@ export interface SimulatedViolation {
   /** The name of the property, for that kind. */
   readonly property?: string
   readonly message: string
-  /** What was thrown. */
+  /** The thrown value. */
   readonly error?: unknown
 }
 

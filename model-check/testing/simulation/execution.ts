@@ -30,7 +30,7 @@ import { Trace } from "./trace.ts"
 import { Watchdog } from "./watchdog.ts"
 import { performed, Population } from "./world.ts"
 
-/** What all executions of a simulation share. */
+/** The state shared by all executions of a simulation. */
 export interface Session {
   readonly scenario: Scenario
   readonly settings: Settings
@@ -130,7 +130,7 @@ export class Execution implements Controller {
     return this.#isAbandoned || this.#violation !== undefined || this.#session.error !== undefined
   }
 
-  /** @throws {@link SimulationError}, or what the setup or a teardown throws. */
+  /** @throws {@link SimulationError}, or any error of the setup or a teardown. */
   async run(): Promise<Ending> {
     try {
       const ending = await this.#phases().catch(async (error) => {
@@ -316,7 +316,8 @@ export class Execution implements Controller {
     const errors: Array<unknown> = []
     this.isScheduling = false
     this.#isTearingDown = true
-    // A fake that outlives the execution must not be left in the middle of a call. If it spins instead, it is given up.
+    // A fake that outlives the execution must not be left in the middle of a call. If it spins instead, it is
+    // abandoned.
     if (this.#deferTasks(({ kind }) => kind === "remote")) {
       await this.#realTime.unscheduled("a remote", this.scenario, () => {}).catch(() => {})
     }
@@ -362,7 +363,7 @@ export class Execution implements Controller {
     this.isScheduling = false
 
     if (stop === "finished" && check !== undefined) await this.#check(check as () => unknown)
-    // A prefix of a linearizable history is linearizable, so one that was cut off can be judged too.
+    // A prefix of a linearizable history is linearizable, so one that was cut off can be checked too.
     for (const recording of this.#hasFailed ? [] : population.recordings) {
       const problem = recording.problem()
       if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
@@ -371,7 +372,9 @@ export class Execution implements Controller {
     return stop === "cut" ? { type: "cut", reason: whyCut(this) } : { type: "passed" }
   }
 
-  /** Takes the next step, or says why there is none. It runs in a turn of its own, after the last step has drained. */
+  /**
+   * Takes the next step, or returns the reason to stop. It runs in a turn of its own, after the last step has drained.
+   */
   #next(): Stop | undefined {
     if (this.#hasFailed) return "abandoned"
     if (this.#realTime.runDeferred()) return undefined

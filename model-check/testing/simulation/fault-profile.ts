@@ -36,7 +36,7 @@ export interface FaultProfile {
   readonly lateBroadcast?: Drawn
   /** Per broadcast: its sender crashes, so that the requests reach only a minority, or outlive the restart. */
   readonly crashInBroadcast?: Drawn
-  /** Per execution: all crashes hit the same node, so that the others live to act on what it forgets. */
+  /** Per execution: all crashes hit the same node, so that the others survive to expose its lost state. */
   readonly singleVictim?: Drawn
   /** The longest delay, downtime, pause or partition, in virtual milliseconds. The default is 100. */
   readonly maxDelay?: Drawn

@@ -9,7 +9,7 @@
 import type { Agenda } from "./agenda.ts"
 import type { Trace } from "./trace.ts"
 
-/** Tracks since when an execution has had only unreferenced timers. */
+/** Tracks how long an execution has had only unreferenced timers. */
 export class Idleness {
   #since: { readonly step: number; readonly time: number; readonly lines: number } | undefined
 
@@ -18,7 +18,7 @@ export class Idleness {
     return this.#since!.lines
   }
 
-  /** Is called before each step. The timers of a remote stand for a server's, which nothing needs to keep alive. */
+  /** Called before each step. The timers of a remote stand for a server's, which nothing needs to keep alive. */
   observe(step: number, { events, now }: Agenda, trace: Trace | undefined): void {
     const isIdle = events.every(({ actor, isBackground }) => isBackground && actor.kind !== "remote")
     this.#since = isIdle ? this.#since ?? { step, time: now, lines: trace?.steps.length ?? 0 } : undefined

@@ -1,5 +1,5 @@
 /**
- * The conditions that a scenario has evaluated between any two steps.
+ * The invariants and wait conditions of a scenario, which are evaluated between steps.
  *
  * @module
  */

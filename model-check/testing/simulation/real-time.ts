@@ -13,7 +13,7 @@ import { SimulationError } from "./simulation-error.ts"
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown }
 
-/** Asks whether this many open calls are all blocked. */
+/** A query of whether this many open calls are all blocked. */
 interface Probe {
   readonly calls: number
   areBlocked?: boolean

@@ -32,7 +32,7 @@ export type RecordedCall<Operation, Result> = (
   perform: () => NoInfer<Result> | void | PromiseLike<NoInfer<Result> | void>,
 ) => Promise<Result>
 
-/** The real time for judging one history, in milliseconds. */
+/** The real time limit for checking one history, in milliseconds. */
 const JUDGING_TIME = 10_000
 
 /** Records the operations on one object. */
@@ -95,7 +95,7 @@ export class Recording {
     }
   }
 
-  /** Nobody relies on the lock of a crashed process, so it may be released at any later time. */
+  /** A crashed process no longer relies on its lock, so the lock may be released at any later time. */
   crashed(actor: Actor): void {
     if (!this.#vocabulary.owned.includes("Unlock")) return
     for (const owner of this.#owners.get(actor) ?? []) {

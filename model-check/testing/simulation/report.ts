@@ -1,5 +1,5 @@
 /**
- * A traced execution for people: as a list of steps, and as a space-time diagram.
+ * Renders a traced execution as a list of steps, and as a space-time diagram.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import type { Look, Message, SpaceTime } from "../../report/space-time.ts"
 import type { Actor } from "./actor.ts"
 import type { TracedStep } from "./trace.ts"
 
-/** Of a longer schedule, the faults and this many steps at each end are listed. */
+/** A longer schedule lists only its faults, and this many steps at each end. */
 const SHOWN = 40
 
 /** A number with its noun, in the singular or the plural. */

@@ -1,5 +1,5 @@
 /**
- * What a test writes: a scenario, which sets up processes and remotes in a world.
+ * The scenario API, with which a test sets up processes and remotes in a world.
  *
  * @module
  */
@@ -28,11 +28,11 @@ export interface ProcessOptions {
    * has a call in progress, as a long poll does, end the execution with `world.stop()`.
    */
   readonly daemon?: boolean
-  /** No fault hits the process or its messages, as befits the driver of a test. */
+  /** No fault hits the process or its messages. Use it for the driver of a test. */
   readonly reliable?: boolean
   /**
-   * The process checks that the system has recovered. It starts when all others, daemons apart, have ended and their
-   * messages have arrived. The faults end then.
+   * The process checks that the system has recovered. It starts when all other non-daemon processes have ended and
+   * their messages have arrived. The faults end then.
    */
   readonly probe?: boolean
 }
@@ -75,7 +75,7 @@ export interface World {
   readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
   /**
    * Puts an HTTP application behind the global `fetch`. Requests are unordered and abortable, and a lost one fails with
-   * the `TypeError` of `fetch`. The handler's own calls are scheduled, and go on after the client gives up.
+   * the `TypeError` of `fetch`. The handler's own calls are scheduled, and continue after the client gives up.
    *
    * @returns the same `fetch`, for a client that takes it as an option.
    */

@@ -24,7 +24,7 @@ import { invalid } from "./simulation-error.ts"
 import { summaryLines } from "./summary.ts"
 
 /**
- * What a simulation found.
+ * The result of a simulation.
  *
  * @category Running simulations
  */
@@ -58,11 +58,11 @@ export interface SimulationResult {
   readonly assumptions?: ReadonlyArray<string>
   /** Present if nothing interleaved, so that the search says nothing about races, or if the final check returned `null`. */
   readonly warning?: string
-  /** The verdict for people. For a violation, it lists the schedule. */
+  /** A readable report of the verdict. For a violation, it lists the schedule. */
   readonly report: string
 }
 
-/** A result, and what assertions need besides. */
+/** A result, with the extra data that assertions need. */
 export interface Findings {
   readonly result: SimulationResult
   /** The executions that ran to their end without a violation. */
@@ -154,7 +154,7 @@ const headline = ({ executions, session: { settings: { faults } } }: Progress, r
   return `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
 }
 
-/** How far an incomplete search came, and how it could end. */
+/** The coverage of an incomplete search, with advice on how to complete it. */
 const coverageLines = ({ bound, cut, session: { settings } }: Progress): ReadonlyArray<string> => {
   const lines = bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`]
   if (settings.search !== "exhaustive" || cut !== undefined) return lines
@@ -224,7 +224,7 @@ export const explore = async (
 /**
  * Runs a scenario under every schedule of its processes, with virtual time and the given faults.
  *
- * @throws {@link SimulationError} if the scenario cannot be simulated, or what its setup throws.
+ * @throws {@link SimulationError} if the scenario cannot be simulated, or any error of its setup.
  *
  * @example
  * ```ts

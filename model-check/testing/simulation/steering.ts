@@ -13,7 +13,7 @@ import { invalid, type SimulationError } from "./simulation-error.ts"
 
 type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "setFaults" | "endFaults">
 
-/** Rejects a feature under `isolated`, which would skip orders of steps that the feature tells apart. */
+/** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
 export const checkNotIsolated = (controller: Controller, feature: string): void => {
   if (!controller.isIsolated) return
   throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))

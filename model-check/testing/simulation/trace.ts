@@ -1,5 +1,5 @@
 /**
- * The steps of an execution in words. Capturing them is slow, so only the execution that is reported is traced.
+ * Descriptions of an execution's steps. Capturing them is slow, so only the execution that is reported is traced.
  *
  * @module
  */
@@ -21,7 +21,7 @@ export interface TracedStep {
 
 type Taken = Exclude<Choice, { readonly action: "advance" | "choose" }>
 
-/** A line that is no step of the search. */
+/** A line that is not a step of the search. */
 interface Remark {
   readonly action: keyof typeof ROLES
   readonly actor: Actor | undefined

@@ -50,7 +50,7 @@ const REMOTE_OPTIONS = {
   volatile: "boolean",
 }
 
-/** Runs what user code gave or returned as an Effect. A generator would never run, so it is an error. */
+/** Runs a value from user code if it is an Effect. A generator would never run, so it is an error. */
 export const performed = (network: Network, who: string, result: unknown): unknown => {
   if (types.isGeneratorObject(result)) {
     throw network.abort(invalid(`${who} is a generator, which nothing would run; use an async function or Effect.gen`))
@@ -58,7 +58,7 @@ export const performed = (network: Network, who: string, result: unknown): unkno
   return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
 }
 
-/** The getters of a world. In an object literal, V8 would define them anew for each execution, which is slow. */
+/** The getters of a world. In an object literal, V8 would redefine them for each execution, which is slow. */
 class Readings {
   readonly #network: Controller
 

@@ -5,7 +5,7 @@ import { add, bag, list, type Model, names, record, remove, set, struct, variabl
 
 const clients = names("c", 2)
 
-/** A lock that may be asked for when another client has it: then nothing changes but the answer. */
+/** A lock with non-blocking acquisition: a failed attempt changes only `refused`. */
 const { action, model } = variables({
   holder: Schema.Literals([...clients, "nobody"]),
   refused: record(clients, Schema.Boolean),
@@ -35,7 +35,7 @@ class RealLock {
     if (this.holder === c) this.holder = "nobody"
   }
 }
-/** Whoever unlocks it, it is free. */
+/** A seeded bug: any client can release the lock. */
 class CarelessLock extends RealLock {
   override release(): void {
     this.holder = "nobody"
@@ -53,8 +53,8 @@ const whole = {
 const refusal = (effect: Effect.Effect<unknown, { readonly message: string }>): Promise<string> =>
   Effect.runPromise(Effect.map(Effect.flip(effect), ({ message }) => message))
 
-describe("a system that does what the model does", () => {
-  it("conforms, whether it answers at once, by promises or by Effects", async () => {
+describe("a system that matches the model", () => {
+  it("conforms with both synchronous and asynchronous methods", async () => {
     const found = await Effect.runPromise(conforms(lock, { ...whole, system: () => new RealLock() }))
     expect(found).toMatchObject({ walks: 100, steps: 2000 })
     expect(found.taken["acquire"]).toBeGreaterThan(100)
@@ -70,7 +70,7 @@ describe("a system that does what the model does", () => {
     expect(promises).toEqual(found)
   })
 
-  it("may need services, and ends when its walk does", async () => {
+  it("may require services, and is released after each walk", async () => {
     class Locks extends Context.Service<Locks, { readonly open: Set<RealLock>; made: number }>()("Locks") {}
     const locks = { open: new Set<RealLock>(), made: 0 }
     const system = () =>
@@ -97,7 +97,7 @@ describe("a system that does what the model does", () => {
     )
   })
 
-  it("begins where the walk does", async () => {
+  it("starts in the walk's initial state", async () => {
     const { action, model } = variables({ at: [0, 1, 2], seen: set([0, 1, 2]) })
     const ring = model({
       name: "ring",
@@ -124,10 +124,10 @@ describe("a system that does what the model does", () => {
   })
 })
 
-describe("a system that does something else", () => {
+describe("a system that diverges from the model", () => {
   const careless = { ...whole, system: () => new CarelessLock() }
 
-  it("is told by a shortest trace, what was expected and what was seen", async () => {
+  it("is reported with a shrunk trace and the expected and observed values", async () => {
     expect(await refusal(conforms(lock, careless))).toBe([
       "lock: the system diverges from the model",
       "  0 initial state",
@@ -144,7 +144,7 @@ describe("a system that does something else", () => {
     ].join("\n"))
   })
 
-  it("does it again, when the numbers are replayed", async () => {
+  it("diverges identically on replay", async () => {
     const message = await refusal(conforms(lock, careless))
     const replay = JSON.parse(message.slice(message.indexOf("["), -2)) as ReadonlyArray<number>
     expect(await refusal(conforms(lock, { ...careless, replay }))).toBe(message)
@@ -159,7 +159,7 @@ describe("a system that does something else", () => {
     ["fails", () => Effect.fail({ _tag: "Refused" }), "release(c: c1) failed: Refused"],
     ["never answers", () => new Promise(() => {}), "release(c: c1) timed out after 20 ms"],
     ["never ends", () => Effect.never, "release(c: c1) timed out after 20 ms"],
-  ])("is told if it %s", async (_, release, said) => {
+  ])("is reported if a call %s", async (_, release, said) => {
     const system = () => new RealLock()
     const message = await refusal(
       conforms(lock, { ...whole, actions: { ...whole.actions, release }, system, milliseconds: 20 }),
@@ -168,7 +168,7 @@ describe("a system that does something else", () => {
     expect(message.split("\n").at(-3)?.replace("c2", "c1")).toBe(`  ${said}`)
   })
 
-  it("may take as long as it takes", async () => {
+  it("has no timeout if milliseconds is Infinity", async () => {
     const observe = ({ holder }: RealLock) =>
       new Promise<{ holder: typeof holder }>((resolve) => setTimeout(resolve, 5, { holder }))
     const { steps } = await Effect.runPromise(
@@ -177,7 +177,7 @@ describe("a system that does something else", () => {
     expect(steps).toBe(0)
   })
 
-  it("is told where it cannot be made or observed", async () => {
+  it("is reported if it cannot be created or observed", async () => {
     const broken = () => Promise.reject(new Error("ECONNREFUSED"))
     expect(await refusal(conforms(lock, { ...whole, system: broken }))).toContain(
       "\n  creating the system failed: Error: ECONNREFUSED\n  reproduce with: { replay: [0] }",
@@ -187,7 +187,7 @@ describe("a system that does something else", () => {
     )
   })
 
-  it("is let go when the test is interrupted", async () => {
+  it("is released when the test is interrupted", async () => {
     let released = false
     const release = () => {
       released = true
@@ -203,7 +203,7 @@ describe("a system that does something else", () => {
   })
 })
 
-describe("what is observed", () => {
+describe("an observation", () => {
   const Coin = Schema.Struct({ worth: Schema.Option(Schema.BigInt) })
   const kinds = variables({
     seen: set(clients),
@@ -234,7 +234,7 @@ describe("what is observed", () => {
       replay: [0],
     })
 
-  it("is compared as the variable's kind is, in any part", async () => {
+  it("may be partial, and is compared according to each variable's kind", async () => {
     const right = [
       {},
       { seen: ["c2", "c2"] },
@@ -255,7 +255,7 @@ describe("what is observed", () => {
     [{ last: { by: { c1: undefined } } }, "last.by.c1 is undefined, expected 0"],
     [{ tags: new Set(["a"]) }, "tags is {a}, expected {a, b}"],
     [{ seen: "c2" }, "seen is c2, which is not a collection"],
-  ])("is told where it differs: %o", async (observed, said) => {
+  ])("is reported at the path where it differs: %o", async (observed, said) => {
     expect((await refusal(after(observed))).split("\n").at(-2)).toBe(`  ${said}`)
   })
 
@@ -270,7 +270,7 @@ describe("what is observed", () => {
       "shop: observe returns last.by.c3, which the model does not declare; expected one of: c1, c2",
     ],
     [{ last: { by: 0 } }, "shop: observe returns 0 for last.by; expected a plain object with some of: c1, c2"],
-    // These would look as if they said nothing.
+    // These have no own keys, and would otherwise pass vacuously.
     [
       { last: { by: new Map([["c1", 7]]) } },
       "shop: observe returns Map([[\"c1\",7]]) for last.by; expected a plain object with some of: c1, c2",
@@ -283,12 +283,12 @@ describe("what is observed", () => {
       { last: { by: {} } },
       "shop: observe returns last, but never any of its keys; return some of them, or omit it",
     ],
-  ])("must be in the model's words: %o", async (observed, said) => {
+  ])("must match the model's declared variables: %o", async (observed, said) => {
     expect(await refusal(after(observed as object))).toBe(said)
   })
 })
 
-describe("what says nothing, or cannot be", () => {
+describe("a vacuous or invalid test", () => {
   const system = () => new RealLock()
   const locked = model({
     name: "locked",
@@ -325,7 +325,7 @@ describe("what says nothing, or cannot be", () => {
       { actions: { ...whole.actions, tock: () => {} } },
       "locked: unknown key tock in the actions of the system for locked; expected one of: acquire, release",
     ],
-  ])("is refused: %#", async (model, options, said) => {
+  ])("is rejected: %#", async (model, options, said) => {
     expect(await refusal(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(said)
   })
 
@@ -347,7 +347,7 @@ describe("what says nothing, or cannot be", () => {
     expect(await refusal(mistaken)).toContain("holder is")
   })
 
-  it("is accepted with its reason", async () => {
+  it("is accepted if its unreachable action is declared with a reason", async () => {
     const { taken } = await assertConforms(locked, { ...nothing, unreachable: { acquire: "it is never free" } })
     expect(taken).toMatchObject({ acquire: 0 })
   })

@@ -16,7 +16,7 @@ import { atPlace, captureStack } from "../source-place.ts"
 import type { Disk } from "./node.ts"
 import { snapshot } from "./snapshot.ts"
 
-/** Receives the result of a call, or its error. */
+/** Receives the result or the error of a call. */
 export type Settle = (isError: boolean, value: unknown) => void
 
 /** Creates the object whose methods a node serves. */

@@ -35,7 +35,7 @@ export interface Disk {
 }
 
 /**
- * What a member of a cluster starts with.
+ * The context in which a member of a cluster starts.
  *
  * @category Nodes
  */

@@ -13,7 +13,7 @@ import { RandomStream, type Sample } from "../sample.ts"
 import type { Host } from "./host.ts"
 import { type Packet, Transport } from "./transport.ts"
 
-/** In milliseconds. The least latency is 1. */
+/** In milliseconds. The minimum latency is 1. */
 const MAX_LATENCY = 5
 
 /** The faults that all requests of a node at one instant share. */
@@ -107,11 +107,11 @@ export class SampledTransport extends Transport {
     const time = this.controller.now
     const random = new RandomStream(sample.stream(`broadcast ${name}`).next() | 0)
     const delay = 1 + random.below(maxDelay)
-    // A minority that misses several rounds in a row, or only hears the first, keeps stale state for later quorums.
+    // A minority that misses several rounds in a row, or receives only the first, keeps stale state for later quorums.
     const minority = random.pick([this.#minorities.get(name), undefined]) ?? this.#minority(random, [])
     this.#minorities.set(name, minority)
     if (this.#crashes(this.hosts.get(name), random, crashInBroadcast)) {
-      // A network that neither delays nor loses messages does not start to at a crash.
+      // A crash delays or loses messages only if the profile already allows that fault.
       if (late + lateBroadcast > 0 && random.below(2) === 0) return { time, delay, missed: [] }
       const majority = [...this.hosts.keys()].filter((other) => !minority.includes(other))
       return { time, delay: 0, missed: lost + partialBroadcast > 0 ? majority : [] }

@@ -8,10 +8,10 @@ import { ServerResponse } from "node:http"
 import { type Actor, currentActor } from "../actor.ts"
 import type { Interception } from "./interception.ts"
 
-/** Fixed, so that executions repeat; in the future, so that a real server does not take a deadline for expired. */
+/** Fixed, so that executions repeat; in the future, so that a real server does not treat a deadline as expired. */
 const EPOCH = Date.UTC(2035, 0, 1)
 
-/** Monotonic clocks do not start at 0, which libraries take for "no timestamp". */
+/** Monotonic clocks do not start at 0, which libraries treat as "no timestamp". */
 const UPTIME = 1_000
 
 /** The virtual `Date.now()` of an actor. */

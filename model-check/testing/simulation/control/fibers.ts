@@ -22,7 +22,7 @@ const OPERATIONS_PER_STEP = 2
 
 const watched = new WeakSet<object>()
 
-/** Effect ignores the failure of a fiber that nobody joins, but a failed assertion must not go unnoticed. */
+/** Effect ignores the failure of an unjoined fiber, but a failed assertion must not go unnoticed. */
 const watch = (actor: Actor, fiber: Fiber.Fiber<unknown, unknown>): void => {
   watched.add(fiber)
   fiber.addObserver((exit) => {

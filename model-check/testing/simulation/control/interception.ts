@@ -1,5 +1,5 @@
 /**
- * Replacing global functions for the code of actors only. Everybody else, including the test runner, reaches the
+ * Replaces global functions for the code of actors only. All other code, including the test runner, reaches the
  * original. That is why `@sinonjs/fake-timers` does not fit: it fakes time for the whole program, and fires timers in
  * one fixed order.
  *
@@ -7,7 +7,7 @@
  */
 import { type Actor, currentActor } from "../actor.ts"
 
-/** What an actor gets instead of a function. `original` calls that function with the same receiver. */
+/** The replacement of a function for actors. `original` calls that function with the same receiver. */
 export type Substitute = (actor: Actor, args: Array<any>, original: (...args: Array<any>) => any) => unknown
 
 /** Replaces global functions, and restores them in reverse order. */
@@ -24,7 +24,7 @@ export class Interception {
     Object.defineProperty(holder, key, { ...replacement, enumerable, configurable: true })
     this.#restorers.push(() => {
       const current = Object.getOwnPropertyDescriptor(holder, key)
-      // Somebody has wrapped the replacement meanwhile. Without actors it only forwards, so it can stay in their chain.
+      // Other code has since wrapped the replacement. Without actors it only forwards, so it can stay in that chain.
       if (current?.value !== replacement.value || current?.get !== replacement.get) return
       if (descriptor === undefined) Reflect.deleteProperty(holder, key)
       else Object.defineProperty(holder, key, descriptor)

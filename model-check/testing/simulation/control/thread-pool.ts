@@ -31,7 +31,7 @@ type Complete = (callback: () => void) => void
 
 const immediately: Complete = (callback) => callback()
 
-/** The connections of real clients compute too, at times of their own, and must survive the execution. */
+/** The connections of real clients compute too, at unpredictable times, and must survive the execution. */
 const isSimulated = (actor: Actor): boolean =>
   actor.kind === "scenario" ? actor.environment.explores(actor) : !actor.isReal
 

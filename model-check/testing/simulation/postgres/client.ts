@@ -12,7 +12,7 @@ import type { Callback, Pool, QueryConfig } from "./driver.ts"
 import { Link, type Query } from "./link.ts"
 import type { Server } from "./session.ts"
 
-/** The place of the `pool.query` that a client serves. The pool calls the client from a later tick. */
+/** The call stack of the `pool.query` that a client serves. The pool calls the client from a later tick. */
 export const origins: WeakMap<object, string | undefined> = new WeakMap()
 
 /** Every method of a client takes a callback or returns a promise. */
@@ -25,7 +25,7 @@ const withCallback = (callback: Callback | undefined, run: (callback: Callback) 
 export const simulatedClient = ({ Client, options }: Pool, connection: Connection, server: Server): Pool["Client"] =>
   class extends Client {
     readonly #link = new Link(connection, server.open(), (error) => this.#lose(error))
-    /** The first is in progress. */
+    /** The queued queries; the first is in progress. */
     readonly #queue: Array<Query> = []
     /** Real connections are reset between executions, so statements are not prepared there. */
     readonly #prepared = new Map<string, string>()
@@ -54,7 +54,7 @@ export const simulatedClient = ({ Client, options }: Pool, connection: Connectio
         }
         const query: Query = { config, caller: currentActor()!, stack, callback: settle }
         const timer = !timeout ? undefined : setTimeout(() => {
-          // As in `pg`, a statement that was sent goes on.
+          // As in `pg`, a statement that was sent keeps running.
           if (this.#queue.indexOf(query) > 0) this.#queue.splice(this.#queue.indexOf(query), 1)
           settle(new Error("Query read timeout"))
         }, timeout)
@@ -69,7 +69,7 @@ export const simulatedClient = ({ Client, options }: Pool, connection: Connectio
 
     #configOf(statement: QueryConfig | string, rest: ReadonlyArray<unknown>): QueryConfig {
       const given = typeof statement === "string" ? { text: statement } : statement
-      // Those of a tagged template are getters.
+      // In a tagged template these fields are getters, which a spread would miss.
       const { name, text = this.#prepared.get(name!), types = this, values } = given
       const unsupported = "submit" in given ? "a cursor, stream or COPY" : /^\s*listen\s/i.test(text ?? "") && "LISTEN"
       if (unsupported) {

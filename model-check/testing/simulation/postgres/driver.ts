@@ -1,5 +1,6 @@
 /**
- * The parts of the package `pg` that the simulation uses. Its classes come from the user's pool, so it is no dependency.
+ * The parts of the package `pg` that the simulation uses. Its classes come from the user's pool, so it is not a
+ * dependency.
  *
  * @module
  */

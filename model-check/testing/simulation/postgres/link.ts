@@ -15,7 +15,7 @@ import { isTimeout, type Timeout } from "./timeouts.ts"
 /** The server's clock and random numbers are real, so its timestamps and UUIDs differ between executions. */
 const GENERATED = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
-/** Knex sends it once in its life, so it must not add a step to the first execution. Its result is constant. */
+/** Knex sends it once per instance, so it must not add a step to the first execution. Its result is constant. */
 const VERSION_QUERY = /^select version\(\);?$/i
 
 const comparable = (value: unknown): string => {
@@ -147,7 +147,7 @@ export class Link {
     if (!this.#users.has(caller)) caller.onCrash(() => this.close(caller))
     this.#users.add(caller)
     if (!network.isScheduling) {
-      // A process that the end of its execution wakes must not reach the database.
+      // A process woken by the end of its execution must not reach the database.
       if (caller.kind !== "process" && !this.session.isClosed) void this.execute(config, callback)
     } else if (VERSION_QUERY.test(config.text ?? "")) void this.execute(config, callback).then(network.holdStep())
     else return new Statement(this, query)

@@ -75,11 +75,11 @@ export class Server {
   }
 }
 
-/** Runs one statement at a time. It connects for the first. */
+/** Runs one statement at a time. It connects lazily. */
 export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
-  /** That of its latest statement. */
+  /** The timeout of its latest statement. */
   timeout: Timeout | undefined
   readonly #server: Server
   readonly #timeouts = new Timeouts()

@@ -38,7 +38,7 @@ const refinesQuery = ({ outcome, parent }: Invocation): boolean =>
 /** The invocations of one builder, in the order of the program. */
 export class Builder {
   readonly invocations: Array<Invocation> = []
-  /** Whether a part that nobody awaits was lost. Then the part that is awaited fails, as the batch would. */
+  /** Whether an unawaited part was lost. The awaited part then fails, as the batch would. */
   isBroken = false
 
   /**

@@ -10,7 +10,7 @@ import { onAbort } from "./abort.ts"
 import { type Connection, connectionLost, type OpenCall } from "./connection.ts"
 import { fingerprintAll } from "./payload.ts"
 
-/** What travels back to the caller. */
+/** The reply to a call. */
 export interface Reply {
   readonly isError: boolean
   /** The values by which two executions are compared. */
@@ -20,13 +20,13 @@ export interface Reply {
   readonly deliver: () => void
 }
 
-/** Sends its request when it is constructed. A subclass says what the request does, and what the caller receives. */
+/** Sends its request when it is constructed. A subclass defines the request's effect and the reply. */
 export abstract class Call implements OpenCall {
   readonly connection: Connection
   readonly caller: Actor
   readonly request: PendingEvent & { content: number }
   nested = 0
-  /** Where the call is. Only its first reply counts: a subscription has several. */
+  /** The progress of the call. Only its first reply counts: a subscription has several. */
   protected phase: "request" | "remote" | "reply" | "done" = "request"
   #text = ""
   #replies = 0
@@ -58,7 +58,7 @@ export abstract class Call implements OpenCall {
     network.schedule(this.request)
   }
 
-  /** What is called, for the schedule. */
+  /** The name of the callee, for the schedule. */
   protected abstract get name(): string
   /** A short form of the name, for the diagram. */
   protected abstract get label(): string
@@ -66,9 +66,9 @@ export abstract class Call implements OpenCall {
   protected abstract get isAwaited(): boolean
   /** Runs as the remote when the request arrives, and leads to {@link complete}. */
   protected abstract perform(): void
-  /** Tells the caller that it has aborted the call. */
+  /** Rejects the call after the caller has aborted it. */
   protected abstract reject(reason: unknown): void
-  /** What the caller receives instead of a lost message. */
+  /** The reply that the caller receives if a message is lost. */
   protected abstract loss(): Reply
 
   /**
@@ -94,7 +94,7 @@ export abstract class Call implements OpenCall {
     return settled
   }
 
-  /** Adds to what the request carries. */
+  /** Adds to the request's payload hash and description. */
   protected carry(name: string, content: ReadonlyArray<unknown>, describe: () => string): void {
     const { connection: { network, options }, request } = this
     request.content = mixText(request.content, name)
@@ -134,7 +134,7 @@ export abstract class Call implements OpenCall {
     this.reject(this.#abortedBy.reason)
   }
 
-  /** Tells the remote, which has just received the request, that it was aborted in flight. */
+  /** Notifies the remote, which has just received the request, that it was aborted in flight. */
   protected forwardEarlyAbort(forward: () => void): void {
     forward()
   }

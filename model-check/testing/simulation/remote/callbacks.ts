@@ -21,7 +21,7 @@ type Role = "body" | "listener" | "hook"
 
 /** A connection that translates values between its two sides. */
 export interface Boundary extends Connection {
-  /** What the remote receives for a proxy. Nothing for any other object. */
+  /** The object that the remote receives for a proxy; undefined for any other object. */
   readonly targetOf: (value: object) => object | undefined
   /** A copy of a value, as the caller receives it. */
   readonly outbound: (value: unknown, receiver?: Actor) => unknown

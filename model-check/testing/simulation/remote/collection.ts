@@ -10,7 +10,7 @@ import type { Collection } from "./reflection.ts"
 export interface Translation {
   readonly outward: (element: unknown, key: unknown) => unknown
   readonly inward: (element: unknown) => unknown
-  /** Is called for each use of the view. */
+  /** Called for each use of the view. */
   readonly touch: () => void
 }
 

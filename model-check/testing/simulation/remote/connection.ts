@@ -17,7 +17,7 @@ export interface RemoteOptions {
    */
   readonly methods?: ReadonlyArray<string>
   /**
-   * What a function in the last argument is. `true`: a Node-style callback, which receives the reply. `false`: an
+   * The role of a function in the last argument. `true`: a Node-style callback, which receives the reply. `false`: an
    * argument, such as the body of a transaction. If this is not given, such a call is an error.
    */
   readonly callbacks?: boolean
@@ -40,7 +40,7 @@ export interface OpenCall {
   readonly nested: number
 }
 
-/** What calls need from their execution. */
+/** The services that an execution provides to calls. */
 export interface Network extends Environment {
   /** False during the setup and the final check, when calls go straight to the target. */
   readonly isScheduling: boolean
@@ -63,7 +63,7 @@ export interface Network extends Environment {
   wake(): void
 }
 
-/** What a request needs to know of its remote. */
+/** A remote, with the options and channels that its requests use. */
 export interface Connection {
   readonly network: Network
   readonly remote: Actor

@@ -124,7 +124,7 @@ class HttpCall extends Call {
     this.abandonIfAborted()
   }
 
-  /** The client gives up without asking the handler, which goes on. */
+  /** The client can abort at any time; the handler keeps running. */
   protected override get isAbortable(): boolean {
     return this.phase !== "done"
   }

@@ -63,12 +63,12 @@ class MethodCall extends Call {
     return this.#chain.at(-1)!
   }
 
-  /** Whether it only fills a builder that a later statement executes. Nobody would handle its failure. */
+  /** Whether it only fills a builder that a later statement executes. Its failure would go unhandled. */
   get #isPartOfBuilder(): boolean {
     return !this.isAwaited && this.#chain.length < this.#builder.invocations.length
   }
 
-  /** Adds an invocation to the chain, and returns what the caller gets for it. */
+  /** Adds an invocation to the chain, and returns the caller's promise or placeholder. */
   add(callee: Pick<Invocation, "name" | "parent" | "resolve">, given: Array<unknown>, returnsPromise = false): unknown {
     const { name } = callee
     const { options } = this.#client
@@ -164,8 +164,8 @@ class MethodCall extends Call {
   }
 
   /**
-   * Whether a lost call that nobody awaits returns a builder, and so cannot fail. Only running it tells. That is
-   * harmless: otherwise its rejection is unhandled, which ends the execution.
+   * Whether a lost, unawaited call returns a builder, and so cannot fail. This can be determined only by running it.
+   * That is harmless: otherwise its rejection is unhandled, which ends the execution.
    */
   #onlyBuilds(): boolean {
     this.connection.network.touchShared()
@@ -287,7 +287,7 @@ class MethodCall extends Call {
   }
 }
 
-/** Sends a request, and returns what the caller gets for it. */
+/** Sends a request, and returns the caller's promise or placeholder. */
 export const send = (
   client: ProxyConnection,
   caller: Actor,

@@ -58,9 +58,9 @@ const parse = (bytes: Buffer): Response => {
 }
 
 /**
- * An abort closes the socket. The result still waits for the listener to end its response, since its work goes on.
+ * An abort closes the socket. The result still waits for the listener to end its response, since its work continues.
  *
- * @throws {@link ConnectionClosed}, or what the listener throws.
+ * @throws {@link ConnectionClosed}, or any error of the listener.
  */
 export const inject = async (listener: RequestListener, request: Request): Promise<Response> => {
   const url = new URL(request.url)

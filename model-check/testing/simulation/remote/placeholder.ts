@@ -1,6 +1,6 @@
 /**
- * What the caller gets for a call. A method is not invoked before its request arrives, so unless it is `async`, it is
- * not known yet whether it returns a promise or a builder.
+ * Placeholders for the results of calls. A method is not invoked before its request arrives, so unless it is `async`,
+ * it is not known yet whether it returns a promise or a builder.
  *
  * @module
  */

@@ -17,7 +17,7 @@ const SHORT = 1_000
 /** How many executions deviation bounding gets to find a simpler violation than the reduction has. */
 const SIMPLIFYING_RUNS = 500
 
-/** How many executions deviation bounding is due. Its share grows once the reduction may never end. */
+/** The number of executions allotted to deviation bounding. Its share grows once the reduction may never end. */
 const boundedShare = (reduced: number): number => HEAD_START + Math.floor(reduced / (reduced < SHORT ? 16 : 2))
 
 /** A position in an enumeration. */

@@ -1,13 +1,15 @@
 /**
- * Dynamic partial-order reduction with source sets and sleep sets (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014), for
- * isolated processes. It runs at least one schedule of each class that differs only in the order of independent steps.
+ * Dynamic partial-order reduction with source sets and sleep sets (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014),
+ * for isolated processes. It runs at least one schedule of each class that differs only in the order of independent
+ * steps.
  *
  * A step uses the state of its actor. It also uses the shared state if it is a request, or calls `touchShared`.
  *
  * The paper assumes that every enabled step is eventually taken. Three rules cover the steps that are not:
  *
  * - An optional step (a fault, or the early end of a delay) is tried wherever it is awake, and before the other steps.
- *   It then sleeps until a dependent step is taken. Budgets are no dependency: equivalent schedules have the same faults.
+ *   It then sleeps until a dependent step is taken. Budgets create no dependency: equivalent schedules have the same
+ *   faults.
  * - If a step disables another, as `clearTimeout` does, the other is tried in its place. If that has happened already,
  *   the step inherits the other's footprint, and thus its races.
  * - A step that the end of the execution may cut off depends on all others, and so does a last step that cuts one off.
@@ -106,7 +108,7 @@ class ReducedSearch {
     } while (this.#backtrack())
   }
 
-  /** Adds a new state to the path, unless all its choices are asleep. */
+  /** Adds a new state to the path, unless all its choices are in the sleep set. */
   #extend(choices: ReadonlyArray<Choice>, ids: ReadonlyArray<ChoiceId>, { faults, now, signature }: Execution): void {
     const parent = this.#path.at(-1)
     const sleep = new Map(

@@ -1,5 +1,5 @@
 /**
- * What a search has covered so far, and the limits that stop it.
+ * The coverage of a search so far, and the limits that stop it.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import type { Sample } from "../sample.ts"
 import type { SimulatedFault } from "../scenario.ts"
 import { execute, type Run } from "./schedule.ts"
 
-/** Once an execution is cut off, `holds` is out of reach. The search for a violation goes on until this many are. */
+/**
+ * Once an execution is cut off, `holds` is out of reach. The search for a violation continues until this many are cut
+ * off.
+ */
 const CUT_EXECUTIONS = 100
 
 /** Counts the executions of a search, and checks its limits. */
@@ -43,7 +46,7 @@ export class Progress {
     this.#deadline = realTime() + session.settings.maxSeconds * 1_000
   }
 
-  /** Whether the time is over, or the caller is no longer interested. */
+  /** Whether the deadline has passed, or the caller has aborted the search. */
   get isLate(): boolean {
     return this.#signal?.aborted === true || realTime() >= this.#deadline
   }

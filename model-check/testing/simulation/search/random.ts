@@ -22,7 +22,10 @@ interface Plan {
   readonly changes: ReadonlyArray<number>
   /** Each fault happens at the first opportunity from its step on. */
   readonly faults: ReadonlyArray<{ readonly step: number; readonly action: string; readonly pick: number }>
-  /** Seeds what priorities leave open: the order within a thread, and when a delay ends. 0 is the plain order. */
+  /**
+   * Seeds the choices that priorities leave open: the order within a thread, and when a delay ends. 0 is the plain
+   * order.
+   */
   readonly seed: number
   readonly isUniform: boolean
 }

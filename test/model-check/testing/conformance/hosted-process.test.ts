@@ -26,7 +26,7 @@ const PING = { _tag: "Ping" } as const
 const violationOf = async (body: () => unknown) =>
   (await simulate((world) => world.process("test", body))).violation?.message
 
-it("returns immediate responses, sends those to deferred messages, and restarts a timer that is set again", async () => {
+it("returns immediate responses, sends responses to deferred messages, and restarts a timer that is set again", async () => {
   const events: Array<unknown> = []
   await violationOf(async () => {
     events.length = 0

@@ -44,7 +44,7 @@ const checkSize = (limit: number, replay?: string) =>
   }, settingsOf("checkSize", { effort: 0.06, ...replay && { replay } }))
 
 describe("the verdict of a kit", () => {
-  it("is passed after a sample, and lists properties, faults and workloads", async () => {
+  it("is `passed` after a sample, and lists properties, faults and workloads", async () => {
     const { report, verdict } = await assertLock(lock, { ...QUICK, without: ["pause"] })
     expect(verdict).toBe("passed")
     expect(report.replaceAll(/\d+(,\d+)*/g, "N").split("\n")).toEqual([
@@ -56,7 +56,7 @@ describe("the verdict of a kit", () => {
     ])
   })
 
-  it("is holds if every schedule of the fixed workloads ran", async () => {
+  it("is `holds` if every schedule of the fixed workloads ran", async () => {
     expect((await checkSize(101)).verdict).toBe("holds")
   })
 
@@ -121,7 +121,7 @@ describe("the report of a violation", () => {
     expect(messages).toMatchObject([{ sentAt: 0, endsAt: 2 }, { sentAt: 2, endsAt: 4 }])
   })
 
-  it("blames an error in a timer on noUncaughtError", async () => {
+  it("reports an error in a timer as a violation of noUncaughtError", async () => {
     const { property } = await withClient((db) => {
       setTimeout(() => JSON.parse(""), 5)
       return lock.client(db, "a")

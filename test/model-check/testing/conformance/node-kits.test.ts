@@ -24,7 +24,7 @@ const dictatorship: ConsensusSubject<Follower> = {
 const spin = (): Promise<never> => new Promise(() => setImmediate(spin))
 
 describe("the kits for nodes", () => {
-  it.each(["lost", "late", "partition"] as const)("inject no crash and no %s if told so", async (fault) => {
+  it.each(["lost", "late", "partition"] as const)("inject neither crash nor %s faults if both are excluded", async (fault) => {
     const { report } = await assertConsensus(dictatorship, { without: ["crash", fault], effort: 0.002 })
     expect(report).not.toMatch(new RegExp(`\\d (crash|${fault})`))
   })

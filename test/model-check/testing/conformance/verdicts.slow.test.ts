@@ -11,7 +11,7 @@ describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name"
     expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
   })
 
-  // The nightly run takes every bug, and the others one for each property.
+  // The nightly run tests every bug; other runs test one per property.
   const sample = Object.entries(bugs).filter(([, of], index) => all || Object.values(bugs).indexOf(of) === index)
   it.each(sample)("if it %s, violates %s", async (bug, expected) => {
     const { property, replay, report } = await check(bug)

@@ -19,7 +19,7 @@ export interface Platform extends Pick<World, "remote"> {
 
 const ROUTES = ["direct", "array", "map", "set", "static", "service", "fetch"] as const
 
-/** What a statement can do, with the number of calls that it makes. */
+/** The actions of a statement, each with the number of calls that it makes. */
 export const ACTIONS = {
   swap: 1,
   twice: 2,

@@ -130,7 +130,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
 
     let isUrgent = false
     const instants: Array<number> = []
-    /** Whether something may happen now. It notes when it must. */
+    /** Whether a delayed event may happen now. Also records its deadline. */
     const may = ([since, until]: Delay = [-1, now]): boolean => {
       if (until > now) instants.push(until)
       else isUrgent = true

@@ -13,7 +13,7 @@ import { type Scenario, simulate, type World } from "../../../../model-check/tes
 
 const alone = (body: () => unknown): Scenario => (world) => world.process("a", body)
 
-/** What a single process returns. */
+/** The return value of a single process. */
 const resultOf = async <A>(body: () => A | Promise<A>): Promise<A> => {
   let result: A | undefined
   const { report } = await simulate(alone(async () => result = await body()))

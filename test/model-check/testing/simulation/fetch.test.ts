@@ -41,7 +41,7 @@ it("fails with the error of fetch before or after the handler runs", async () =>
   expect(logs).toEqual(["TypeError: fetch failed,ECONNRESET", "run", "run TypeError: fetch failed,ECONNRESET"])
 })
 
-it("lets a handler go on after the client gives up", async () => {
+it("lets a handler continue after the client aborts", async () => {
   const logs = await logsOf({}, (world, log) => {
     const write = world.remote("db", async (isAborted: boolean) => log(isAborted))
     world.fetch(({ signal }) => sleep(20).then(() => write(signal.aborted)).then(ok))
@@ -58,7 +58,7 @@ it("lets a handler read a late request before it sees the abort", async () => {
   expect(logs).toEqual(["", "x,false"])
 })
 
-it("closes the response of a Node handler when the client aborts, and lets the handler go on", async () => {
+it("closes the response of a Node handler when the client aborts, and lets the handler continue", async () => {
   const logs = await logsOf({}, (world, log) => {
     world.fetch(createServer(async (_, response) => {
       for (const event of ["finish", "close"]) response.on(event, () => log(`${event}@${world.now}`))

@@ -117,7 +117,7 @@ it("runs sleeps and timeouts in virtual time, around calls of a remote", async (
   expect((await simulate(scenario, { faults: { late: 1 } })).violation?.message).toContain("TimeoutError")
 })
 
-it("reports a failed assertion in a fiber that nobody joins", async () => {
+it("reports a failed assertion in an unjoined fiber", async () => {
   const { verdict } = await simulate((world) =>
     world.process("a", Effect.forkDetach(Effect.sync(() => assert.fail("unseen"))))
   )

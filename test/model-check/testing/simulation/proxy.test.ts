@@ -219,7 +219,7 @@ it("copies the data of another realm, and keeps its prototypes", async () => {
   expect(logs).toEqual(["false"])
 })
 
-it("passes a value with private fields as it is, and says so", async () => {
+it("passes a value with private fields by reference, and reports the assumption", async () => {
   class Money {
     readonly #cents = 5
     equals(other: Money): boolean {
@@ -233,7 +233,7 @@ it("passes a value with private fields as it is, and says so", async () => {
   expect(report).toMatch(/^holds[^]*A Money from db is a value/)
 })
 
-it("returns promises that libraries do not take for observables", async () => {
+it("returns promises that libraries do not mistake for observables", async () => {
   const logs = await logsOf({}, (world, log) => {
     const db = world.remote("db", { declared: async () => {}, compiled: () => Promise.resolve() })
     world.process("a", () => {
@@ -248,7 +248,7 @@ it.each<[string, (db: any) => unknown]>([
   ["pipe is called on the promise of db.find", (db) => db.find().pipe()],
   ["db.build is used without await", (db) => Object.assign(db.build(), { name: "x" }).save()],
   ["db.build is passed to db without await", (db) => db.store(db.build())],
-])("rejects what it cannot represent: %s", async (message, use) => {
+])("rejects unsupported uses of a result: %s", async (message, use) => {
   const target = { find: () => Promise.resolve(), build: () => ({ save: () => {} }), store: (row: any) => row.save() }
   await expect(simulate((world) => world.process("a", use.bind(null, world.remote("db", target)))))
     .rejects.toMatchObject({ reason: "invalid", message: expect.stringContaining(message) })
@@ -263,7 +263,7 @@ it("keeps the caller's AsyncLocalStorage in a callback, even if a message is los
   expect(logs).toEqual(["acme"])
 })
 
-it("fails as fetch does if it is called as fetch is", async () => {
+it("fails with the error of fetch if it is called like fetch", async () => {
   const logs = await logsOf({ lost: 1 }, (world, log) => {
     const fetch = world.remote("http", async (_url: string) => {})
     world.process("a", () => fetch("http://shop.test/").catch((error) => log([error, error.code])))

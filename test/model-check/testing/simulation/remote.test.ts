@@ -231,7 +231,7 @@ describe("a recorded history", () => {
     }
   }
 
-  it("is judged in every execution", async () => {
+  it("is checked in every execution", async () => {
     expect((await simulate(locking(1_000))).verdict).toBe("holds")
     const { report, violation } = await simulate(locking(1_000), { faults: { pause: 1 } })
     expect(violation).toMatchObject({ kind: "history", message: expect.stringMatching(/Lock/) })

@@ -222,7 +222,7 @@ describe("assertions", () => {
     expect(readFileSync(page, "utf8")).toMatch(/message arrives[^]*p1 → db\.set\(1\)/)
   })
 
-  it("accept an incomplete search only if told to, and if an execution has ended", async () => {
+  it("accept an incomplete search only with allowIncomplete, and only if an execution has ended", async () => {
     const scenario = counter(2, "atomic")
     await expect(assertSimulation(scenario, { maxDeviations: 1 })).rejects.toThrow("{ allowIncomplete: true }")
     await assertSimulation(scenario, { maxDeviations: 1, allowIncomplete: true })

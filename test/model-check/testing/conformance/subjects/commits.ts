@@ -1,5 +1,5 @@
 /**
- * Two-phase commit with presumed abort, written with Effect. Participants ask for the decision, and nobody announces it.
+ * Two-phase commit with presumed abort, written with Effect. Participants poll for the decision; it is never broadcast.
  *
  * @module
  */
