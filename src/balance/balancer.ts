@@ -259,7 +259,7 @@ export const balancer = <S extends Membership, C = null>(
 }
 
 /**
- * A warning that the balancer ignores the differing weights of these backends, or `null` if there is none.
+ * A warning if the balancer ignores the differing weights of these backends; otherwise `null`.
  *
  * @category Balancers
  * @example
@@ -321,7 +321,7 @@ export const thrown = <C>(chances: ReadonlyArray<Chance<C>>, random: number): C 
     left -= numerator / denominator
     if (left < 0) return choice
   }
-  // Only rounding leads here.
+  // Reachable only through floating-point rounding.
   return (chances.at(-1) as Chance<C>).choice
 }
 

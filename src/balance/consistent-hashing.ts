@@ -39,7 +39,7 @@ import { type Balancer, balancer } from "./balancer.ts"
 import { Connections, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 import { hashOf } from "./hash.ts"
 
-/** A place on the circle, and whose it is. */
+/** A virtual node: a position on the ring, and the backend that owns it. */
 const Point = Schema.Struct({ at: Schema.Int, backend: Schema.String })
 
 /**
@@ -125,7 +125,7 @@ export const consistentHashing = (
       const most = percent === undefined ? Infinity : capacity(percent, requests, candidates.length)
       const hasRoom = new Set(candidates.map(({ name }) => name).filter((name) => load(name) < most))
       const firstFrom = (place: number) => circle.find(({ at, backend }) => at >= place && hasRoom.has(backend))
-      // Behind the last point, the circle begins again.
+      // Wrap around after the last point of the ring.
       const { backend } = (firstFrom(hashOf(key)) ?? firstFrom(0)) as typeof Point.Type
       return { state: { ...countRequest(state, backend), circle }, backend }
     },

@@ -84,7 +84,7 @@ export const envoyHealthCheck = (
   const { healthyThreshold, unhealthyThreshold } = validThresholds(thresholds)
   const counted = healthCheck({ fall: unhealthyThreshold, rise: healthyThreshold })
   return {
-    // One success is missing, and a failure begins the count anew.
+    // Start one success short of healthy, so that the first probe decides. A failure resets the count.
     start: { healthy: false, against: healthyThreshold - 1 },
     probed: (health, result) =>
       result === "unexpected" ? { healthy: false, against: 0 } : counted(health, result === "success"),

@@ -24,7 +24,7 @@
  * leave between two requests.
  *
  * **Does not guarantee** the shares across a change of candidates. A returning backend is due within one of its turns,
- * and is not compensated for what it missed.
+ * and is not compensated for missed turns.
  *
  * **Costs** two numbers per backend. HAProxy orders them in a tree, so it finds the next backend without a scan.
  *
@@ -59,7 +59,10 @@ type State = typeof HaproxyRoundRobinState.Type
 
 const totalOf = (candidates: ReadonlyArray<Backend>): number => candidates.reduce((sum, { weight }) => sum + weight, 0)
 
-/** A backend is due at a time: behind all who are due earlier, or at the same time and have more weight left. */
+/**
+ * Schedules a backend for time `at`, after those that are due earlier, or at the same time with at least as much weight
+ * left. A time beyond this round defers it to the next round.
+ */
 const dueAt = (state: State, { candidates }: RoutedRequest, { name }: Backend, at: number): State => {
   if (at >= Math.min(state.length, state.scale * totalOf(candidates))) return { ...state, over: [...state.over, name] }
   const left = (of: string): number =>

@@ -35,7 +35,7 @@ import { balancer, InvalidBackends, type Membership } from "./balancer.ts"
 import { hashOf } from "./hash.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
-/** The generator of the paper, with 64 bits. */
+/** The multiplier of the paper's 64-bit linear congruential generator. */
 const MULTIPLIER = 2862933555777941757n
 
 /**
@@ -88,7 +88,7 @@ export const jumpHashing = balancer<Membership>({
   start: (members) => ({ members }),
   choose: (state, { candidates, key }) => {
     const isCandidate = (member: string): boolean => candidates.some(({ name }) => name === member)
-    // Each attempt hashes the key in another way, and sooner or later one of them finds each bucket.
+    // Each attempt rehashes the key with a new seed, so one eventually reaches a candidate.
     for (let attempt = 0;; attempt++) {
       const bucket = state.members[jumpHash(BigInt(hashOf(key, attempt)), state.members.length)] as string
       if (isCandidate(bucket)) return { state, backend: bucket }

@@ -54,7 +54,7 @@ export const leastConnections = balancer<CountingState, string>({
   release: countRelease,
   chances: ({ connections }, { candidates }) => {
     const of = ({ name }: Backend): number => connections[name] as number
-    /** Whether `one` has fewer requests for its weight; multiplied by both weights. */
+    /** Whether `one` has fewer requests per unit of weight. Cross-multiplied to avoid division. */
     const hasFewer = (one: Backend, other: Backend): boolean => of(one) * other.weight < of(other) * one.weight
     const least = candidates.filter((one) => !candidates.some((other) => hasFewer(other, one)))
     return equallyLikely(least.map(({ name }) => name))

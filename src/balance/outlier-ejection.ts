@@ -99,7 +99,7 @@ export const outlierEjection = (
     mostEjected,
     start: (members) => ({ failures: Object.fromEntries(members.map((member) => [member, 0])), ejected: [] }),
     answered: ({ ejected, failures }, backend, succeeded) => {
-      // More than the threshold is not counted: at the floor, one more failure changes nothing.
+      // The count saturates at the threshold: while the cap prevents ejection, further failures change nothing.
       const inARow = succeeded ? 0 : Math.min(threshold, (failures[backend] as number) + 1)
       const next = { ...failures, [backend]: inARow }
       const isOut = inARow === threshold && !ejected.includes(backend) &&

@@ -1,5 +1,5 @@
 /**
- * # A budget of retries
+ * # Retry budget
  *
  * When a backend is slow, requests time out, and each retry adds to its load, because the first attempt is still
  * running. The load thus doubles just when it should fall. A retry budget admits only a few retries, however many

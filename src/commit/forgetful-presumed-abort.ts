@@ -24,9 +24,7 @@ import type { presumedAbort } from "./presumed-abort.ts"
 import { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"
 import { presumedAbortParticipant } from "./presumed-abort/participant.ts"
 
-/**
- * The coordinator reaches this phase when it aborts, or with the last acknowledgement; a participant when it decides.
- */
+/** The coordinator is done when it aborts or receives the last acknowledgement; a participant, when it decides. */
 const isDone = ({ phase }: { readonly phase: string }): boolean => phase === "forgotten"
 
 /**

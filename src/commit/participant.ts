@@ -58,7 +58,7 @@ export const participantBehaviour = <M extends Tagged>(
 ) => {
   type State = ParticipantState
 
-  /** It has promised nothing, so it may. */
+  /** Aborts unilaterally, which is safe because the participant has not voted yes. */
   const abort = (state: State) => next({ ...state, decision: "aborted" }, cancelTimer(waitsFor), speech.voteNo)
   const requestDecision = (state: State) => {
     if (state.decisionRequests === maxDecisionRequests) return next(state)
@@ -88,7 +88,7 @@ export const participantBehaviour = <M extends Tagged>(
       [waitsFor]: (state: State) => state.vote === "yes" ? requestDecision(state) : abort(state),
     },
     restart: (state) => {
-      // It may have crashed before it said what it has voted.
+      // The participant may have crashed between logging its vote and sending it.
       if (state.vote !== "yes") return abort(state)
       return state.decision === "none" ? recoverUncertain(state) : ignore
     },

@@ -78,11 +78,11 @@ export interface TutorialCommitRules {
 
 const coordinator = machine({
   volatile: {
-    /** Which answers it gathers: to `Prepare`, or to `Commit`. */
+    /** Whether it is gathering the responses to `Prepare` or to `Commit`. */
     gathers: Schema.Literals(["votes", "commits"]),
-    /** Whose answers are missing: none when it is done. */
+    /** The participants whose response is outstanding. Empty once the coordinator is done. */
     awaited: Schema.Array(Schema.String),
-    /** Whether a participant has refused. */
+    /** Whether any response has counted as a no. */
     refused: Schema.Boolean,
   },
   messages: TutorialCommitMessage,
@@ -157,12 +157,12 @@ export const tutorialCoordinator = (
 
 const participant = machine({
   volatile: {
-    /** For which coordinator it prepares. */
+    /** The coordinator whose transaction it is preparing. */
     coordinator: Schema.NullOr(Schema.String),
     /** Whether it has been asked to prepare. */
     asked: Schema.Boolean,
     vote: Vote,
-    /** Whether it has been told to commit, and may still refuse. */
+    /** Whether it has received a `Commit` that it may still reject. */
     isAskedAgain: Schema.Boolean,
     decision: Decision,
   },

@@ -106,14 +106,14 @@ export const DatabaseLockMessage = Schema.TaggedUnion({
  * ```
  */
 export const lockingDatabase = (lock: DatabaseLock) => {
-  /** Whose session has the lock. A row that was inserted outlives a crash, and the lock of a session does not. */
+  /** The client that holds the lock. An inserted row is durable, whereas a session's lock is lost in a crash. */
   const owner = { owner: Schema.NullOr(Schema.String) }
   const isRow = lock === "uniqueRow"
   const database = machine({
     durable: { value: Schema.Int, ...isRow ? owner : {} as typeof owner },
     volatile: {
       ...isRow ? {} as typeof owner : owner,
-      /** Whose sessions wait for it, the first one first. */
+      /** The clients that are waiting for the lock, in FIFO order. */
       queue: Schema.Array(Schema.String),
     },
     messages: DatabaseLockMessage,
@@ -122,7 +122,7 @@ export const lockingDatabase = (lock: DatabaseLock) => {
   type State = MachineState<typeof database>
 
   const locked = (to: string, { value }: State) => send(to, { _tag: "Locked", value })
-  /** The lock is free, and the next in the queue has it. */
+  /** Releases the lock, and grants it to the head of the queue. */
   const release = (state: State) => {
     const [owner = null, ...queue] = state.queue
     return next({ ...state, owner, queue }, owner === null ? [] : locked(owner, state))
@@ -202,7 +202,7 @@ export const databaseLockClient = (database: string, entries: number) => {
       Committed: (state) => next({ ...state, phase: "idle", committed: state.committed + 1 }),
     },
     closed: (state, { from }) => {
-      // Clients have connections to each other too, and say nothing over them.
+      // Clients also have connections to each other, which are unused.
       if (from !== database || state.phase === "idle") return ignore
       const uncertain = state.uncertain + (state.phase === "releasing" ? 1 : 0)
       return next({ ...state, phase: "idle", read: null, uncertain })

@@ -175,7 +175,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
     ["candidates", "lease", "mayOverlap", "strict", "updates", "network", "clock", "faults"],
   )
   const overlaps = new NoTimeToStepDown({ ...lease, least: leastDuration(lease, clock, network.delay) })
-  // Programs that only forget the wait go on running, with a warning.
+  // For backward compatibility, a duration that only omits the retry period gets a warning instead of an error.
   const waitForgotten = lease.duration >= leastDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)
   const tooShort = lease.duration < overlaps.least && !mayOverlap
   if (tooShort && (strict || !waitForgotten)) throw overlaps

@@ -143,7 +143,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
   const including = (names: ReadonlyArray<string>, name: string) => [...names, name].toSorted()
   const without = (names: ReadonlyArray<string>, name: string) => names.filter((one) => one !== name)
 
-  /** It gives back leave that it has, since it cannot get the lock now. */
+  /** Returns permissions to these members, because the node cannot get the lock now. */
   const relinquish = (state: State, to: ReadonlyArray<string>) =>
     next(
       {
@@ -154,7 +154,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
       },
       broadcast(to, { _tag: "Relinquish" }),
     )
-  /** As a member it gives its leave to the earliest of these requests. */
+  /** As a member: grants its permission to the earliest of these requests, and queues the rest. */
   const lockEarliest = (state: State, requests: ReadonlyArray<MaekawaRequest>) => {
     const [lockedFor = null, ...queue] = inOrder(requests)
     const locked = lockedFor === null ? [] : [send(lockedFor.from, { _tag: "Locked" })]

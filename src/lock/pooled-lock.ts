@@ -103,7 +103,7 @@ export const PooledLockMessage = Schema.TaggedUnion({
  */
 export type PoolReuse = "first" | "last"
 
-/** A client and the session that it has been given. */
+/** The assignment of a session to a client. */
 const Given = Schema.Struct({ client: Schema.String, session: Schema.String })
 type Given = typeof Given.Type
 
@@ -125,7 +125,7 @@ type Given = typeof Given.Type
  * const locked = { ...database.start.state, free: ["s2", "s1"], owner: "s1", holds: 1 }
  * const unlock = { _tag: "Message", message: { _tag: "Unlock" } } as const
  * const reaction = react("database", database, locked, unlock, { now: 0, from: "c1" })
- * // It is asked in another session, which has no lock.
+ * // The unlock runs in another session, which holds no lock.
  * reaction._tag === "Next" && reaction.state.owner // => "s1"
  * ```
  */
@@ -154,7 +154,7 @@ export const pooledDatabase = (
   type State = MachineState<typeof database>
 
   const isKept = pooling === "session" || (pooling === "transaction" && lock === "transaction")
-  /** A client is given a session for a statement, unless all are in use. */
+  /** The session for a client's next statement: its pinned one, or else the next free one, if any. */
   const given = ({ free, kept }: State, client: string): Given | undefined => {
     const [session = undefined] = [
       ...kept.filter((one) => one.client === client).map(({ session }) => session),
@@ -171,10 +171,10 @@ export const pooledDatabase = (
     ...state,
     free: reuse === "first" ? [...state.free, session] : [session, ...state.free],
   })
-  /** A session has the lock, and its statement ends. */
+  /** Grants the lock to a session, and completes its statement. */
   const locked = (state: State, one: Given) => {
     const after = isKept ? { ...state, kept: [one] } : freeing(state, one)
-    // A statement outside of a transaction is one by itself.
+    // A statement outside a transaction autocommits, which releases a transaction-scoped lock.
     const ends = lock === "transaction" && !isKept
     return next(
       ends ? after : { ...after, owner: one.session, holds: state.holds + 1 },

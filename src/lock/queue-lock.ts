@@ -285,7 +285,7 @@ export const queueClient = (
       Expired: () => next({ phase: "idle", watches: false, number: null, entries: 0 }),
     },
     closed: (state, { from }) => {
-      // Clients have connections to each other too, and say nothing over them.
+      // Clients also have connections to each other, which are unused.
       if (from !== ensemble) return ignore
       if (state.phase === "releasing" && state.number !== null) return remove(state, state.number)
       if (state.phase === "idle") return ignore

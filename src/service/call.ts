@@ -74,7 +74,7 @@ export interface Calls {
  */
 export const CallReply = Schema.TaggedUnion({ Answer: { result: Schema.Json }, Failed: {}, Refused: {} })
 
-/** Each incarnation of a caller has its own range of ids, so it never takes an earlier one's answer for its own. */
+/** Each incarnation of a caller has its own range of ids, so it never accepts a response meant for an earlier one. */
 const IDS_PER_INCARNATION = 1_000_000_000
 
 const calling = machine({

@@ -83,7 +83,10 @@ export const choreographedParticipant = (definition: {
     throw new InvalidSaga({ reason: `${self} does not know the saga ${saga}; expected one of: ${known}` })
   }
 
-  /** Tells those whom it concerns what has become of a step: the one after it if it is done, the one before it if nothing is left of it; the client, if there is none. */
+  /**
+   * Publishes a step's status: to the next step's service if it is done, and to the previous one's if it is undone. At
+   * either end of the saga, replies to the client instead.
+   */
   const publish = (saga: string, at: number) => (log: Log) => {
     const steps = stepsOf(saga)
     const step = steps[at]!
@@ -98,7 +101,7 @@ export const choreographedParticipant = (definition: {
     )
   }
 
-  /** Changes what has become of a step, and publishes that; nothing, if it has become so before. */
+  /** Executes or compensates a step, and publishes its new status. Duplicates are ignored. */
   const change = (log: Log, saga: string, at: number, by: typeof doStep) => {
     const step = stepsOf(saga)[at]!
     const after = by(log, saga, step)
@@ -112,7 +115,7 @@ export const choreographedParticipant = (definition: {
   const begun = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
   return process({
     initial: { kept: keeps, steps: {} },
-    // Whatever it had published may have been lost with it.
+    // Republish all events, since a crash may have lost them.
     start: (log) => andThen(next(log), ...publishAll),
     ...begun.length > 0 &&
       { inputs: { begin: input({ saga: begun }, (log, { saga }) => change(log, saga, 0, doStep)) } },

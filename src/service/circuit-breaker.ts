@@ -138,7 +138,7 @@ export const circuitBreaker = (
   }
   const { cancelTimer, next, process, send, setTimer } = breakerOf(callers)
 
-  /** Whatever was passed on before counts for nothing from now on. */
+  /** Changes the circuit's state. Calls that are already in flight no longer count. */
   const becomes = (circuit: BreakerState["circuit"], { underWay }: BreakerState): BreakerState => {
     const earlier = Object.entries(underWay).map(([caller, call]) => [caller, { ...call, counts: false }] as const)
     return { circuit, failures: 0, underWay: Object.fromEntries(earlier) }
@@ -152,7 +152,7 @@ export const circuitBreaker = (
       ? next(becomes("open", state), setTimer("rest", rest))
       : next({ ...state, failures: state.failures + 1 })
 
-  /** A call has ended: its caller is told, and the circuit learns from it if it counts. */
+  /** Forwards a call's outcome to its sender, and records the success or failure if the call still counts. */
   const end = (state: BreakerState, outcome: CallOutcome) => {
     const { caller, id } = outcome
     const { [caller]: call, ...underWay } = state.underWay

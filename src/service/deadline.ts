@@ -250,7 +250,7 @@ export const timedService = (definition: {
   })
 }
 
-/** No service has more time for a call than whoever waits for it. */
+/** Throws if a service would get more time for a call than its caller has left. */
 const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: number, least: number): void => {
   const fitting = (service: string, timeout: number, most: number): number => {
     if (timeout > most) throw new TimeoutTooLong({ service, timeout, most })

@@ -172,7 +172,7 @@ export const keyedService = (
   const { next, process, send, setTimer } = service
   type State = MachineState<typeof service>
 
-  /** What is not yet forgotten. */
+  /** The completed requests whose keys have not expired. */
   const remembered = ({ done }: State, context: Context) =>
     done.filter(({ until }) => until === null || context.now < until)
 

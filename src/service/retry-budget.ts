@@ -69,7 +69,7 @@ export interface Retries {
   readonly budget?: RetryBudget | undefined
 }
 
-/** Refuses what is no whole number from 1. */
+/** Throws unless the value is a positive integer. */
 const refuseLess = (of: string, value: number, instead: string): void => {
   if (Number.isSafeInteger(value) && value >= 1) return
   throw new InvalidDefinition({ reason: `${of} is ${value}; give a positive integer${instead}` })
@@ -107,7 +107,7 @@ const checked = ({ attempts, budget }: Retries): Retries => {
 export const mostCalls = (calls: number, chain: ReadonlyArray<Retries>): number =>
   chain.map(checked).reduce((all, { attempts, budget }) => {
     const tried = all * attempts
-    // The reserve is full when the first call comes, so that one adds nothing to it.
+    // The bucket starts full, so the first call earns no credit.
     return budget === undefined
       ? tried
       : Math.min(tried, all + budget.reserve + Math.floor((all - 1) / budget.callsPerRetry))

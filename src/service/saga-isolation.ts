@@ -89,7 +89,7 @@ export const semanticLock = <S>({ does, undoes, ...step }: SagaStep<S>): {
  */
 export type Reread<S> = { readonly value: S; readonly read: { readonly [saga: string]: S } }
 
-/** Without what a saga has read. */
+/** Discards the value that a saga has read. */
 const forgotten = <S>({ read, value }: Reread<S>, saga: string): Reread<S> => ({
   value,
   read: Object.fromEntries(Object.entries(read).filter(([other]) => other !== saga)),

@@ -63,7 +63,7 @@ export const eventStarter = starting.process({
   },
 })
 
-/** The event of an order changes nothing but the saga that it begins. */
+/** A stateless consumer object: the only effect of an order's event is to start its saga. */
 const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: () => [null, null] }
 
 /**

@@ -16,7 +16,7 @@
  * |---|---|---|
  * | the orchestrator's log is durable | after a crash, the saga stays partly executed | `sabotage-log-forgotten` |
  * | the orchestrator retries | after one lost message, the saga stays partly executed | `sabotage-asks-once` |
- * | every executed step is compensated | the client is told that the saga was undone, but a step remains in effect | `sabotage-never-undone` |
+ * | every executed step is compensated | the saga is reported as undone, but a step remains in effect | `sabotage-never-undone` |
  * | compensations are idempotent | the customer is refunded twice | `sabotage-undone-twice` |
  * | a service records a compensation even if its step never ran | the compensation overtakes its step, which then runs; Seata calls this [*hanging*](https://seata.apache.org/docs/user/mode/saga/) | `sabotage-hanging` |
  * | a service records its rejections | a duplicate request runs the step after the saga has ended | `sabotage-refusal-forgotten` |
@@ -106,11 +106,14 @@ export const sagaOrchestrator = (definition: {
   const { cancelTimer, input, next, process, reply, send, setTimer } = orchestrator
   type State = MachineState<typeof orchestrator>
 
-  /** Whether it can still give up: nothing that may have been done is final. */
+  /** Whether the saga can still abort: every step that may have run has a compensation. */
   const mayGiveUp = ({ at, phase }: State): boolean =>
     phase === "doing" && steps.slice(0, at + 1).every(({ undoes }) => undoes !== undefined)
 
-  /** Asks for the step at which it is, or tells how the saga has ended: all of it follows from the log. */
+  /**
+   * Requests the current step or compensation, or reports the outcome. It reads only the log, so it also serves for
+   * retries and recovery.
+   */
   const goOn = (state: State) => {
     const { at, phase } = state
     if (phase === "idle") return next(state)
@@ -139,7 +142,7 @@ export const sagaOrchestrator = (definition: {
       StepRefused: back,
       StepUndone: back,
     },
-    // The deadline is set only while it can give up.
+    // The deadline timer runs only while the saga can still abort.
     timers: { retry: goOn, deadline: ({ at }) => backwards(at) },
   })
 }

@@ -47,7 +47,7 @@
  * within the stores. The balancer forces two writes per order.
  *
  * **Not guaranteed.** An order may be rejected although goods are in stock, if a concurrent order has changed the
- * version. The stores commit one after the other, so a reader can see one commit before the other. Stores never forget
+ * version. The stores commit sequentially, so a reader can see one commit before the other. Stores never forget
  * an order.
  *
  * If the whole system is too large to check, {@link standsFor} replaces a store with {@link atomicService}, given a
@@ -192,7 +192,7 @@ export const shop = (
   // Every service gets a turn, and one more for each message that may be lost.
   const { loss } = network
   const recoveries = givenRecoveries ?? (loss === "unbounded" ? loss : Math.max(0, (loss + 1) * services - 1))
-  // The order service says what it asks.
+  // The store clients have no workload of their own: the order service supplies their operations.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
   const players = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
   const goodsStore = subsystem("inventory", inventory({ object: reservations(stock), clients, network }), players)

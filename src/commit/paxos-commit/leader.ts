@@ -72,7 +72,7 @@ export const paxosCommitLeader = (
 
   const unwatch = watched.map((name) => cancelTimer(name))
 
-  /** The ballots whose number is its rank, modulo the number of leaders, are its own. */
+  /** The next ballot that this leader owns. It owns those congruent to its rank, modulo the number of leaders. */
   const nextBallot = (ballot: number) => {
     const own = ballot - ballot % leaders.length + rank
     return own > ballot ? own : own + leaders.length
@@ -124,7 +124,7 @@ export const paxosCommitLeader = (
         watched.map((name) => setTimer(name)),
       ),
     receive: {
-      /** When a majority has promised, no lower ballot can choose anything that they do not report. */
+      /** Once a majority has promised, no lower ballot can choose a value that this majority has not reported. */
       Phase1b: (state, { accepted, ballot }, { from }) => {
         if (ballot !== state.ballot || state.decision !== "none" || state.phase === "proposed") return ignore
         const promises = { ...state.promises, [from]: accepted }

@@ -45,7 +45,7 @@ export const paxosCommitParticipant = (
     timers: [first],
   })
   const { broadcast, process } = participant
-  /** In its own instance it leads ballot 0, and proposes without asking. */
+  /** A participant leads ballot 0 of its own instance, so it skips phase 1. */
   const propose = (value: Value) => broadcast(acceptors, { _tag: "Phase2a", ballot: 0, values: { [self]: value } })
   const { behaviour, receive } = participantBehaviour(participant, first, maxDecisionRequests, {
     voteYes: propose("prepared"),

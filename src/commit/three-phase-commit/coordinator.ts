@@ -68,7 +68,7 @@ export const threePhaseCoordinator = (
       reply(decision),
     )
   const without = (state: State, from: string) => state.awaited.filter((name) => name !== from)
-  /** One acknowledgement less is missing: it has arrived, or never will. */
+  /** Stops waiting for a participant that has acknowledged or failed. Commits after the last one. */
   const acknowledged = (state: State, from: string) => {
     const awaited = without(state, from)
     return awaited.length === 0 ? decide(state, "committed") : next({ ...state, awaited }, cancelTimer(from))

@@ -69,7 +69,7 @@ export const threePhaseParticipant = (
   const unwatch = others.map((name) => cancelTimer(name))
   const isUndecided = (state: State) => state.decision === "none"
   const isLeading = (state: State) => state.leader === rank
-  /** It has promised nothing, so it may. */
+  /** Safe because the participant has not voted yes. */
   const abortOnItsOwn = (state: State) =>
     next({ ...state, decision: "aborted" }, unwatch, send(coordinator, { _tag: "No" }))
   const refuse = (state: State, from: string) =>
@@ -92,7 +92,7 @@ export const threePhaseParticipant = (
     )
   }
 
-  /** All before it in line have stopped: it moves those behind it to its own state. */
+  /** Takes over as backup once all predecessors have failed, and moves the successors to its own state. */
   const lead = (state: State) => {
     const leading = { ...state, leader: rank, awaited: behind }
     return behind.length === 0 ? conclude(leading, outcome(leading)) : next(
@@ -110,21 +110,21 @@ export const threePhaseParticipant = (
       broadcast(behind, announcement(decision)),
       reply(decision),
     )
-  /** One acknowledgement less is missing: it has arrived, or never will. */
+  /** Stops waiting for a participant that has acknowledged or failed. Decides after the last one. */
   const acknowledged = (state: State, from: string) => {
     const awaited = state.awaited.filter((name) => name !== from)
     return awaited.length === 0
       ? conclude(state, outcome(state))
       : next({ ...state, awaited }, cancelTimer(from))
   }
-  /** Whom it follows has stopped. */
+  /** The current leader has failed, so follow the next process in the order of succession. */
   const followNext = (state: State) => {
     const leader = state.leader + 1
     return leader === rank
       ? lead(state)
       : next({ ...state, leader }, send(nameAt(leader), { _tag: "TakeOver" }), setTimer(nameAt(leader)))
   }
-  /** A leader moves it. One that it no longer follows is not listened to. */
+  /** Handles `PreCommit` and `FallBack` by adopting the leader's state. Superseded leaders are ignored. */
   const move = (state: State, preCommitted: boolean, from: string) => {
     const leader = line.indexOf(from)
     if (!isUndecided(state)) return tell(state, from)
@@ -182,7 +182,7 @@ export const threePhaseParticipant = (
       inquiry: requestDecision,
     },
     restart: (state) => {
-      // It may have crashed before it told anybody.
+      // The participant may have crashed before announcing its decision.
       if (state.decision !== "none") {
         return next(state, broadcast(others, announcement(state.decision)), reply(state.decision))
       }

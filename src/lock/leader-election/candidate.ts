@@ -89,7 +89,7 @@ export const leaderElectionCandidate = (
   const { next, process, send, setTimer } = candidate
   type State = MachineState<typeof candidate>
 
-  // The store may have crashed with the request: no answer is an answer too.
+  // Every request has a timeout, because the store may crash before it responds.
   const ask = (message: typeof LeaderElectionMessage.Type) => [send(store, message), setTimer("retry", timeout)]
   const look = ask({ _tag: "Get" })
   const waits = setTimer("retry", retryPeriod)
@@ -99,7 +99,7 @@ export const leaderElectionCandidate = (
     start: (state) => next(state, look),
     receive: {
       Record: (state, { leader, stamp, version }, context) => {
-        // It was asked for earlier than what it has seen since.
+        // A stale response: the candidate has already seen a newer version.
         if (version < state.version) return ignore
         const isNew = version !== state.version
         const seen: State = { ...state, version, isOver: state.isOver && !isNew }

@@ -20,7 +20,7 @@ import { PessimisticLockMessage } from "./message.ts"
  * keeps running while an extension is pending, so it measures two terms with two alternating timers.
  *
  * @param term - how long it relies on a lease, in ticks of its own clock.
- * @param most - the maximum number of `requests`, and of `extensions` per request.
+ * @param limits - the maximum number of `requests`, and of `extensions` per request.
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when a limit is not a valid
  *   budget.
  *
@@ -65,10 +65,13 @@ export const pessimisticLockClient = (
   const timerOf = (extension: number) => extension % 2 === 0 ? "even" : "odd"
   const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
   const idle = (state: State): State => ({ ...state, phase: "idle", extension: 0, asked: 0 })
-  /** Also used if a grant arrives after its term has ended: a paused client can receive it before its timers fire. */
+  /**
+   * Releases the lock. Also used if a grant arrives after its term has ended, which happens when a paused client
+   * receives it before its timers fire.
+   */
   const givenBack = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
-  // Also when the term of an extension ends that is not confirmed: that of the lease that it has began earlier.
+  // Either timer ends the hold: if the term of an unconfirmed extension has ended, so has the earlier, current term.
   const ended = (state: State) => next(idle(state), cancelTimers)
   return process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },

@@ -79,10 +79,10 @@ export const redlockClient = (
       send(nodes[state.asked]!, { _tag: "Set", request: state.requests }),
       setTimer("next", timeout),
     )
-  /** It does not get the key of the node that it has asked last. */
+  /** The last node rejected the request or timed out. Tries the next one if a quorum is still possible. */
   const goWithout = (state: State) =>
     nodes.length - (state.asked - state.granted) < quorum ? giveBack(state) : askNext(state)
-  /** Whether this is the answer that it waits for. */
+  /** Whether a response belongs to the current request, and comes from the node contacted last. */
   const isAwaited = (state: State, request: number, from: string) =>
     state.phase === "waiting" && request === state.requests && from === nodes[state.asked - 1]
   return process({

@@ -26,7 +26,7 @@ import { ReplicatedLockMessage } from "./message.ts"
  * const client = replicatedLockClient("primary", "replica", 1)
  * const waiting = { phase: "waiting", requests: 1, failedOver: false } as const
  * const reaction = react("c1", client, waiting, { _tag: "Timer", timer: "primary" }, { now: 0 })
- * // It asks the replica what it had asked the primary.
+ * // It repeats its request to the replica.
  * reaction._tag === "Next" && reaction.commands // => [{ _tag: "Send", to: "replica", message: { _tag: "Acquire" } }]
  * ```
  */
@@ -54,7 +54,8 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
   return process({
     initial: { phase: "idle", requests: 0, failedOver: false },
     start: (state) => next(state, setTimer(primary)),
-    // It may own the lock. It could take an answer from before the crash for a new one, so it does not ask again.
+    // The client may still own the lock, so it releases it. It makes no further request, because it could mistake a
+    // response from before the crash for a new one.
     restart: (state) => next({ ...state, phase: "releasing" }, setTimer(primary), send(primary, { _tag: "Release" })),
     inputs: {
       acquire: input((state) =>
@@ -79,7 +80,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
       [primary]: (state) => {
         const failedOver = { ...state, failedOver: true }
         if (state.phase === "holding") return next(failedOver)
-        // The primary may have failed with what it was told last.
+        // The last request may have been lost with the primary, so repeat it to the replica.
         return next(failedOver, send(replica, { _tag: state.phase === "waiting" ? "Acquire" : "Release" }))
       },
     },

@@ -73,13 +73,13 @@ export const replicatedLockServer = (
   return process({
     initial: { owner: null, serves: isPrimary },
     start: (state) => next(state, isPrimary ? [] : setTimer(other)),
-    // It has forgotten who owns the lock, so it neither serves nor takes over.
+    // The crash lost the owner of the lock, so the server neither serves nor takes over.
     restart: (state) => next({ ...state, serves: false }),
     receive: {
       Acquire: (state, _, { from }) => {
         if (!state.serves) return defer
-        // The replica may have learnt from the primary who owns the lock, and that failed before it told the owner, or
-        // with its release.
+        // The requester may already be the owner: the primary may have replicated the grant, and then failed before
+        // notifying the client or before replicating its release.
         return state.owner === null || state.owner === from
           ? next({ ...state, owner: from }, copy(from), waits ? [] : send(from, { _tag: "Granted" }))
           : next(state, send(from, { _tag: "Refused" }))

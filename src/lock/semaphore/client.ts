@@ -34,7 +34,7 @@ import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 export const sharedLockClient = (server: string, mode: SharedLockMode, term: number, requests: number) => {
   wholeTicks("the term of a lease", term, 1)
   const { cancelTimer, due, input, next, process, send, setTimer } = machine({
-    // A client that forgot the number of its last request could take an answer to it for one to the next.
+    // Durable, so that a restarted client cannot mistake the grant of an earlier request for that of a new one.
     durable: { request: Schema.Int },
     volatile: { phase: LockPhase },
     messages: SharedLockMessage,

@@ -54,7 +54,7 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
   const { cancelTimer, next, process, send, setTimer } = server
   type State = MachineState<typeof server>
 
-  /** The first of the queue are granted their leases, as many as can be admitted. */
+  /** Grants leases from the head of the queue, until a request cannot be admitted. */
   const grant = (state: State): ReturnType<typeof next> => {
     const [first, ...queue] = state.queue
     if (first === undefined || !admits(state.held.map(({ mode }) => mode), first.mode)) return next(state)

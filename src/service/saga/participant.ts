@@ -27,7 +27,7 @@ export interface ParticipantLog {
 /** The key of a saga's step in the log. */
 export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
 
-/** What a participant remembers after a step. */
+/** The participant's updated log, or `defer` if the request must wait. */
 type After = ParticipantLog | Deferred
 
 /** Executes a step, unless it was executed, rejected or compensated before. */

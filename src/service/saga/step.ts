@@ -111,7 +111,7 @@ export const sagaSteps = (steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaSte
 }
 
 /**
- * The steps of a service, each once, of all the steps of sagas.
+ * Selects a service's own steps from those of all sagas, without duplicates.
  *
  * @throws {@link InvalidSaga} when two have the same name.
  */

@@ -130,11 +130,14 @@ export const orderTaking = (
   const idOf = ({ client, key }: Pick<Work, "client" | "key">): string =>
     !isScoped || key === `order of ${client}` ? key : JSON.stringify([client, key])
 
-  /** Where it has seen that nothing is left, the store decides all the same: another service may have taken it for the same order. */
+  /**
+   * The condition for reserving the goods. The store decides even if the item looked sold out, because another service
+   * may have reserved it for the same order.
+   */
   const conditionFor = (seen: Stock | undefined): StockCondition =>
     seen === undefined || seen.left < 1 ? "left" : goods === "always" ? goods : { version: seen.version }
 
-  /** Goes on with a step: asks the store that it is about. */
+  /** Starts a step by sending its operation to the responsible store. */
   const at = (state: State, working: Work, seen?: Stock) => {
     const { order: { card, item }, step } = working
     const id = idOf(working)

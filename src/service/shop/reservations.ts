@@ -125,7 +125,7 @@ export const reservations = (
     if (operation._tag === "Look") return [{ items, transactions }, of(operation.item)]
     const { transaction } = operation
     const known = Object.hasOwn(transactions, transaction) ? transactions[transaction] : undefined
-    /** The transaction comes to a state, and so much of the item is back. */
+    /** Moves the transaction to `state`, and adds `delta` to the item's quantity. */
     const becomes = (state: "prepared" | "committed" | "aborted", item: string | null, back: number): Reservations => ({
       items: item === null || back === 0
         ? items

@@ -6,7 +6,7 @@ import { loadBalancing } from "../../../spec/balance/index.ts"
 import { backends, type Balancer, balancer, InvalidBackends, outcomes } from "../../../src/balance/index.ts"
 import * as balance from "../../../src/balance/index.ts"
 
-/** The balancers that there are, by name. */
+/** All built-in balancers, with their names. */
 const all = Object.values(balance).filter((value): value is Balancer<any, any> =>
   typeof value === "object" && "choose" in value
 ).concat(balance.maglev(31), balance.consistentHashing(), balance.consistentHashing({ percent: 125 }))
@@ -23,7 +23,7 @@ const refusal = (run: () => unknown): string => {
 }
 
 describe("weights", () => {
-  /** All that may come of some requests, one after the other. */
+  /** The outcome distributions of 12 consecutive requests. */
   const served = (balancer: Balancer<any, any>, weights: { readonly a: number; readonly b: number }) => {
     const candidates = backends(weights)
     let state = balancer.start(candidates)
@@ -34,20 +34,20 @@ describe("weights", () => {
     })
   }
 
-  it.each(all)("are ignored by %s if it says so, and by no other", (_, balancer) => {
+  it.each(all)("are ignored by %s if and only if it declares ignoresWeights", (_, balancer) => {
     const isIgnored =
       JSON.stringify(served(balancer, { a: 5, b: 1 })) === JSON.stringify(served(balancer, { a: 1, b: 1 }))
     expect(isIgnored).toBe(balancer.ignoresWeights)
   })
 
-  it("that are ignored are told of in the report", () => {
+  it("cause a remark in the report if they are ignored", () => {
     const remarks = (b: number, balancer: Balancer<any, any> = balance.roundRobin) => {
       const { model } = loadBalancing({ balancer, backends: backends({ a: 1, b }), inFlight: 1 })
       return Effect.runSync(check(model({}))).remarks
     }
     expect(remarks(5)).toEqual([expect.stringContaining("round robin ignores weights: 1 and 5 are treated as equal")])
     expect(remarks(1)).toBeUndefined()
-    // Whoever has none takes no requests, and that is not ignored.
+    // Weight 0 drains a backend, which every balancer honours.
     expect(remarks(0)).toBeUndefined()
     expect(remarks(5, balance.weightedRandom)).toBeUndefined()
   })
@@ -58,7 +58,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
   const state = start(three)
   const choice = chances(state, { key: "k", candidates: three })[0]?.choice
 
-  it("refuses to start without backends, or with those that make no sense", () => {
+  it("rejects an empty or invalid list of backends", () => {
     expect(refusal(() => start([]))).toBe("there is no backend; give at least one")
     expect(refusal(() => start([...three, ...backends({ b: 2 })]))).toBe("b is given twice; give each backend once")
     for (const weight of [-1, 0.5, Number.NaN, Infinity, -Infinity, 2 ** 53]) {
@@ -71,7 +71,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     )
   })
 
-  it("refuses who joins twice, and who leaves twice", () => {
+  it("rejects adding a member or removing a non-member", () => {
     expect(refusal(() => join(state, "b"))).toBe("b cannot join, because it is already a member; add each backend once")
     expect(refusal(() => leave(state, "d"))).toBe(
       "d cannot leave, because it is not a member; remove each backend once",
@@ -81,7 +81,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     expect(join(leave(state, "a"), "a").members).toEqual(["b", "c", "a"])
   })
 
-  it("refuses candidates that make no sense", () => {
+  it("rejects invalid candidates", () => {
     const asked = (candidates: ReturnType<typeof backends>) => () => choose(state, { key: "k", candidates }, choice)
     expect(refusal(asked(backends({ d: 1 })))).toBe("d is a candidate but not a member; let it join first")
     expect(refusal(asked([...three, ...three]))).toBe("a is given twice; give each backend once")
@@ -89,14 +89,14 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
     expect(refusal(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("not a member")
   })
 
-  it("chooses nobody if there is nobody who takes requests", () => {
+  it("selects no backend if no candidate has a positive weight", () => {
     const nobody = [{ state, backend: null, probability: { numerator: 1, denominator: 1 } }]
     expect(outcomes({ ...all[0]![1], choose, chances }, state, { key: "k", candidates: [] })).toEqual(nobody)
     expect(choose(state, { key: "k", candidates: backends({ a: 0, c: 0 }) }, choice)).toEqual({ state, backend: null })
     expect(chances(state, { key: "k", candidates: backends({ b: 0 }) })).toEqual([])
   })
 
-  it("chooses one of the candidates, whatever the dice show, and not one that is drained", () => {
+  it("selects a candidate with a positive weight, for every random choice", () => {
     const events = fc.array(
       fc.record({ weights: fc.array(fc.nat(3), { minLength: 5, maxLength: 5 }), dice: fc.nat(), key: fc.string() }),
     )
@@ -119,14 +119,14 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
   it("has probabilities that add up to 1", () => {
     for (const candidates of [three, backends({ a: 2, b: 3 }), backends({ a: 0, c: 7 })]) {
       const of = chances(state, { key: "k", candidates }).map(({ probability }) => probability)
-      // The whole numbers are small enough to be exact.
+      // The integers are small enough for exact arithmetic.
       const denominator = of.reduce((product, one) => product * one.denominator, 1)
       const sum = of.reduce((sum, one) => sum + one.numerator * (denominator / one.denominator), 0)
       expect(sum).toBe(denominator)
     }
   })
 
-  it("gives the same answer to the same question", () => {
+  it("is deterministic, and does not mutate its state", () => {
     const request = { key: "k", candidates: three }
     expect(choose(state, request, choice)).toEqual(choose(state, request, choice))
     expect(state).toEqual(start(three))
@@ -134,7 +134,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
 })
 
 describe("a balancer", () => {
-  it("whose algorithm says no more takes members as they come, throws no dice, and does not count", () => {
+  it("defaults to a single certain choice and a no-op release", () => {
     const last = balancer({
       name: "always the last",
       state: Schema.Struct({ members: Schema.Array(Schema.String) }),

@@ -5,17 +5,17 @@
  */
 import { chiSquaredDistributionTable } from "simple-statistics"
 
-/** How likely it is that a test rejects what is as it should be. */
+/** The probability of rejecting a correct distribution. */
 export const SIGNIFICANCE = 0.005
 
 const isListed = (freedom: number): freedom is keyof typeof chiSquaredDistributionTable =>
   freedom in chiSquaredDistributionTable
 
 /**
- * Whether what was observed fits what was expected, at the level of significance {@link SIGNIFICANCE}.
+ * Whether the observed counts fit the expected ones, at the significance level {@link SIGNIFICANCE}.
  *
- * @param observed - how often each thing happened: at most 101 things.
- * @param expected - how often it should have, at least about 5 times each for the approximation to be good.
+ * @param observed - the count in each of at most 101 categories.
+ * @param expected - the expected counts. The approximation needs each to be at least about 5.
  */
 export const fits = (observed: ReadonlyArray<number>, expected: ReadonlyArray<number>): boolean => {
   const statistic = observed.reduce((sum, count, index) => {

@@ -1,11 +1,11 @@
 /**
- * Dice with a seed: the same numbers every time. Mulberry32 by Tommy Ettinger (2017), as commonly written in JavaScript; 32 bits of
- * state are enough for the few numbers that a test throws.
+ * A seeded pseudorandom number generator: Mulberry32 by Tommy Ettinger (2017), as commonly written in JavaScript. 32
+ * bits of state are enough for the few numbers that a test draws.
  *
  * @module
  */
 
-/** Numbers from 0 to 1, which they are not. */
+/** Creates a generator of numbers in [0, 1). */
 export const dice = (seed: number): () => number => {
   let state = seed
   return () => {

@@ -16,7 +16,7 @@ import { dice } from "./dice.ts"
 
 const equal = (count: number) => backends(Object.fromEntries(names("b", count).map((name) => [name, 1])))
 
-/** How often each backend is chosen in so many requests. */
+/** Simulates `requests` requests, and counts the selections of each backend. */
 const sample = (balancer: Balancer<any, any>, weights: ReturnType<typeof backends>, requests: number, seed: number) => {
   const random = dice(seed)
   const counts = new Map(weights.map(({ name }) => [name, 0]))
@@ -34,7 +34,7 @@ const sample = (balancer: Balancer<any, any>, weights: ReturnType<typeof backend
   return counts
 }
 
-/** Where `n` balls are thrown into `n` bins, the expected number in the fullest: all that may happen, with its probability. */
+/** The exact expected maximum load of `n` balls in `n` bins, computed from the balancer's outcome probabilities. */
 const expectedFullest = (balancer: Balancer<any, any>, n: number): Fraction => {
   const candidates = equal(n)
   type Reached = {
@@ -71,7 +71,7 @@ const expectedFullest = (balancer: Balancer<any, any>, n: number): Fraction => {
   )
 }
 
-/** The same by plain counting, of all sequences of throws: those of one die, or of two of which the emptier bin is taken. */
+/** The same expectation by brute force: enumerates all sequences of samples, with one or two choices per ball. */
 const countedFullest = (n: number, choices: 1 | 2): Fraction => {
   let total = 0n
   const throwing = (bins: Array<number>, left: number): void => {
@@ -92,7 +92,7 @@ const countedFullest = (n: number, choices: 1 | 2): Fraction => {
   return new Fraction(total, BigInt(n) ** BigInt(n * choices))
 }
 
-describe("the expected fullest of n bins after n balls", () => {
+describe("the expected maximum load of n balls in n bins", () => {
   it.each([[2, "3/2"], [3, "17/9"], [4, "17/8"], [5, "1429/625"], [6, "3121/1296"]] as const)(
     "for one choice and n = %i is %s",
     (n, expected) => {
@@ -106,7 +106,7 @@ describe("the expected fullest of n bins after n balls", () => {
     expect(countedFullest(n, 2).toFraction()).toBe(expected)
   })
 
-  it("is 1 where the balancer knows what it has given away", () => {
+  it("is 1 with least connections", () => {
     for (const n of [2, 3, 4]) expect(expectedFullest(leastConnections, n).toFraction()).toBe("1")
   })
 
@@ -123,24 +123,24 @@ describe("the expected fullest of n bins after n balls", () => {
       const variance = fullest.reduce((sum, one) => sum + (one - mean) ** 2, 0) / (runs - 1)
       const within = 2.576 * Math.sqrt(variance / runs)
       expect(Math.abs(mean - expectedFullest(balancer, n).valueOf())).toBeLessThan(within)
-      // It would tell the one from the other.
+      // The interval is narrow enough to distinguish the two algorithms.
       const other = balancer === uniformRandom ? powerOfTwoChoices : uniformRandom
       expect(Math.abs(mean - expectedFullest(other as Balancer<any, any>, n).valueOf())).toBeGreaterThan(within)
     },
   )
 })
 
-describe("the dice, by a chi-squared test at a significance of 0.005 with 20,000 requests and seed 7", () => {
+describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () => {
   const requests = 20_000
   const observed = (balancer: Balancer<any, any>, weights: ReturnType<typeof backends>) => [
     ...sample(balancer, weights, requests, 7).values(),
   ]
 
-  it("of uniform random are fair among 20 backends", () => {
+  it("finds uniform random unbiased among 20 backends", () => {
     expect(fits(observed(uniformRandom, equal(20)), Array(20).fill(requests / 20))).toBe(true)
   })
 
-  it("of weighted random follow the weights", () => {
+  it("finds weighted random proportional to the weights", () => {
     const shares = [5, 1, 1, 3]
     const weights = backends(Object.fromEntries(shares.map((weight, index) => [`b${index}`, weight])))
     const expected = shares.map((weight) => (requests * weight) / 10)
@@ -148,7 +148,7 @@ describe("the dice, by a chi-squared test at a significance of 0.005 with 20,000
     expect(fits(observed(uniformRandom, weights), expected)).toBe(false)
   })
 
-  it("that are the remainder of a byte are found out", () => {
+  it("detects the modulo bias of a random byte", () => {
     const counts = Array.from({ length: 20 }, () => 0)
     const random = dice(7)
     for (let request = 0; request < requests; request++) {

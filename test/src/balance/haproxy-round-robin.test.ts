@@ -1,7 +1,9 @@
 import { expect, it } from "vitest"
 import { backends, haproxyRoundRobin } from "../../../src/balance/index.ts"
 
-/** Who gets the requests; `-a` stands where a server was taken out, and `+a` where it came back. */
+/**
+ * The sequence of selected backends. A step is a number of requests, `-a` to disable a server, or `+a` to enable it.
+ */
 const turns = (weights: { readonly [name: string]: number }, steps: ReadonlyArray<number | string>): string => {
   const all = backends(weights)
   const out = new Set<string>()
@@ -24,7 +26,7 @@ const turns = (weights: { readonly [name: string]: number }, steps: ReadonlyArra
   }).join(" ")
 }
 
-// What HAProxy 2.6.12 has done, asked one request after the other.
+// Recorded from HAProxy 2.6.12, with sequential requests.
 it.each<[{ readonly [name: string]: number }, ReadonlyArray<number | string>, string]>([
   [{ a: 5, b: 1, c: 1 }, [14], "aaabaacaaabaac"],
   [{ a: 5, b: 6, c: 3 }, [14, 14], "bababcabbacbab cababcabbacbab"],
@@ -39,16 +41,16 @@ it.each<[{ readonly [name: string]: number }, ReadonlyArray<number | string>, st
     [150, "-b", 5, "-a", 1, "+b", 12, "+a", 30],
     `${"aaaaabaaaac".repeat(13)}aaaaaba -b aaaac -a c +b cbcbcbcbcbcb +a cabaaaaacaaaabaaaaacaaaabaaaaa`,
   ],
-])("chooses as HAProxy did: %j", (weights, steps, chosen) => {
+])("reproduces HAProxy's sequence for the weights %j", (weights, steps, chosen) => {
   expect(turns(weights, steps)).toBe(chosen)
 })
 
-it("gives one less than its share with some weights, as HAProxy does", () => {
+it("gives a backend less than its share for some weights, as HAProxy does", () => {
   const round = turns({ a: 3, b: 3, c: 2 }, [128])
   expect(["a", "b", "c"].map((name) => round.split(name).length - 1)).toEqual([49, 48, 31])
 })
 
-it("forgets who leaves, and a new one is due within a turn", () => {
+it("drops a backend that leaves, and schedules a new one within one turn", () => {
   const { choose, join, leave, start } = haproxyRoundRobin
   const request = { key: "k", candidates: backends({ a: 1, b: 1 }) }
   const { state } = choose(start(request.candidates), request, null)

@@ -21,11 +21,11 @@ import { fits } from "./chi-squared.ts"
 
 const equal = (all: ReadonlyArray<string>) => backends(Object.fromEntries(all.map((name) => [name, 1])))
 
-/** Who serves a key among these candidates. */
+/** Returns the mapping from keys to backends for these candidates. */
 const homes = (balancer: Balancer<any, any>, members: ReadonlyArray<string>, candidates = members) => {
   const among = equal(candidates)
   const began = balancer.start(equal(members))
-  // The first request fills the table of Maglev anew; of consistent hashing without a bound the load does not matter.
+  // A first request rebuilds Maglev's table. The load that it adds does not affect unbounded consistent hashing.
   const { state } = balancer.choose(began, { key: "k", candidates: among }, null)
   return (key: string): string => balancer.choose(state, { key, candidates: among }, null).backend as string
 }
@@ -45,7 +45,7 @@ describe("the hash function", () => {
   })
 
   it("reads texts as UTF-8", () => {
-    // The bytes c3 a9, one after the other.
+    // In UTF-8, "é" is the bytes c3 a9.
     const [first, second] = [0xc3, 0xa9]
     const step = (hash: number, byte: number) => Math.imul(hash ^ byte, 0x01000193) >>> 0
     expect(fnv1a("é")).toBe(step(step(0x811c9dc5, first), second))
@@ -55,7 +55,7 @@ describe("the hash function", () => {
     expect([0, 1, 2 ** 32 - 1].map(mixed)).toEqual([0, 0x514e28b7, 0x81f16f39])
   })
 
-  it("changes about half of its bits with each bit", () => {
+  it("flips about half of the output bits when one input bit flips", () => {
     const ones = (number: number): number => number.toString(2).replaceAll("0", "").length
     const changed = Array.from({ length: 32 }, (_, bit) => ones((mixed(12_345) ^ mixed(12_345 ^ (1 << bit))) >>> 0))
     expect(Math.min(...changed)).toBeGreaterThan(6)
@@ -77,12 +77,12 @@ describe("jump hash", () => {
     expect(known.map(([key, buckets]) => jumpHash(key, buckets))).toEqual(known.map(([, , bucket]) => bucket))
   })
 
-  it("jumps as far as the paper says, also where it is a whole number of buckets", () => {
+  it("matches the paper when a jump lands exactly on a bucket boundary", () => {
     // The first random numbers of these keys are as close to 1/2 as they can be, from both sides.
     expect([7845199419348816811n, 11536419013611688875n].map((key) => jumpHash(key, 2))).toEqual([0, 1])
   })
 
-  it("moves a key only to the bucket that is new", () => {
+  it("moves keys only to the new bucket", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.integer({ min: 1, max: 500 }), (key, buckets) => {
         expect([jumpHash(key, buckets), buckets]).toContain(jumpHash(key, buckets + 1))
@@ -90,7 +90,7 @@ describe("jump hash", () => {
     )
   })
 
-  it("refuses buckets that are no whole number from 1", () => {
+  it("rejects a bucket count that is not a positive integer", () => {
     for (const buckets of [0, -1, 1.5, Number.NaN]) {
       expect(() => jumpHash(1n, buckets)).toThrow(
         new InvalidBackends({ reason: `there are ${buckets} buckets; give a whole number from 1` }),
@@ -98,7 +98,7 @@ describe("jump hash", () => {
     }
   })
 
-  it("spreads the keys of who is sick over all others", () => {
+  it("spreads an unhealthy backend's keys evenly over the others", () => {
     const all = names("b", 5)
     const before = homes(jumpHashing, all)
     const after = homes(jumpHashing, all, all.filter((name) => name !== "b2"))
@@ -120,7 +120,7 @@ describe("shares of 20,000 keys among 20 backends", () => {
     expect(fits(counts(balancer), Array(20).fill(1_000))).toBe(true)
   })
 
-  it("are less even on a circle, for its arcs are as long as chance makes them", () => {
+  it("are less even with consistent hashing, whose arcs have random lengths", () => {
     const shares = counts(consistentHashing())
     expect(fits(shares, Array(20).fill(1_000))).toBe(false)
     expect(Math.min(...shares)).toBeGreaterThan(600)
@@ -128,25 +128,25 @@ describe("shares of 20,000 keys among 20 backends", () => {
   })
 })
 
-describe("when one of 10 backends goes, of 20,000 keys", () => {
+describe("with 20,000 keys and 10 backends", () => {
   const all = names("b", 10)
 
-  it.each(four)("about a tenth move: %s", (_, balancer) => {
+  it.each(four)("removing a backend moves about a tenth of the keys: %s", (_, balancer) => {
     for (const gone of ["b1", "b5", "b10"]) {
       const before = homes(balancer, all)
       const after = homes(balancer, all, all.filter((name) => name !== gone))
       const moved = keys(20_000).filter((key) => before(key) !== after(key))
       const others = moved.filter((key) => before(key) !== gone)
-      // Four standard deviations of a share of a tenth; the arcs of a circle vary as well.
+      // Allow four standard deviations above a tenth, and more on a ring, whose arc lengths vary too.
       const most = balancer.name === "consistent hashing" ? 3_000 : 2_000 + 4 * Math.sqrt(20_000 * 0.1 * 0.9)
       expect(moved.length - others.length).toBeLessThan(most)
-      // Maglev moves a few others, and nobody else does.
+      // Only Maglev moves a few keys of other backends.
       expect(others.length).toBeLessThanOrEqual(balancer.name === "Maglev hashing" ? 0.01 * 20_000 : 0)
       expect(moved.every((key) => after(key) !== gone)).toBe(true)
     }
   })
 
-  it.each(four)("only keys that move to it move when it comes back, but for Maglev: %s", (_, balancer) => {
+  it.each(four)("restoring a backend moves keys only to it, except for a few with Maglev: %s", (_, balancer) => {
     const before = homes(balancer, all, all.slice(0, 9))
     const after = homes(balancer, all)
     const others = keys(20_000).filter((key) => before(key) !== after(key) && after(key) !== "b10")
@@ -155,7 +155,7 @@ describe("when one of 10 backends goes, of 20,000 keys", () => {
 })
 
 describe("Maglev", () => {
-  /** Of a table with so many places, the greatest share that changes hands beside that of who goes, tried with the first ten. */
+  /** The largest fraction of slots that move between surviving backends when one of the first ten is removed. */
   const disturbed = (count: number, size: number): number => {
     const all = names("b", count)
     const before = maglevTable(all, size)
@@ -168,13 +168,13 @@ describe("Maglev", () => {
   }
 
   it.each([[10, 1_009, 3.77], [10, 65_537, 0.41], [100, 65_537, 0.6]] as const)(
-    "of %i backends in %i places moves %d % beside the share of who goes",
+    "with %i backends and %i slots, moves %d % of the slots besides those of a removed backend",
     (count, size, percent) => {
       expect(100 * disturbed(count, size)).toBeCloseTo(percent, 1)
     },
   )
 
-  it("gives all equally many places, but for one", () => {
+  it("assigns slot counts that differ by at most 1", () => {
     fc.assert(fc.property(fc.integer({ min: 1, max: 31 }), (count) => {
       const counts = [...Map.groupBy(maglevTable(names("b", count), 31), (name) => name).values()]
         .map((places) => places.length)
@@ -183,11 +183,11 @@ describe("Maglev", () => {
     }))
   })
 
-  it("has the size of the paper unless another one is given", () => {
+  it("defaults to the paper's table size", () => {
     expect(maglev().start(equal(["a", "b"])).table.length).toBe(65_537)
   })
 
-  it("fills the tables that Envoy's own tests give, from the preferences that its hash function, xxHash64, gives", () => {
+  it("reproduces the tables in Envoy's tests, given its xxHash64 preferences", () => {
     const table = (
       size: number,
       ...preferences: ReadonlyArray<readonly [offset: number, skip: number, weight?: number]>
@@ -201,7 +201,7 @@ describe("Maglev", () => {
     expect(table(17, [1, 6, 1], [9, 14, 2])).toBe("10010110111110101")
   })
 
-  it("gives places in rounds by weight: in each, whoever has had less than its share so far takes one", () => {
+  it("assigns slots by weight: in each round, every backend below its share claims one", () => {
     const size = 13
     const preference = fc.record(
       { offset: fc.nat(size - 1), skip: fc.integer({ min: 1, max: size - 1 }), weight: fc.integer({ min: 1, max: 7 }) },
@@ -223,7 +223,7 @@ describe("Maglev", () => {
     }))
   })
 
-  it("refuses preferences that fill no table", () => {
+  it("rejects invalid weights, and preferences that cannot fill the table", () => {
     const fill = (size: number, weight: number) => () =>
       filledMaglevTable([{ name: "a", offset: 0, skip: 2, weight }], size)
     expect(fill(4, 1)).toThrow("a reaches no free slot in a table of 4; give a prime number of slots")
@@ -234,11 +234,11 @@ describe("Maglev", () => {
     expect(fill(5, 1)()).toEqual(Array(5).fill("a"))
   })
 
-  it("makes the same table for whoever knows the same backends", () => {
+  it("builds the same table for any order of the backends", () => {
     expect(maglevTable(["c", "a", "b"], 31)).toEqual(maglevTable(["a", "b", "c"], 31))
   })
 
-  it("refuses a table whose size is no prime number, or too small", () => {
+  it("rejects a table size that is not prime or is too small", () => {
     for (const size of [1, 0, 4, 9, 65_536, 2.5, Infinity, Number.NaN]) {
       expect(() => maglev(size)).toThrow(
         new InvalidDefinition({ reason: `a Maglev table of ${size} slots; give a prime number` }),
@@ -253,7 +253,7 @@ describe("Maglev", () => {
 })
 
 describe("rendezvous hashing", () => {
-  it("chooses the same whatever order the candidates are in", () => {
+  it("does not depend on the order of the candidates", () => {
     const all = names("b", 5)
     for (const key of keys(50)) {
       expect(homes(rendezvous, all)(key)).toBe(homes(rendezvous, all.toReversed(), all.toReversed())(key))
@@ -264,7 +264,7 @@ describe("rendezvous hashing", () => {
 describe("consistent hashing", () => {
   const all = names("b", 10)
 
-  /** The loads when so many requests for one key are at work. */
+  /** The load of each backend with `requests` active requests for a single key. */
   const loads = (percent: number, requests: number) => {
     const balancer = consistentHashing({ percent })
     let state = balancer.start(equal(all))
@@ -274,21 +274,21 @@ describe("consistent hashing", () => {
     return Object.values(state.connections)
   }
 
-  it("lets nobody have more than its bound, also of one key alone", () => {
+  it("keeps every backend within the load bound, even for a single hot key", () => {
     expect([capacity(125, 100, 10), capacity(125, 1, 10), capacity(100, 101, 10)]).toEqual([13, 1, 11])
     expect(Math.max(...loads(200, 1_000))).toBe(200)
     expect(Math.max(...loads(125, 100))).toBe(13)
     expect(loads(100, 100)).toEqual(Array(10).fill(10))
-    // Eight are enough for a hundred.
+    // Eight backends with a capacity of 13 hold all 100 requests.
     expect(loads(125, 100).filter((load) => load > 0).length).toBe(8)
   })
 
-  it("leaves a key where it would be without a bound while nobody is full", () => {
+  it("routes as without a bound while no backend is full", () => {
     const free = homes(consistentHashing(), all)
     expect(keys(500).map(homes(consistentHashing({ percent: 1000 }), all))).toEqual(keys(500).map(free))
   })
 
-  it("serves a key by the first point clockwise, also one that falls on a point, and those behind the last", () => {
+  it("maps a key to the first point clockwise, including keys on a point or after the last one", () => {
     expect(consistentHashing().start(equal(all)).circle.length).toBe(100 * all.length)
     const balancer = consistentHashing({ points: 2 })
     const { circle } = balancer.start(equal(all))
@@ -297,7 +297,7 @@ describe("consistent hashing", () => {
     expect(some.map(homes(balancer, all))).toEqual(some.map(naive))
   })
 
-  it("takes no point before the key, and begins again at the first of all", () => {
+  it("skips points before the key, and wraps around to the first point", () => {
     const key = "k1"
     const among = (circle: ReadonlyArray<{ readonly at: number; readonly backend: string }>) => {
       const candidates = equal(["a", "b"])
@@ -316,7 +316,7 @@ describe("consistent hashing", () => {
     ])
   })
 
-  it("counts what is over", () => {
+  it("decrements the load when a request is released", () => {
     const balancer = consistentHashing({ percent: 100 })
     const request = { key: "k", candidates: equal(["a", "b"]) }
     const first = balancer.choose(balancer.start(request.candidates), request, null)
@@ -325,7 +325,7 @@ describe("consistent hashing", () => {
     expect(() => balancer.release(released, "a")).toThrow("a is released but has no active request")
   })
 
-  it("has the same circle whoever joined first", () => {
+  it("builds the same ring for any order of joining", () => {
     const balancer = consistentHashing({ points: 4 })
     const joined = balancer.join(balancer.start(equal(["b", "c"])), "a")
     expect(joined.circle).toEqual(balancer.start(equal(["a", "b", "c"])).circle)
@@ -333,7 +333,7 @@ describe("consistent hashing", () => {
     expect(joined.circle.map(({ at }) => at)).toEqual(joined.circle.map(({ at }) => at).toSorted((a, b) => a - b))
   })
 
-  it("refuses a bound below the average, and a circle without points", () => {
+  it("rejects a bound below the average, and a ring without points", () => {
     for (const percent of [99, 0, -5, 110.5, Number.NaN]) {
       expect(() => consistentHashing({ percent })).toThrow(
         new InvalidDefinition({ reason: `a bound of ${percent} % of the average; give a whole number from 100` }),

@@ -24,7 +24,7 @@ const refusal = (run: () => unknown): string => {
 }
 
 describe("a health check", () => {
-  /** What is believed after each of these results: + for a success, - for a failure. */
+  /** The health state after each probe result: + is a success or healthy, - is a failure or unhealthy. */
   const believed = (fall: number, rise: number, results: string): string => {
     const check = healthCheck({ fall, rise })
     let health = { healthy: true, against: 0 }
@@ -34,12 +34,12 @@ describe("a health check", () => {
     }).join("")
   }
 
-  it("changes its mind after as many results in a row as the threshold says", () => {
+  it("changes state when consecutive results reach the threshold", () => {
     expect(believed(3, 2, "--+---+-++-")).toBe("+++++----++")
     expect(believed(1, 1, "-+-")).toBe("-+-")
   })
 
-  it("refuses thresholds that are no whole numbers from 1", () => {
+  it("rejects thresholds that are not positive integers", () => {
     for (const wrong of [0, -1, 1.5, Number.NaN]) {
       expect(refusal(() => healthCheck({ fall: wrong, rise: 1 }))).toContain(
         `the threshold fall is ${wrong}; give a whole number from 1`,
@@ -50,7 +50,7 @@ describe("a health check", () => {
 })
 
 describe("Envoy's health check", () => {
-  /** What is believed after each of these results: + for a success, - for a failure, ! for an answer that was not expected. */
+  /** The health state after each probe result: + is a success, - a failure, and ! an unexpected response. */
   const believed = (unhealthyThreshold: number, healthyThreshold: number, results: string): string => {
     const { probed, start } = envoyHealthCheck({ unhealthyThreshold, healthyThreshold })
     const read: { readonly [result: string]: ProbeResult } = { "+": "success", "-": "failure", "!": "unexpected" }
@@ -61,17 +61,17 @@ describe("Envoy's health check", () => {
     }).join("")
   }
 
-  it("counts time-outs, and not answers", () => {
+  it("applies the threshold to timeouts, but fails immediately on an unexpected response", () => {
     expect(believed(3, 2, "+--+---+-++!++")).toBe("++++++----+--+")
   })
 
-  it("goes by the first probe, and by the threshold after that", () => {
+  it("lets the first probe decide, and applies the threshold afterwards", () => {
     expect(believed(2, 3, "+")).toBe("+")
     expect(believed(2, 3, "-+++")).toBe("---+")
     expect(believed(2, 3, "!+++")).toBe("---+")
   })
 
-  it("refuses thresholds that are no whole numbers from 1, by the names that they have in Envoy", () => {
+  it("rejects invalid thresholds, using Envoy's names for them", () => {
     expect(refusal(() => envoyHealthCheck({ unhealthyThreshold: 0, healthyThreshold: 1 }))).toContain(
       "the threshold unhealthyThreshold is 0; give a whole number from 1",
     )
@@ -84,7 +84,7 @@ describe("Envoy's health check", () => {
 describe("outlier ejection", () => {
   const members = names("b", 4)
 
-  it("ejects who fails so often in a row", () => {
+  it("ejects a backend whose consecutive failures reach the threshold", () => {
     const { answered, start } = outlierEjection({ failures: 2, percent: 50 })
     const once = answered(start(members), "b1", false)
     expect(once.ejected).toEqual([])
@@ -93,7 +93,7 @@ describe("outlier ejection", () => {
     expect(answered(forgiven, "b1", false).ejected).toEqual([])
   })
 
-  it("stops at the floor, and goes on when somebody is readmitted", () => {
+  it("stops ejecting at the cap, and resumes after a readmission", () => {
     const { answered, mostEjected, readmit, start } = outlierEjection({ failures: 1, percent: 50 })
     const failed = members.reduce((state, member) => answered(state, member, false), start(members))
     expect(failed.ejected).toEqual(["b1", "b2"])
@@ -101,17 +101,17 @@ describe("outlier ejection", () => {
     const readmitted = readmit(failed, "b2")
     expect(readmitted.ejected).toEqual(["b1"])
     expect(readmitted.failures["b2"]).toBe(0)
-    // Who could not be ejected has not become better.
+    // A backend that the cap spared is ejected on its next failure.
     expect(answered(readmitted, "b3", false).ejected).toEqual(["b1", "b3"])
   })
 
-  it("ejects nobody twice, who still answers requests from before", () => {
+  it("ignores late failures of a backend that is already ejected", () => {
     const { answered, start } = outlierEjection({ failures: 1, percent: 100 })
     const once = answered(start(members), "b1", false)
     expect(answered(once, "b1", false)).toEqual(once)
   })
 
-  it("may eject one whatever the percentage, and never the only one", () => {
+  it("allows one ejection at any percentage, but spares a sole member below 100 percent", () => {
     const most = (percent: number) => [1, 2, 3, 10].map(outlierEjection({ failures: 1, percent }).mostEjected)
     expect(most(0)).toEqual([0, 1, 1, 1])
     expect(most(10)).toEqual([0, 1, 1, 1])
@@ -120,7 +120,7 @@ describe("outlier ejection", () => {
     expect(outlierEjection({ failures: 1, percent: 50 }).mostEjected(99)).toBe(49)
   })
 
-  it("refuses thresholds and percentages that make no sense", () => {
+  it("rejects invalid thresholds and percentages", () => {
     expect(refusal(() => outlierEjection({ failures: 0, percent: 50 }))).toContain(
       "ejection after 0 failures; give a whole number from 1",
     )
@@ -135,7 +135,7 @@ describe("outlier ejection", () => {
 describe("panic", () => {
   const all = backends({ a: 1, b: 2, c: 1, d: 1 })
 
-  it("begins below the threshold, and not at it", () => {
+  it("starts strictly below the threshold", () => {
     const candidates = panicBelow(50)
     expect(candidates(all, ["a", "b"])).toEqual(backends({ a: 1, b: 2 }))
     expect(candidates(all, ["b"])).toEqual(all)
@@ -144,13 +144,13 @@ describe("panic", () => {
     expect(panicBelow(67)(all.slice(0, 3), ["a", "b"]).length).toBe(3)
   })
 
-  it("never begins at 0 %, and always where all must be healthy and one is not", () => {
+  it("never starts at 0 %, and starts with one unhealthy backend at 100 percent", () => {
     expect(panicBelow(0)(all, [])).toEqual([])
     expect(panicBelow(100)(all, ["a", "b", "c"])).toEqual(all)
     expect(panicBelow(100)(all, ["d", "c", "b", "a"])).toEqual(all)
   })
 
-  it("refuses what is no percentage", () => {
+  it("rejects an invalid percentage", () => {
     for (const percent of [-1, 101, 1.5]) {
       expect(refusal(() => panicBelow(percent))).toContain(`a panic below ${percent} %`)
     }
@@ -158,14 +158,14 @@ describe("panic", () => {
 })
 
 describe("slow start", () => {
-  it("grows by the weight with each step, and never shrinks", () => {
+  it("ramps the weight up linearly, from the minimum to the end of the window", () => {
     const warmed = slowStart({ window: 4, minimum: 2 })
     const weights = [0, 1, 2, 3, 4, 9].map((age) => warmed({ name: "a", weight: 3 }, age).weight)
     expect(weights).toEqual([6, 6, 6, 9, 12, 12])
     expect(warmed({ name: "a", weight: 0 }, 4).weight).toBe(0)
   })
 
-  it("gives a backend that has just come its part of the requests", () => {
+  it("gives a new backend a share of the requests in proportion to its age", () => {
     fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), fc.nat(6), (window, age) => {
       const warmed = slowStart({ window, minimum: 1 })
       const old = { name: "old", weight: 1 }
@@ -183,15 +183,15 @@ describe("slow start", () => {
     }))
   })
 
-  it("refuses windows that make no sense", () => {
+  it("rejects invalid windows", () => {
     for (const [minimum, window] of [[0, 4], [5, 4], [1, 2.5], [1.5, 4]] as const) {
       expect(refusal(() => slowStart({ window, minimum }))).toContain(`a slow start from ${minimum} to ${window} steps`)
     }
   })
 })
 
-describe("a budget of retries", () => {
-  it("lets the greater of the minimum and the percentage through", () => {
+describe("a retry budget", () => {
+  it("allows retries up to the greater of the minimum and the percentage", () => {
     const mayRetry = retryBudget({ percent: 20, minimum: 3 })
     expect([0, 1, 2, 3].map((retries) => mayRetry({ requests: 5, retries }))).toEqual([true, true, true, false])
     expect([3, 4].map((retries) => mayRetry({ requests: 20, retries }))).toEqual([true, false])
@@ -203,7 +203,7 @@ describe("a budget of retries", () => {
     expect(retryBudget({ percent: 100, minimum: 0 })({ requests: 99, retries: 99 })).toBe(false)
   })
 
-  it("refuses numbers that are no whole numbers from 0", () => {
+  it("rejects options that are not non-negative integers", () => {
     expect(refusal(() => retryBudget({ percent: -1, minimum: 0 }))).toContain("the percent of a retry budget is -1")
     expect(refusal(() => retryBudget({ percent: 1, minimum: Infinity }))).toContain("the minimum of a retry budget")
   })

@@ -5,22 +5,22 @@ import { healthy, retrying, withHealthChecks } from "../../../spec/balance/index
 import { backends, healthCheck, outlierEjection, retryBudget, roundRobin } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 
-/** In random behaviours, since thresholds that are so high make many states. */
+/** Checks by random simulation, because thresholds this high make the state space too large. */
 const walked = (model: Model<any>) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 50, depth: 100, seed: 1 }))
   return [verdict, ...properties.filter((one) => one.verdict === "violated").map(({ name }) => name)]
 }
 const NOTHING_WRONG = ["incomplete"]
 
-describe("with the numbers that the documentation of a product gives", () => {
-  it("a server of HAProxy is down after 3 failures and up after 2 successes, and at the start one failure is enough", () => {
+describe("with the documented defaults of real products", () => {
+  it("HAProxy marks a server down after 3 failures (1 at startup), and up after 2 successes", () => {
     const probed = healthCheck({ fall: 3, rise: 2 })
     let health = { healthy: true, against: 2 }
     const believed = Array.from("-++--+---", (result) => (health = probed(health, result === "+")).healthy ? "+" : "-")
     expect(believed.join("")).toBe("--++++++-")
   })
 
-  it("backends are believed healthy, ejected and panicked about as promised: HAProxy's 3 and 2, Envoy's 5 failures, 10 % and 50 %", () => {
+  it("health checks, ejection and panic mode keep their guarantees: HAProxy's 3 and 2, Envoy's 5 failures, 10 % and 50 %", () => {
     const [probes, outliers] = [{ fall: 3, rise: 2 }, { failures: 5, percent: 10 }]
     const system = withHealthChecks({
       balancer: roundRobin,
@@ -35,7 +35,7 @@ describe("with the numbers that the documentation of a product gives", () => {
     expect(walked(system.model(healthy(system)))).toEqual(NOTHING_WRONG)
   })
 
-  it("retries add no more than a quarter to the load, or three: Envoy's 20 % and 3", () => {
+  it("retries add at most a quarter of the load, or three requests: Envoy's 20 % and 3", () => {
     const budget = { percent: 20, minimum: 3 }
     const system = retrying({ clients: names("c", 25), retries: 3, cancels: false, mayRetry: retryBudget(budget) })
     const atMost = (percent: number) => system.model({ loadAtRetry: system.loadAtRetry({ percent, minimum: 3 }) })

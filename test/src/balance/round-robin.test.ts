@@ -3,7 +3,7 @@ import { backends, roundRobin } from "../../../src/balance/index.ts"
 
 const three = backends({ a: 1, b: 1, c: 1 })
 
-/** Who is chosen for so many requests. */
+/** The backends selected for `count` requests, and the final state. */
 const turns = (count: number, candidates = three, from = roundRobin.start(three)) => {
   const chosen: Array<string | null> = []
   let state = from
@@ -16,17 +16,17 @@ const turns = (count: number, candidates = three, from = roundRobin.start(three)
 }
 
 describe("round robin", () => {
-  it("takes each in turn", () => {
+  it("selects each backend in turn", () => {
     expect(turns(7).chosen).toBe("a b c a b c a")
   })
 
-  it("passes over who may not be chosen, and does not go back", () => {
+  it("skips backends that are not candidates, without restarting the rotation", () => {
     const { state } = turns(1)
     expect(turns(4, backends({ a: 1, c: 1 }), state).chosen).toBe("c a c a")
     expect(turns(4, backends({ a: 1, b: 0, c: 2 }), state).chosen).toBe("c a c a")
   })
 
-  it("goes on with the next when somebody leaves", () => {
+  it("continues with the next backend when one leaves", () => {
     const { state } = turns(2)
     const withoutA = backends({ b: 1, c: 1 })
     expect(turns(3, withoutA, roundRobin.leave(state, "a")).chosen).toBe("c b c")
@@ -34,17 +34,17 @@ describe("round robin", () => {
     expect(turns(3, backends({ a: 1, c: 1 }), roundRobin.leave(turns(1).state, "b")).chosen).toBe("c a c")
   })
 
-  it("lets who joins wait until all others had their turn", () => {
+  it("appends a new backend to the rotation", () => {
     const state = roundRobin.join(turns(1).state, "d")
     expect(turns(5, backends({ a: 1, b: 1, c: 1, d: 1 }), state).chosen).toBe("b c d a b")
   })
 
-  it("goes on with the first when the last of the row leaves, also if somebody joins behind it", () => {
+  it("wraps around when the last backend in the list leaves, even if another then joins", () => {
     const state = roundRobin.join(roundRobin.leave(turns(2).state, "c"), "d")
     expect(turns(3, backends({ a: 1, b: 1, d: 1 }), state).chosen).toBe("a b d")
   })
 
-  it("begins anew when the last has left", () => {
+  it("resets when all backends have left", () => {
     const nobody = ["a", "b", "c"].reduce(roundRobin.leave, turns(2).state)
     expect(nobody).toEqual({ members: [], next: 0 })
     expect(turns(2, backends({ b: 1 }), roundRobin.join(nobody, "b")).chosen).toBe("b b")

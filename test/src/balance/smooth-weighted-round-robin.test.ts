@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { backends, smoothWeightedRoundRobin } from "../../../src/balance/index.ts"
 
-/** Who is chosen for so many requests, and the current weights after each. */
+/** The backends selected for `count` requests, and the current weights after each request. */
 const turns = (count: number, weights: { readonly [name: string]: number }) => {
   const candidates = backends(weights)
   const chosen: Array<string> = []
@@ -22,17 +22,17 @@ const someWeights = fc.array(fc.nat(9), { minLength: 1, maxLength: 6 })
   .map((weights) => Object.fromEntries(weights.map((weight, index) => [`b${index}`, weight])))
 
 describe("smooth weighted round robin", () => {
-  it("goes as nginx says that it does", () => {
+  it("reproduces the sequence that nginx documents", () => {
     const { chosen, current } = turns(7, { a: 5, b: 1, c: 1 })
     expect(chosen.join(" ")).toBe("a a b a c a a")
     expect(current).toEqual([[-2, 1, 1], [-4, 2, 2], [1, -4, 3], [-1, -3, 4], [4, -2, -2], [2, -1, -1], [0, 0, 0]])
   })
 
-  it("takes each in turn where the weights are equal", () => {
+  it("is plain round robin for equal weights", () => {
     expect(turns(5, { a: 3, b: 3 }).chosen.join(" ")).toBe("a b a b a")
   })
 
-  it("chooses each as often as its weight in every window as long as their sum", () => {
+  it("gives each backend its exact share in every window as long as the total weight", () => {
     fc.assert(fc.property(someWeights, (weights) => {
       const total = Object.values(weights).reduce((sum, weight) => sum + weight, 0)
       const { chosen } = turns(3 * total, weights)
@@ -45,12 +45,12 @@ describe("smooth weighted round robin", () => {
     }))
   })
 
-  it("is never a whole request above a share, and no more than H(n) − 1 below, since it began", () => {
+  it("keeps each backend's total less than 1 request above its share, and at most H(n) − 1 below", () => {
     fc.assert(fc.property(someWeights, (weights) => {
       const taking = Object.values(weights).filter((weight) => weight > 0)
       const total = taking.reduce((sum, weight) => sum + weight, 0)
       const harmonic = taking.reduce((sum, _, index) => sum + 1 / (index + 1), 0)
-      // Whoever is owed more than nothing is below its share.
+      // A backend with a positive current weight is below its share.
       for (const owed of turns(total, weights).current.flat()) {
         expect(owed).toBeGreaterThan(-total)
         expect(owed).toBeLessThanOrEqual((harmonic - 1) * total + 1e-9)
@@ -58,7 +58,7 @@ describe("smooth weighted round robin", () => {
     }))
   })
 
-  it("owes who is sick what it was owed, and who joins nothing", () => {
+  it("preserves an unhealthy backend's current weight, and starts a new backend at 0", () => {
     const { choose, join, leave, start } = smoothWeightedRoundRobin
     const all = backends({ a: 1, b: 1, c: 1 })
     const first = choose(start(all), { key: "k", candidates: all }, null).state

@@ -9,7 +9,7 @@ type Send = (to: Name, message: Message) => void
 
 const participants = ["p1", "p2"] as const
 
-/** Two-phase commit as an engineer writes it: objects that change, and call one another through a network. */
+/** A conventional implementation of two-phase commit: mutable objects that exchange messages. */
 class Coordinator {
   #decision: "Commit" | "Abort" | undefined
   readonly #yes = new Set<Name>()
@@ -85,14 +85,14 @@ class Participant {
   }
 }
 
-/** It believes that whoever does not know the decision has aborted. */
+/** Seeded bug: responds to a decision request with `Abort` while it is still undecided. */
 class HastyParticipant extends Participant {
   override answer(from: Name): void {
     this.send(from, this.decision === "committed" ? "Commit" : "Abort")
   }
 }
 
-/** The real thing on a network that the test has in its hands. */
+/** The implementation under test, on a network that the test controls. */
 const cluster = (Kind: typeof Participant) => {
   const sent: Array<Envelope<typeof TwoPhaseCommitMessage.Type, Name>> = []
   const told: Array<TransactionOutcome> = []
@@ -130,12 +130,12 @@ const conformance = (Kind: typeof Participant) => {
   })
 }
 
-it("two-phase commit that somebody else has written does what ours does, message by message", async () => {
+it("a separate implementation of two-phase commit conforms to the model, message by message", async () => {
   const { taken } = await conformance(Participant)
   expect(taken["deliver"]).toBeGreaterThan(100)
 })
 
-it("who answers for a decision that it does not know is found out", async () => {
+it("detects a participant that reports an abort while it is undecided", async () => {
   const { message } = await conformance(HastyParticipant).then(() => new Error("it was not"), (error: Error) => error)
   expect(message.split("\n").slice(-8, -2)).toEqual([
     "  4 deliver(p2 → p1: DecisionRequest)",

@@ -4,13 +4,13 @@ import { paxosCommit, threePhaseCommit, twoPhaseCommit } from "../../../src/comm
 import { names, range, unordered } from "../../../src/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
-/** What a page says of its costs, without line breaks. */
+/** The **Costs** paragraph of a protocol's documentation, without line breaks. */
 const said = (protocol: string): string => {
   const source = readFileSync(new URL(`../../../src/commit/${protocol}.ts`, import.meta.url), "utf8")
   return source.slice(source.indexOf("**Costs**")).split("\n *\n")[0]?.replaceAll("\n * ", " ") ?? ""
 }
 
-/** Nothing fails, and participants vote so, all of them after they have been asked. */
+/** A failure-free run in which all participants receive `Prepare`, and then cast these votes. */
 const voted = (definition: ConstructorParameters<typeof HandDriven>[0], yes: ReadonlyArray<boolean>): HandDriven => {
   const run = new HandDriven(definition)
   run.deliverAll()
@@ -33,16 +33,16 @@ const figures = (run: HandDriven) => ({
   untilReply: run.untilReply,
 })
 
-/** One that votes no, and others that vote yes. */
+/** The first participant votes no, and the others yes. */
 const oneNo = (n: number) => Array.from({ length: n }, (_, index) => index > 0)
 
-/** What each protocol costs: as its page says it, and as a function of the participants, and of `F` where it has one. */
+/** The costs of each protocol, as documented phrases and as formulas in `n` participants and, if it applies, `F`. */
 const protocols: ReadonlyArray<{
   readonly protocol: string
   readonly definition: (n: number, F: number) => ConstructorParameters<typeof HandDriven>[0]
   readonly says: ReadonlyArray<string>
   readonly commit: (n: number, F: number) => Figures
-  /** Where one votes no, before all others. */
+  /** The costs if the first vote is a no. */
   readonly abort: (n: number, F: number) => Partial<Figures>
   readonly F: ReadonlyArray<number>
 }> = [
@@ -57,7 +57,7 @@ const protocols: ReadonlyArray<{
       "An abort takes the same number of messages, and forces each participant's vote and decision",
     ],
     commit: (n) => ({ sent: 3 * n, rounds: 3, forced: 2 * n + 1, untilReply: { rounds: 2, forced: n + 1 } }),
-    // Who votes no has decided in the same write.
+    // A no vote and its decision share one forced write.
     abort: (n) => ({ sent: 3 * n, rounds: 3, forced: 2 * (n - 1) + 1 }),
     F: [0],
   },
@@ -102,10 +102,10 @@ const protocols: ReadonlyArray<{
   },
 ]
 
-describe.each(protocols)("$protocol costs what its page says", ({ F, abort, commit, definition, protocol, says }) => {
+describe.each(protocols)("$protocol has the expected costs", ({ F, abort, commit, definition, protocol, says }) => {
   const cases = F.flatMap((one) => [1, 2, 3, 5].map((n) => [n, one] as const))
 
-  it("and its page says so", () => {
+  it("in its documentation", () => {
     for (const figure of says) expect(said(protocol)).toContain(figure)
   })
 

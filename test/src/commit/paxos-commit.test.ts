@@ -28,14 +28,14 @@ describe("Paxos Commit", () => {
     },
   )
 
-  it("aborts when one votes no", () => {
+  it("aborts when a participant votes no", () => {
     const run = voted(2, 1, "p1")
     run.vote("p2", false)
     run.deliverAll()
     expect(run.decisions("p1", "p2", "l1", "l2")).toEqual(["aborted", "aborted", "aborted", "aborted"])
   })
 
-  it("aborts as soon as one votes no, whoever has yet to vote", () => {
+  it("aborts on a no vote without waiting for the remaining votes", () => {
     const run = voted(3, 1, "p1")
     run.vote("p2", false)
     run.deliverAll(["a3"])
@@ -44,7 +44,7 @@ describe("Paxos Commit", () => {
     expect(run.vote("p3", true)).toBe(false)
   })
 
-  it("aborts by votes in ballot 0 that arrive when the leader has begun another", () => {
+  it("aborts on a no vote in ballot 0 that arrives after the leader has started a later ballot", () => {
     const run = voted(2, 1, "p1")
     run.timeout("l1", "p2")
     run.loseAll()
@@ -53,7 +53,7 @@ describe("Paxos Commit", () => {
     expect(run.states.get("l1")).toMatchObject({ ballot: 2, phase: "asking", decision: "aborted" })
   })
 
-  it("commits only by votes that were cast in one ballot", () => {
+  it("commits only if a majority has accepted in the same ballot", () => {
     const run = voted(1, 1, "p1")
     run.loseAll()
     const tell = (from: string, ballot: number) => {
@@ -66,13 +66,13 @@ describe("Paxos Commit", () => {
     expect(run.decisions("l1")).toEqual(["committed"])
   })
 
-  /** Something that a leader hears of an acceptor. */
+  /** Delivers an acceptor's message to a leader. */
   const tells = (run: HandDriven, leader: string, from: string, message: { readonly _tag: string }) =>
     run.happens(leader, { _tag: "Message", message }, from)
   const promise = (ballot: number, accepted: object = {}) => ({ _tag: "Phase1b", ballot, accepted })
 
   it.each([[0, 1], [1, 0]])(
-    "proposes what was accepted in the highest ballot, whoever reports it first: %i",
+    "proposes the value accepted in the highest ballot, in any order of the reports: %i",
     (first, second) => {
       const run = voted(1, 1, "p1")
       run.timeout("l1", "p1")
@@ -102,7 +102,7 @@ describe("Paxos Commit", () => {
     expect(run.states.get("l2").phase).toBe("proposed")
   })
 
-  it("counts all that an acceptor has told, one message after the other", () => {
+  it("accumulates an acceptor's reports across messages", () => {
     const run = voted(2, 1)
     const aborted = (name: string) => ({ _tag: "Phase2b", ballot: 0, values: { [name]: "aborted" } })
     tells(run, "l1", "a1", aborted("p1"))
@@ -112,7 +112,7 @@ describe("Paxos Commit", () => {
     expect(run.decisions("l1")).toEqual(["aborted"])
   })
 
-  it("lets an acceptor lose what it has yet to accept, and accept nothing else where one aborts", () => {
+  it("loses an acceptor's buffered votes in a crash, and accepts no prepared vote after an aborted one", () => {
     const run = voted(2, 0, "p1")
     run.deliverAll()
     expect(run.states.get("a1")).toMatchObject({ accepted: {}, proposed: { p1: "prepared" } })
@@ -125,7 +125,7 @@ describe("Paxos Commit", () => {
     expect(run.happens("a1", { _tag: "Message", message: again }, "p1")).toBe(false)
   })
 
-  it("lets a participant that has voted no, and crashed before it said so, say so when it recovers", () => {
+  it("resends a participant's no vote on recovery", () => {
     const run = voted(2, 0, "p2")
     run.vote("p1", false)
     run.loseAll()
@@ -135,7 +135,7 @@ describe("Paxos Commit", () => {
     expect(run.decisions("l1", "p1", "p2")).toEqual(["aborted", "aborted", "aborted"])
   })
 
-  it("aborts in a ballot above 0 when one does not vote", () => {
+  it("aborts in a ballot above 0 when a participant does not vote", () => {
     const run = voted(2, 1, "p1")
     run.deliverAll()
     expect(run.timeout("l1", "p2")).toBe(true)
@@ -154,7 +154,7 @@ describe("Paxos Commit", () => {
     expect(run.answers).toEqual(["committed"])
   })
 
-  it("does nothing without a majority of the acceptors, until one is back", () => {
+  it("blocks until a majority of the acceptors is up", () => {
     const run = voted(1, 1, "p1")
     run.deliverAll(["a1", "a2"])
     run.timeout("l2", "l1")
@@ -162,12 +162,12 @@ describe("Paxos Commit", () => {
     expect(run.decisions("p1")).toEqual(["none"])
     expect(run.timeout("l2", "ballot")).toBe(true)
     expect(run.states.get("l2").ballot).toBe(3)
-    // One is back. The other, which has accepted, reports it.
+    // a2 is back, and a3 reports the vote that it accepted.
     run.deliverAll(["a1"])
     expect(run.decisions("p1")).toEqual(["committed"])
   })
 
-  it("lets a participant that has heard nothing abort, and one that is prepared ask", () => {
+  it("lets a participant abort on a timeout before Prepare, and request the decision once prepared", () => {
     const run = new HandDriven(
       paxosCommit({ participants: 2, F: 0, ballots: Infinity, maxDecisionRequests: Infinity, network: unordered() })
         .definition,
@@ -200,7 +200,7 @@ describe("Paxos Commit", () => {
     const run = voted(1, 1, "p1")
     run.timeout("l2", "l1")
     run.deliverAll(["p1"])
-    // Ballot 1 has chosen to abort, for nobody had heard of the vote.
+    // Ballot 1 chose to abort, because no acceptor had received the vote.
     expect(run.decisions("l2")).toEqual(["aborted"])
     for (const name of ["a1", "a2", "a3", "l2", "p1"]) run.crash(name)
     expect(run.states.get("a1")).toMatchObject({ promised: 1, accepted: { p1: { ballot: 1, value: "aborted" } } })

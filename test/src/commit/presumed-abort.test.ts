@@ -16,7 +16,7 @@ const start = (participants: number) =>
 const vote = (run: HandDriven, name: string, vote: PresumedAbortVote) =>
   run.happens(name, { _tag: "Input", input: "vote", args: { vote } })
 
-/** All have been asked, and have voted so; their votes are on their way. */
+/** A run in which the participants have cast these votes, which are still in flight. */
 const voted = (...votes: ReadonlyArray<PresumedAbortVote>) => {
   const run = start(votes.length)
   run.deliverAll()
@@ -29,8 +29,8 @@ const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) 
 const told = (run: HandDriven) => run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
 
 /**
- * The costs in the comparison of Mohan, Lindsay and Obermarck, of a transaction with one level of subordinates: records that are
- * written, those of them that are forced, and messages sent: by the coordinator to each subordinate, and by a subordinate.
+ * The costs in the comparison by Mohan, Lindsay and Obermarck, for one level of subordinates: log records, forced log
+ * records, and messages (from the coordinator to each subordinate, and from each subordinate).
  */
 const PAPER = {
   coordinator: { updates: { records: 2, forced: 1 }, reads: { records: 0, forced: 0 }, toUpdater: 2, toReader: 1 },
@@ -38,9 +38,9 @@ const PAPER = {
   reader: { sent: 1, records: 0, forced: 0 },
 } as const
 
-describe("presumed abort costs", () => {
+describe("the costs of presumed abort", () => {
   it.each([[1, 0], [2, 0], [3, 0], [1, 1], [2, 3], [4, 1]])(
-    "for a commit of %i that update and %i that read what the paper says",
+    "match the paper for a commit with %i updating and %i read-only participants",
     (updaters, readers) => {
       const run = voted(...Array(updaters).fill("yes"), ...Array(readers).fill("readOnly"))
       run.deliverAll()
@@ -52,7 +52,7 @@ describe("presumed abort costs", () => {
       })
       for (const name of all.slice(0, updaters)) expect(run.costs(name)).toEqual(updater)
       for (const name of all.slice(updaters)) expect(run.costs(name)).toEqual(reader)
-      // In all, as the page has it.
+      // The totals in our documentation.
       const sum = (of: "records" | "forced") =>
         ["coordinator", ...all].reduce((total, name) => total + run.costs(name)[of], 0)
       expect({ sent: run.sent, rounds: run.rounds, records: sum("records"), forced: sum("forced") }).toEqual({
@@ -67,7 +67,7 @@ describe("presumed abort costs", () => {
     },
   )
 
-  it.each([1, 2, 5])("for a commit of %i that all read one message each way, and no record", (readers) => {
+  it.each([1, 2, 5])("are one message each way and no log record for %i read-only participants", (readers) => {
     const run = voted(...Array(readers).fill("readOnly"))
     run.deliverAll()
     expect(run.costs("coordinator")).toEqual({ ...PAPER.coordinator.reads, sent: readers * PAPER.coordinator.toReader })
@@ -75,7 +75,7 @@ describe("presumed abort costs", () => {
     expect([run.rounds, run.answers]).toEqual([2, ["committed"]])
   })
 
-  it("for an abort no forced record but those of who was prepared, and no acknowledgement", () => {
+  it("include no acknowledgement for an abort, and no forced write except prepare records", () => {
     const run = voted("yes", "readOnly", "no")
     run.deliverAll()
     expect(run.costs("coordinator")).toEqual({ sent: 3 + 1, records: 1, forced: 0 })
@@ -86,7 +86,7 @@ describe("presumed abort costs", () => {
     expect(phases(run, "coordinator", "p1", "p2", "p3")).toEqual(Array(4).fill("forgotten"))
   })
 
-  it("until the client is told, what a participant forces to be prepared and the commit record", () => {
+  it("include only the forced prepare records and one commit record before the client's reply", () => {
     const run = voted("yes", "yes")
     run.deliverAll(["p2"])
     expect(run.answers).toEqual([])
@@ -97,7 +97,7 @@ describe("presumed abort costs", () => {
 })
 
 describe("presumed abort", () => {
-  it("waits for a vote no longer when it has come, and for a commit no longer when it has aborted", () => {
+  it("cancels a vote's timer when the vote arrives, and all timers on an abort", () => {
     const run = voted("yes", "yes")
     run.deliverAll(["p2"])
     expect([...run.timers]).toEqual(["coordinator: p2", "p1: coordinator", "p2: coordinator"])
@@ -106,7 +106,7 @@ describe("presumed abort", () => {
     expect([...run.timers]).toEqual([])
   })
 
-  it("tells nobody of an abort who has voted no, or has only read", () => {
+  it("sends no Abort to participants that voted no or are read-only", () => {
     const run = voted("yes", "readOnly", "no")
     run.happens("coordinator", { _tag: "Message", message: { _tag: "ReadOnly" } }, "p2")
     run.loseAll()
@@ -127,13 +127,13 @@ describe("presumed abort", () => {
     expect(ask()).toEqual(["Commit to p2"])
     run.deliverAll()
     expect(phases(run, "coordinator", "p2")).toEqual(["forgotten", "forgotten"])
-    // A request that was late: whom this answer reaches has committed, and does not listen.
+    // A delayed request gets `Abort`, which the committed participant ignores.
     expect(ask()).toEqual(["Abort to p2"])
     run.deliverAll()
     expect(run.states.get("p2")).toMatchObject({ commitRecord: true, abortRecord: false })
   })
 
-  it("announces a commit again, after a recovery to all, after a timeout to who has not acknowledged", () => {
+  it("resends Commit to all yes voters on recovery, and only to the unresponsive one on a timeout", () => {
     const run = voted("yes", "yes", "readOnly")
     run.deliverAll(["p2"])
     run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
@@ -149,13 +149,13 @@ describe("presumed abort", () => {
     run.deliverAll()
     expect(phases(run, "coordinator", "p1", "p2")).toEqual(["forgotten", "forgotten", "forgotten"])
     expect(run.answers).toEqual(["committed", "committed"])
-    // With the end record in its log it knows nothing.
+    // With the end record in its log, the coordinator has nothing to recover.
     run.crash("coordinator")
     run.restart("coordinator")
     expect([told(run), phases(run, "coordinator")]).toEqual([[], ["forgotten"]])
   })
 
-  it("announces a commit once more whose end record was lost, to those who have forgotten it", () => {
+  it("resends Commit if the end record was lost, even to participants that have forgotten the transaction", () => {
     const run = voted("yes")
     run.deliverAll()
     run.crash("coordinator")
@@ -166,7 +166,7 @@ describe("presumed abort", () => {
     expect(run.states.get("coordinator")).toMatchObject({ phase: "forgotten", endRecord: true })
   })
 
-  it("lets a coordinator that recovers without a record know nothing, and a prepared participant find out", () => {
+  it("presumes abort when a prepared participant queries a coordinator that recovered without a record", () => {
     const run = voted("yes", "yes")
     run.loseAll()
     run.crash("coordinator")
@@ -178,7 +178,7 @@ describe("presumed abort", () => {
     expect(phases(run, "p2")).toEqual(["prepared"])
   })
 
-  it("lets a participant recover by its log: it asks, has aborted, or knows nothing", () => {
+  it("recovers a participant from its log: it requests the decision, aborts, or forgets the transaction", () => {
     const prepared = voted("yes")
     prepared.loseAll()
     prepared.crash("p1")
@@ -197,7 +197,7 @@ describe("presumed abort", () => {
     expect([phases(done, "p1"), told(done)]).toEqual([["forgotten"], []])
   })
 
-  it("lets who knows nothing acknowledge a commit, and refuse to prepare", () => {
+  it("responds to Commit with Ack, and to Prepare with No, for a forgotten transaction", () => {
     const run = voted("readOnly")
     run.loseAll()
     run.happens("p1", { _tag: "Message", message: { _tag: "Commit" } }, "coordinator")
@@ -206,7 +206,7 @@ describe("presumed abort", () => {
     expect(run.happens("p1", { _tag: "Message", message: { _tag: "Abort" } }, "coordinator")).toBe(false)
   })
 
-  it("aborts when a vote does not come, or nobody asks for it", () => {
+  it("aborts when a vote or Prepare times out", () => {
     const run = start(2)
     run.loseAll()
     expect(run.timeout("p1", "coordinator")).toBe(true)
@@ -216,7 +216,7 @@ describe("presumed abort", () => {
     expect([told(run), run.answers]).toEqual([["Abort to p1", "Abort to p2"], ["aborted"]])
   })
 
-  it("asks and announces so many times, and then waits", () => {
+  it("stops retrying at maxDecisionRequests and maxAnnouncements", () => {
     const run = new HandDriven(
       presumedAbort({ participants: 1, maxDecisionRequests: 2, maxAnnouncements: 1, network: unordered() }).definition,
     )

@@ -21,7 +21,7 @@ describe("three-phase commit", () => {
     expect(run.timers.size).toBe(0)
   })
 
-  it("aborts when one votes no", () => {
+  it("aborts when a participant votes no", () => {
     const run = voted(2, "p1")
     run.vote("p2", false)
     run.deliverAll()
@@ -48,7 +48,7 @@ describe("three-phase commit", () => {
     expect(run.decisions("p1", "p2", "p3")).toEqual(["committed", "committed", "committed"])
   })
 
-  it("goes down the line when backups have stopped too, and does without their acknowledgements", () => {
+  it("elects the next backup when one fails, and does not wait for crashed participants", () => {
     const run = voted(3, "p1", "p2", "p3")
     run.loseAll()
     run.timeout("p2", "coordinator")
@@ -59,7 +59,7 @@ describe("three-phase commit", () => {
     expect(run.decisions("p2")).toEqual(["aborted"])
   })
 
-  it("commits when the coordinator does without the acknowledgement of one that has stopped", () => {
+  it("commits without the acknowledgement of a crashed participant", () => {
     const run = voted(2, "p1", "p2")
     run.deliverAll([])
     expect(run.decisions("p1", "p2")).toEqual(["committed", "committed"])
@@ -73,7 +73,7 @@ describe("three-phase commit", () => {
     expect(missing.decisions("coordinator", "p1")).toEqual(["committed", "committed"])
   })
 
-  it("lets who recovers ask, again and again, and learn what the others have decided", () => {
+  it("lets a recovered process retry its request until it learns the decision", () => {
     const run = voted(2, "p1", "p2")
     run.loseAll()
     run.crash("coordinator")
@@ -101,7 +101,7 @@ describe("three-phase commit", () => {
     expect(participant.decisions("p1", "p2")).toEqual(["committed", "committed"])
   })
 
-  it("lets a backup that crashes before it tells its decision tell it when it recovers", () => {
+  it("announces a backup's decision again on recovery", () => {
     const run = voted(2, "p1", "p2")
     run.loseAll()
     run.timeout("p1", "coordinator")
@@ -115,7 +115,7 @@ describe("three-phase commit", () => {
     expect(run.answers).toEqual(["aborted", "aborted"])
   })
 
-  it("lets who recovers ask only so many times as it may", () => {
+  it("limits a recovered process to maxDecisionRequests", () => {
     const run = new HandDriven(
       threePhaseCommit({ participants: 1, maxDecisionRequests: 2, network: fifo() }).definition,
     )
@@ -130,7 +130,7 @@ describe("three-phase commit", () => {
     }
   })
 
-  it("lets who has not voted abort: when it recovers, and when a backup asks", () => {
+  it("aborts a participant that has not voted when it recovers, or is asked to take over", () => {
     const run = voted(2)
     run.crash("p1")
     run.restart("p1")

@@ -8,7 +8,7 @@ type Answer = "Yes" | "No" | "Exception"
 const start = (rules: TutorialCommitRules = {}, several: { readonly coordinators?: number } = {}) =>
   new HandDriven(tutorialCommit({ participants: 2, rules, network: fifo(), ...several }).definition)
 
-/** Both participants answer what they are asked, and everything arrives. */
+/** Both participants give these responses, and all messages are delivered. */
 const answer = (run: HandDriven, ...answers: readonly [Answer, Answer]) => {
   run.deliverAll()
   answers.forEach((answer, index) => run.happens(`p${index + 1}`, { _tag: "Input", input: "answer", args: { answer } }))
@@ -26,7 +26,7 @@ describe("the two-phase commit of the tutorials", () => {
     "No",
     "aborted",
   ]])(
-    "when all is repaired: %s and %s, so all have %s",
+    "with all fixes, the responses %s and %s give the outcome %s",
     (one, other, outcome) => {
       const run = start()
       answer(run, one, other)
@@ -40,26 +40,26 @@ describe("the two-phase commit of the tutorials", () => {
     [{ commit: "notAwaited" }, "Yes", ["committed"], "none"],
     [{ rollback: "notAwaited" }, "No", ["aborted"], "none"],
     [{ exception: "escapes" }, "Exception", [], "none"],
-  ])("as taught, %j: p1 is told nothing after the answer %s", (rules, other, told, decision) => {
+  ])("as taught, %j: p1 never learns the decision after the response %s", (rules, other, told, decision) => {
     const run = start(rules)
     answer(run, "Yes", other)
     expect(seen(run)).toMatchObject({ told, decisions: [decision, other === "Yes" ? "none" : "aborted"] })
   })
 
   it.each<[Answer, string]>([["Yes", "committed"], ["No", "aborted"], ["Exception", "aborted"]])(
-    "as taught, asks again, and tells the client what comes of it: %s, so %s",
+    "as taught, lets a participant reject the commit: the second response %s is reported as %s",
     (second, outcome) => {
       const run = start({ commit: "asksAgain" })
       answer(run, "Yes", "Yes")
       expect(seen(run)).toEqual({ told: [], decisions: ["none", "none"] })
       answer(run, "Yes", second)
       expect(seen(run)).toEqual({ told: [outcome], decisions: ["committed", outcome] })
-      // It has promised to commit all the same.
+      // Its vote is still yes, which should have been binding.
       expect(run.states.get("p2").vote).toBe("yes")
     },
   )
 
-  it("waits for a participant that does not answer until its time is over, or for ever", () => {
+  it("aborts when a participant times out, or waits forever if there is no timeout", () => {
     const run = start()
     run.timeout("c1", "answers")
     run.deliverAll()
@@ -68,18 +68,18 @@ describe("the two-phase commit of the tutorials", () => {
   })
 
   it.each([["none", "aborted"], ["compared", "committed"]] as const)(
-    "with an identifier that is %s, what another transaction rolls back is %s",
+    "with identifier: %s, a transaction ends as %s when another one rolls back",
     (identifier, decision) => {
       const run = start({ identifier }, { coordinators: 2 })
       run.deliverAll()
-      // Both have prepared for the first one, and refused the second.
+      // Both are preparing for the first coordinator, and have rejected the second.
       expect(["p1", "p2"].map((name) => run.states.get(name).coordinator)).toEqual(["c1", "c1"])
       answer(run, "Yes", "Yes")
       expect(seen(run).decisions).toEqual([decision, decision])
     },
   )
 
-  it("costs 3 messages for each participant in 3 rounds, and 4 in 4 where it asks again", () => {
+  it("costs 3n messages in 3 rounds, or 4n in 4 with asksAgain", () => {
     const run = start()
     answer(run, "Yes", "Yes")
     expect([run.sent, run.rounds]).toEqual([6, 3])

@@ -6,7 +6,7 @@ import { HandDriven } from "../hand-driven.ts"
 const start = (participants: number) =>
   new HandDriven(twoPhaseCommit({ participants, maxDecisionRequests: Infinity, network: unordered() }).definition)
 
-/** All have been asked, and these have voted yes, in this order. */
+/** A run in which all participants have received `Prepare`, and the given ones have voted yes, in order. */
 const voted = (participants: number, ...yes: ReadonlyArray<string>) => {
   const run = start(participants)
   run.deliverAll()
@@ -25,7 +25,7 @@ describe("two-phase commit", () => {
     expect(run.timers.size).toBe(0)
   })
 
-  it("aborts when one votes no, and who has voted no does not wait", () => {
+  it("aborts on a no vote, and the no voter decides immediately", () => {
     const run = voted(3, "p1", "p2")
     expect(run.vote("p3", false)).toBe(true)
     expect(run.decisions("p1", "p2", "p3")).toEqual(["none", "none", "aborted"])
@@ -34,7 +34,7 @@ describe("two-phase commit", () => {
     expect(run.answers).toEqual(["aborted"])
   })
 
-  it("does not ask twice for a vote, and does not let one vote before it is asked", () => {
+  it("lets a participant vote only once, and only after Prepare", () => {
     const run = start(2)
     expect(run.vote("p1", true)).toBe(false)
     run.deliverAll()
@@ -43,7 +43,7 @@ describe("two-phase commit", () => {
     expect(run.happens("p1", { _tag: "Message", message: { _tag: "Prepare" } }, "coordinator")).toBe(false)
   })
 
-  it("aborts when its timer fires for one that does not vote", () => {
+  it("aborts when a vote times out", () => {
     const run = voted(2, "p1")
     run.deliverAll()
     expect(run.timeout("coordinator", "p1")).toBe(false)
@@ -53,7 +53,7 @@ describe("two-phase commit", () => {
     expect(run.vote("p2", true)).toBe(false)
   })
 
-  it("lets a participant that has not been asked abort, and an uncertain one wait", () => {
+  it("lets a participant abort on a timeout before Prepare, but not while it is uncertain", () => {
     const run = start(2)
     run.loseAll()
     expect(run.timeout("p1", "coordinator")).toBe(true)
@@ -112,7 +112,7 @@ describe("two-phase commit", () => {
     expect(forgetful.answers).toEqual(["aborted", "aborted"])
   })
 
-  it("lets a participant that recovers ask if it has voted, and abort if not", () => {
+  it("lets a recovering participant request the decision if it voted yes, and abort otherwise", () => {
     const run = voted(2, "p1", "p2")
     run.deliverAll(["p1"])
     run.crash("p1")
@@ -127,7 +127,7 @@ describe("two-phase commit", () => {
     silent.restart("p1")
     silent.deliverAll()
     expect(silent.decisions("p1", "p2")).toEqual(["aborted", "aborted"])
-    // It may have crashed before it said that it votes no.
+    // The participant may have crashed before sending its no vote.
     const no = voted(2, "p2")
     no.vote("p1", false)
     no.loseAll()

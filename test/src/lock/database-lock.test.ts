@@ -33,7 +33,7 @@ describe("a database lock", () => {
     expect(run.states.get("database")).toEqual({ value: 1, owner: null, queue: [] })
   })
 
-  it("is had in the order of the queue, with the number as it is then", () => {
+  it("is granted in FIFO order, with the current value", () => {
     const run = held("row", 3)
     expect(phases(run, "c1", "c2", "c3")).toEqual(["holding", "waiting", "waiting"])
     for (const name of ["c1", "c2", "c3"]) {
@@ -44,7 +44,7 @@ describe("a database lock", () => {
     expect(run.states.get("database")).toEqual({ value: 3, owner: null, queue: [] })
   })
 
-  it("loses an update where nobody locks", () => {
+  it("loses an update without locking", () => {
     const run = held("none", 2)
     for (const name of ["c1", "c2"]) choose(run, name, "release")
     run.deliverAll()
@@ -52,7 +52,7 @@ describe("a database lock", () => {
     expect(["c1", "c2"].map((name) => run.states.get(name).committed)).toEqual([1, 1])
   })
 
-  it("ends with the session if it is a row, whatever the client believes", () => {
+  it("is released with the session if it is a row lock, even before the client notices", () => {
     const run = held("row", 3)
     expect(closed(run, "database", "c2")).toBe(true)
     expect(closed(run, "database", "c1")).toBe(true)
@@ -63,7 +63,7 @@ describe("a database lock", () => {
     expect(phases(run, "c1", "c2")).toEqual(["idle", "idle"])
   })
 
-  it("stays if it is a unique row", () => {
+  it("outlives the session if it is a unique row", () => {
     const run = held("uniqueRow", 2)
     closed(run, "database", "c1")
     closed(run, "c1", "database")
@@ -71,7 +71,7 @@ describe("a database lock", () => {
     expect([run.states.get("database").owner, phases(run, "c1", "c2")]).toEqual(["c1", ["idle", "waiting"]])
   })
 
-  it("lets a client not know whether it has committed", () => {
+  it("leaves the outcome unknown if the connection closes during the commit", () => {
     const run = held("row", 1, 2)
     choose(run, "c1", "release")
     run.deliverAll(["c1"])
@@ -81,7 +81,7 @@ describe("a database lock", () => {
     expect(closed(run, "c1", "database")).toBe(false)
   })
 
-  it("writes nothing if the session ends before it has written", () => {
+  it("writes nothing if the session ends before the release", () => {
     const run = held("row", 2)
     for (const name of ["c1", "c2"]) closed(run, name, "database")
     for (const name of ["c1", "c2"]) {
@@ -90,7 +90,7 @@ describe("a database lock", () => {
     expect(choose(run, "c1", "release")).toBe(false)
   })
 
-  it("lets nobody release who does not hold it, nor lock more often than it may", () => {
+  it("ignores a release by a non-holder, and acquisitions beyond the limit", () => {
     const run = start("row", 1)
     expect(choose(run, "c1", "release")).toBe(false)
     choose(run, "c1", "acquire")
@@ -105,7 +105,7 @@ describe("a database lock", () => {
     [0, 1, "clients is 0; a database lock needs at least one"],
     [1, 0, "entries is 0; each client must be able to lock once"],
     [1, 1.5, "entries is 1.5; each client must be able to lock once"],
-  ])("is refused with %d clients and %d entries", (clients, entries, reason) => {
+  ])("rejects %d clients with %d entries", (clients, entries, reason) => {
     const make = () => databaseLock({ lock: "row", clients, entries, network: connections() })
     expect(make).toThrow(InvalidDefinition)
     expect(make).toThrow(reason)

@@ -39,7 +39,7 @@ const overtaken = (fencing: Fencing) => {
 }
 
 describe("the lease with a fencing token", () => {
-  it("leads a holder through the resource: it reads, writes one more, and releases", () => {
+  it("lets a holder read the resource, increment it, and release the lock", () => {
     const run = start()
     acquire(run, "c1")
     run.deliverAll()
@@ -52,7 +52,7 @@ describe("the lease with a fencing token", () => {
     expect(run.states.get("resource")).toEqual({ value: 2, token: 2 })
   })
 
-  it("is known at the client for its term, and at the server for its lease, also after a crash", () => {
+  it("times the term at the client and the lease at the server, also after a restart", () => {
     const run = start()
     acquire(run, "c1")
     deliver(run, "Acquire")
@@ -69,7 +69,7 @@ describe("the lease with a fencing token", () => {
     expect([run.costs("server").forced, run.costs("resource").forced]).toEqual([2, 2])
   })
 
-  it("fences off who was paused, and tells it so", () => {
+  it("rejects a paused client's write as stale", () => {
     const run = overtaken("all")
     deliver(run, "Write")
     expect(onTheWay(run)).toEqual(["Value to c2", "Stale to c1"])
@@ -83,12 +83,12 @@ describe("the lease with a fencing token", () => {
     const run = overtaken(fencing)
     deliver(run, "Write")
     run.deliverAll()
-    // Two have written one more than what was there, and it is 1.
+    // Two clients have incremented the value, but it is only 1.
     expect(run.states.get("resource").value).toBe(1)
     expect(run.states.get("server").owner).toBe(null)
   })
 
-  it("is refused while another has it", () => {
+  it("is denied while another client holds it", () => {
     const run = start()
     acquire(run, "c1")
     deliver(run, "Acquire")
@@ -99,7 +99,7 @@ describe("the lease with a fencing token", () => {
     expect([run.states.get("c2").phase, [...run.timers]]).toEqual(["idle", ["c1: end", "server: expire"]])
   })
 
-  it("ends at the client by itself, which then listens to no answer", () => {
+  it("expires at the client, which then ignores late responses", () => {
     const run = overtaken("all")
     run.timeout("c1", "end")
     expect(run.states.get("c1")).toEqual({ requests: 1, phase: "idle", token: 0 })
@@ -119,7 +119,7 @@ describe("the lease with a fencing token", () => {
     expect(acquire(run, "c1")).toBe(false)
   })
 
-  it("listens to no answer to what it did with an earlier token", () => {
+  it("ignores responses that carry an earlier token", () => {
     const run = start()
     acquire(run, "c1")
     run.deliverAll()
@@ -132,7 +132,7 @@ describe("the lease with a fencing token", () => {
     expect(run.states.get("c1")).toEqual({ requests: 2, phase: "holding", token: 2 })
   })
 
-  it("begins anew when the server has crashed, and gives no token twice", () => {
+  it("restarts after a server crash, and never reuses a token", () => {
     const run = start()
     run.crash("server")
     run.restart("server")
@@ -157,7 +157,7 @@ describe("the server of the lease with a fencing token", () => {
     return run.inTransit.map(({ message }) => message)
   }
 
-  it("answers a release by who never held, and one with a token of another time or lock: it was not the owner", () => {
+  it("responds with wasOwner: false to a release by a non-owner or with the wrong token", () => {
     const run = start()
     expect(released(run, "c1", 0)).toEqual([{ _tag: "Released", wasOwner: false }])
     acquire(run, "c1")
@@ -170,8 +170,8 @@ describe("the server of the lease with a fencing token", () => {
   })
 })
 
-describe("the lease with a fencing token refuses", () => {
-  it("what is no time, no number of times, and a lease that is not longer than the term", () => {
+describe("the lease with a fencing token rejects", () => {
+  it("invalid durations and budgets, and a lease that does not exceed the term", () => {
     const names = { server: "server", resource: "resource" }
     expect(() => fencedLeaseServer(0)).toThrow(InvalidDefinition)
     expect(() => fencedLeaseClient(names, 0)).toThrow(InvalidDefinition)

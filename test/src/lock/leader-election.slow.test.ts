@@ -13,7 +13,7 @@ describe("leader election by lease", () => {
     ...all ? [[{ rate: { min: 1, max: 2 } }, "change", 7] as const] : [],
     [{ horizon: 7 }, "stamp", 5],
   ])(
-    "has one leader where the clock is %j and a lease is judged by its %s of %i ticks, and two of one less",
+    "with the clock %j and expiry by %s, is safe with a lease of %i ticks, and unsafe with one tick less",
     (clock, judgedBy, least) => {
       const times = { renewDeadline: 1, retryPeriod: 1, judgedBy } as const
       expect(leastDuration(times, clock, network.delay)).toBe(least)

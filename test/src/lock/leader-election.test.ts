@@ -22,7 +22,7 @@ const start = (updates = 9) =>
 const phases = (run: HandDriven) => ["c1", "c2"].map((name) => run.states.get(name).phase)
 
 describe("leader election by lease", () => {
-  it("lets the first lead, which renews, while the other looks on", () => {
+  it("elects the first candidate, which renews its lease while the other polls", () => {
     const run = start()
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
@@ -36,7 +36,7 @@ describe("leader election by lease", () => {
     expect(phases(run)).toEqual(["holding", "waiting"])
   })
 
-  it("costs four messages in four rounds for a renewal, and two for a look", () => {
+  it("costs four messages in four rounds per renewal, and two per poll", () => {
     const run = start()
     run.deliverAll()
     const before = run.sent
@@ -48,7 +48,7 @@ describe("leader election by lease", () => {
     expect(run.sent - before).toBe(6)
   })
 
-  it("lets another lead when the record has not changed for the duration, and not when it has meanwhile", () => {
+  it("lets another candidate take over only if the record is unchanged for the lease duration", () => {
     const run = start()
     run.deliverAll()
     run.timeout("c2", "retry")
@@ -67,7 +67,7 @@ describe("leader election by lease", () => {
     expect(run.states.get("store").owner).toBe("c2")
   })
 
-  it("listens to no answer of an earlier life", () => {
+  it("ignores responses from before a crash", () => {
     const run = start()
     run.deliverAll()
     run.crash("c1")
@@ -78,7 +78,7 @@ describe("leader election by lease", () => {
     expect(phases(run)).toEqual(["holding", "waiting"])
   })
 
-  it("looks at the record again after a time that depends on what it waits for, and takes each lease for as long as it is", () => {
+  it("sets its retry, expiry and deadline timers to the configured durations", () => {
     const times = { duration: 9, renewDeadline: 2, retryPeriod: 3, timeout: 5, judgedBy: "change" } as const
     const run = new HandDriven(
       leaderElection({ candidates: 2, lease: times, updates: 9, network, clock: {} }).definition,
@@ -86,7 +86,7 @@ describe("leader election by lease", () => {
     const after = (name: string) => ["retry", "over", "deadline"].map((timer) => run.after.get(`${name}: ${timer}`))
     expect(after("c1")).toEqual([5, undefined, undefined])
     run.deliverAll()
-    // Both have asked for the same change, and the second was too late.
+    // Both tried to update the same version, and the second got a conflict.
     expect([after("c1"), after("c2")]).toEqual([[3, 9, 5], [3, undefined, undefined]])
     run.timeout("c2", "retry")
     expect(after("c2")).toEqual([5, undefined, undefined])
@@ -94,14 +94,14 @@ describe("leader election by lease", () => {
     expect(after("c2")).toEqual([3, 9, undefined])
   })
 
-  it("looks at the record again when no answer comes", () => {
+  it("polls again when a request times out", () => {
     const run = start()
     run.timeout("c1", "retry")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
   })
 
-  it("allows for clocks that run apart as long as time goes on, where they are compared", () => {
+  it("allows for clock drift up to the horizon if timestamps are compared", () => {
     const least = (judgedBy: LeaderLease["judgedBy"]) =>
       leastDuration(
         { renewDeadline: 1, retryPeriod: 1, judgedBy },
@@ -118,7 +118,7 @@ describe("leader election by lease", () => {
     expect(leastDuration(stamped, {}, network.delay)).toBe(12_003)
   })
 
-  it("takes the wait before a renewal to be as long as that where it is not given", () => {
+  it("defaults retryPeriod to renewDeadline when computing the minimum duration", () => {
     const least = (retryPeriod?: number) =>
       leastDuration({ renewDeadline: 5, judgedBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)
     expect([least(), least(5), least(2)]).toEqual([12, 12, 9])
@@ -128,7 +128,7 @@ describe("leader election by lease", () => {
     leaderElection({ candidates: 2, lease: { ...lease, ...times }, updates: 1, network, clock: {}, ...more })
 
   slow(
-    "warns of a lease that forgets the wait before a renewal, and of too little time to renew it; strictly it refuses both",
+    "warns if the duration omits retryPeriod or renewDeadline is too short, and rejects both if strict",
     () => {
       const remarks = (times: Partial<LeaderLease>) => {
         const system = make(times)
@@ -149,7 +149,7 @@ describe("leader election by lease", () => {
     },
   )
 
-  it("refuses a lease without time to step down, and what is no time", () => {
+  it("rejects a lease that leaves no time to step down, and invalid durations", () => {
     expect(() => make({ duration: 3 })).toThrow(NoTimeToStepDown)
     expect(() => make({ duration: 3 })).toThrow("steps down 3 ticks after that")
     expect(() => make({ duration: 3 }, { mayOverlap: true })).not.toThrow()

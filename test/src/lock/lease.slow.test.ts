@@ -4,7 +4,7 @@ import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, unordered } from "../../../src/index.ts"
 import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
 
-describe("the least lease", () => {
+describe("the minimum lease", () => {
   const clocks: ReadonlyArray<readonly [number, Clock]> = [
     [1, {}],
     [2, { late: 1 }],

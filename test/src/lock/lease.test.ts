@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { type Clock, InvalidDefinition } from "../../../src/index.ts"
 import { LeaseTooShort, leastDuration, leastLease, leastLeaseGranted, longEnough } from "../../../src/lock/index.ts"
 
-describe("the least lease", () => {
+describe("the minimum lease", () => {
   it.each<readonly [number, Clock, number]>([
     [1, {}, 2],
     [3, { late: 2 }, 6],
@@ -19,7 +19,7 @@ describe("the least lease", () => {
 })
 
 describe("a lease that is too short", () => {
-  it("is refused, and says what it must be", () => {
+  it("is rejected with an error that states the minimum", () => {
     const make = () => longEnough({ term: 4, lease: 9 }, { rate: { min: 2, max: 3 }, late: 1 })
     expect(make).toThrow(LeaseTooShort)
     expect(make).toThrow(
@@ -28,19 +28,19 @@ describe("a lease that is too short", () => {
     )
   })
 
-  it("is refused whatever it is, where clocks may jump for ever", () => {
+  it("is rejected at any length if clock jumps are unbounded", () => {
     const clock: Clock = { horizon: 9, jumps: { total: "unbounded", by: [1] } }
     expect(() => longEnough({ term: 1, lease: 1000 }, clock)).toThrow(
       /; give the clock jumps a finite total, or set mayOverlap/,
     )
   })
 
-  it("is allowed by name", () => {
+  it("is allowed with mayOverlap", () => {
     expect(longEnough({ term: 4, lease: 1, mayOverlap: true }, {})).toMatchObject({ lease: 1 })
   })
 
   it.each([[{ term: 0, lease: 3 }, "the term of a lease is 0"], [{ term: 1, lease: 1.5 }, "a lease is 1.5"]])(
-    "and no time at all is refused: %j",
+    "is rejected even with mayOverlap if a duration is invalid: %j",
     (lease, reason) => {
       const make = () => longEnough({ ...lease, mayOverlap: true }, {})
       expect(make).toThrow(InvalidDefinition)
@@ -50,7 +50,7 @@ describe("a lease that is too short", () => {
 })
 
 /** Real clocks run continuously, so a rule must also hold between the whole ticks that a model has. */
-describe("the least lease in continuous time", () => {
+describe("the minimum lease in continuous time", () => {
   const rates = [[1, 1], [1, 2], [9, 10], [99, 100], [100, 101], [999, 1000], [9999, 10_001]] as const
   const terms = [1, 7, 149, 150, 1000, 15_000, 29_999]
   const cases = rates.flatMap(([min, max]) =>

@@ -9,7 +9,7 @@ const PLANES = [[0, 1], [0, 1, 3], [0, 1, 3, 9]].map((differences) => ({ differe
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") =>
   run.happens(name, { _tag: "Input", input, args: {} })
 
-/** All messages arrive, in the order in which they were sent: how many were not to their sender itself, by tag. */
+/** Delivers all messages in FIFO order, and counts them by tag, excluding those that a node sends to itself. */
 const settle = (run: HandDriven, sent: Map<string, number> = new Map()) => {
   for (let one = run.inTransit.shift(); one !== undefined; one = run.inTransit.shift()) {
     const { from, message, to } = one
@@ -31,7 +31,7 @@ const start = (differences: ReadonlyArray<number>, of?: number) => {
   return { K, all, run: new HandDriven(maekawa({ requestSets, entries, network: fifo() }).definition) }
 }
 
-/** All ask for the lock, and have the leave of themselves before they ask others. */
+/** All nodes request the lock, and each receives its own request first. */
 const allAskThemselvesFirst = (run: HandDriven, all: ReadonlyArray<string>) => {
   for (const name of all) choose(run, name, "acquire")
   run.inTransit = run.inTransit.toSorted((one, other) => Number(one.from !== one.to) - Number(other.from !== other.to))
@@ -39,7 +39,7 @@ const allAskThemselvesFirst = (run: HandDriven, all: ReadonlyArray<string>) => {
 
 describe("Maekawa's algorithm", () => {
   it.each(PLANES)(
-    "costs 3(K − 1) messages where nobody competes, with the difference set $differences",
+    "costs 3(K − 1) messages without contention, with the difference set $differences",
     ({ differences }) => {
       const { K, run } = start(differences)
       const sent = new Map<string, number>()
@@ -49,13 +49,13 @@ describe("Maekawa's algorithm", () => {
       choose(run, "p1", "release")
       settle(run, sent)
       expect(Object.fromEntries(sent)).toEqual({ Request: K - 1, Locked: K - 1, Release: K - 1 })
-      // Some 3 √n of them, and not above: the node asks itself too.
+      // Just under 3√n, because a node's messages to itself are not counted.
       expect(total(sent)).toBeLessThan(3 * Math.sqrt(K * (K - 1) + 1))
     },
   )
 
   it.each(PLANES)(
-    "costs at most 5(K − 1) messages each where all compete, with the difference set $differences",
+    "costs at most 5(K − 1) messages per node under full contention, with the difference set $differences",
     ({ differences }) => {
       const { K, all, run } = start(differences)
       const sent = new Map<string, number>()
@@ -77,11 +77,11 @@ describe("Maekawa's algorithm", () => {
     },
   )
 
-  it("lets who cannot get the lock give back the leave that it has", () => {
+  it("makes a node that cannot get the lock relinquish its permissions", () => {
     const { all, run } = start([0, 1])
     allAskThemselvesFirst(run, all)
     settle(run)
-    // p3 was told by p1 that it failed, so it gave its own leave to p2; p2 was not, and did not give its own to p1.
+    // p3 received `Failed` from p1, so its own permission went to p2. p2 received no `Failed`, so it kept its own.
     expect(phases(run, "p1", "p2", "p3")).toEqual(["waiting", "holding", "waiting"])
     expect(run.states.get("p3").lockedFor).toEqual({ number: 1, from: "p2" })
     choose(run, "p2", "release")
@@ -89,7 +89,7 @@ describe("Maekawa's algorithm", () => {
     expect(phases(run, "p1", "p2", "p3")).toEqual(["holding", "idle", "waiting"])
   })
 
-  it("tells a request that it is overtaken in the queue, and inquires once", () => {
+  it("sends Failed to an overtaken request, and Inquire only once", () => {
     const { run } = start([0, 1, 3])
     const request = (number: number, from: string) => {
       run.happens("p4", { _tag: "Message", message: { _tag: "Request", number } } as never, from)
@@ -109,7 +109,7 @@ describe("Maekawa's algorithm", () => {
     })
   })
 
-  it("lets nobody in who is not waiting, nor out who does not hold the lock, nor in more often than it may", () => {
+  it("ignores events in the wrong phase, and acquisitions beyond the limit", () => {
     const { run } = start([0, 1], 1)
     expect(choose(run, "p1", "release")).toBe(false)
     expect(choose(run, "p2", "acquire")).toBe(false)
@@ -122,16 +122,16 @@ describe("Maekawa's algorithm", () => {
   })
 })
 
-it("gives nodes for which nothing is said no entry, and others one at a time", () => {
+it("defaults a node's entries to 0, and allows one request at a time", () => {
   const requestSets = lines(names("p", 3), [0, 1])
   const run = new HandDriven(maekawa({ requestSets, entries: [2], network: fifo() }).definition)
   expect(["p1", "p1", "p2", "p3"].map((name) => choose(run, name, "acquire"))).toEqual([true, false, false, false])
-  // Who has let another go first, and then gives its leave, lets nobody else go first.
+  // A member's `Locked` cancels its earlier `Failed`.
   for (const _tag of ["Failed", "Locked"]) run.happens("p1", { _tag: "Message", message: { _tag } }, "p2")
   expect(run.states.get("p1")).toMatchObject({ locked: ["p2"], failed: [] })
 })
 
-describe("Maekawa's algorithm is refused", () => {
+describe("Maekawa's algorithm rejects a definition", () => {
   const make = (requestSets: ReadonlyArray<ReadonlyArray<string>>, entries: ReadonlyArray<number> = [1]) => () =>
     maekawa({ requestSets, entries, network: fifo() })
 

@@ -11,14 +11,14 @@ const start = (updates: ReadonlyArray<number>, maxAttempts = 3, compares?: Optim
 
 const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) => run.states.get(name).phase)
 
-/** The first message on its way that a process has sent arrives, and nothing else. */
+/** Delivers only the first in-flight message from `from` to `to`. */
 const deliverFrom = (run: HandDriven, from: string, to: string) => {
   const index = run.inTransit.findIndex((sent) => sent.from === from && sent.to === to)
   const [{ message }] = run.inTransit.splice(index, 1) as [(typeof run.inTransit)[number]]
   return run.happens(to, { _tag: "Message", message } as never, from)
 }
 
-/** Both have read the record, before anybody writes. */
+/** A run in which both clients have read the record, and neither write has arrived. */
 const bothHaveRead = (compares: OptimisticComparison) => {
   const run = start([1, 10], 3, compares)
   for (const name of ["c1", "c2"]) deliverFrom(run, name, "store")
@@ -27,7 +27,7 @@ const bothHaveRead = (compares: OptimisticComparison) => {
 }
 
 describe("an optimistic lock", () => {
-  it("costs 4 messages in 4 rounds and a forced write where nobody competes", () => {
+  it("costs 4 messages in 4 rounds and a forced write without contention", () => {
     const run = start([5])
     run.deliverAll()
     expect([run.sent, run.rounds]).toEqual([4, 4])
@@ -36,7 +36,7 @@ describe("an optimistic lock", () => {
     expect(phases(run, "c1")).toEqual(["updated"])
   })
 
-  it("costs 2 messages more for a conflict, after which a client computes anew", () => {
+  it("costs 2 more messages per conflict, after which the client recomputes its update", () => {
     const run = bothHaveRead("version")
     run.deliverAll()
     expect(run.sent).toBe(4 + 4 + 2)
@@ -45,14 +45,14 @@ describe("an optimistic lock", () => {
     expect(run.states.get("c2")).toMatchObject({ refusals: 1 })
   })
 
-  it("loses an update where nobody compares", () => {
+  it("loses an update if the store compares nothing", () => {
     const run = bothHaveRead("nothing")
     run.deliverAll()
     expect(phases(run, "c1", "c2")).toEqual(["updated", "updated"])
     expect(run.states.get("store").value).toBe(10)
   })
 
-  it("lets a client that is always too late give up", () => {
+  it("lets a client give up after maxAttempts conflicts", () => {
     const run = start([1, 1, 1], 2)
     for (const name of ["c1", "c2"]) deliverFrom(run, name, "store")
     for (const name of ["c1", "c2"]) deliverFrom(run, "store", name)
@@ -67,7 +67,7 @@ describe("an optimistic lock", () => {
     expect(run.states.get("store")).toEqual({ value: 2, version: 2 })
   })
 
-  it("takes a write that comes twice once, if it goes by versions, and twice, if the old value is back", () => {
+  it("applies a duplicated write once if it compares versions, and twice if it compares values (ABA)", () => {
     for (const [compares, value] of [[undefined, 0], ["version", 0], ["value", 1]] as const) {
       const run = start([1, -1], 1, compares)
       deliverFrom(run, "c1", "store")
@@ -82,7 +82,7 @@ describe("an optimistic lock", () => {
     }
   })
 
-  it("does not take an answer for one to another attempt, nor two for one", () => {
+  it("ignores duplicate responses, and responses to other attempts", () => {
     const run = bothHaveRead("version")
     deliverFrom(run, "c2", "store")
     deliverFrom(run, "c1", "store")
@@ -95,7 +95,7 @@ describe("an optimistic lock", () => {
     expect(run.states.get("c1")).toEqual({ phase: "writing", refusals: 1 })
   })
 
-  it("keeps the record through a crash, and a client that has crashed does not know", () => {
+  it("preserves the record across a crash, and leaves a crashed client's outcome unknown", () => {
     const run = start([5])
     run.deliverAll()
     run.crash("store")
@@ -111,7 +111,7 @@ describe("an optimistic lock", () => {
   })
 })
 
-describe("what is no optimistic lock", () => {
+describe("an optimistic lock rejects", () => {
   it.each([
     [[], 1, "an optimistic lock without updates has no client; give one update for each"],
     [[1, 0], 1, "an update is 0; give a whole number that changes something"],

@@ -40,7 +40,7 @@ const arrives = (run: HandDriven, from: string, message: typeof PessimisticLockM
 }
 
 describe("the pessimistic lock", () => {
-  it("is given to one, refused to the other, and given to that when it is released", () => {
+  it("is denied to a second client until the first releases it", () => {
     const run = start()
     expect(does(run, "c1", "acquire")).toBe(true)
     expect(does(run, "c2", "acquire")).toBe(true)
@@ -61,7 +61,7 @@ describe("the pessimistic lock", () => {
     expect(costs).toEqual([[2, 2, 1], [4, 4, 1], [6, 6, 2]])
   })
 
-  it("ends by itself: at the client, which then believes nothing it is told, and at the server", () => {
+  it("expires at the server, and at the client, which then ignores a late grant", () => {
     const run = start()
     asks(run, "c1", "acquire")
     expect(run.timeout("c1", "even")).toBe(true)
@@ -74,7 +74,7 @@ describe("the pessimistic lock", () => {
     expect(phases(run)).toEqual(["idle", "holding"])
   })
 
-  it("is extended with two timers in turn, and the old one stays until the new lease is confirmed", () => {
+  it("alternates two timers for extensions, and keeps the old one until the extension is confirmed", () => {
     const run = start()
     does(run, "c1", "acquire")
     asks(run, "c1", "extend")
@@ -89,7 +89,7 @@ describe("the pessimistic lock", () => {
     expect([phases(run), [...run.timers]]).toEqual([["idle", "idle"], ["server: expire"]])
   })
 
-  it("is held no longer when the term of an extension ends that nobody has confirmed", () => {
+  it("is lost when the term of an unconfirmed extension ends", () => {
     const run = start()
     does(run, "c1", "acquire")
     asks(run, "c1", "extend")
@@ -98,7 +98,7 @@ describe("the pessimistic lock", () => {
     expect(phases(run)).toEqual(["idle", "idle"])
   })
 
-  it("is extended so many times, and asked for so many times", () => {
+  it("enforces the limits on extensions and requests", () => {
     const run = start(2, 1)
     does(run, "c1", "acquire")
     expect([does(run, "c1", "extend"), does(run, "c1", "extend")]).toEqual([true, false])
@@ -108,12 +108,12 @@ describe("the pessimistic lock", () => {
     expect(does(run, "c1", "acquire")).toBe(false)
   })
 
-  it("is not extended or released by who does not hold it", () => {
+  it("cannot be extended or released by a non-holder", () => {
     const run = start()
     expect([asks(run, "c1", "extend"), asks(run, "c1", "release")]).toEqual([false, false])
   })
 
-  it("lets a client that crashes begin with another owner token", () => {
+  it("gives a restarted client a new owner token", () => {
     const run = start()
     asks(run, "c1", "acquire")
     const [old] = run.inTransit.splice(0)
@@ -124,7 +124,7 @@ describe("the pessimistic lock", () => {
     expect(old?.message).toEqual({ _tag: "Acquire", request: 1 })
   })
 
-  it("begins its lease anew when the server has crashed, if it has an owner", () => {
+  it("restarts the lease after a server crash, if it has an owner", () => {
     const run = start()
     run.crash("server")
     run.restart("server")
@@ -137,7 +137,7 @@ describe("the pessimistic lock", () => {
     expect(owner(run)).toEqual({ owner: "c1", request: 1 })
   })
 
-  it("has the whole lease again after a crash and with each extension", () => {
+  it("gets a full lease after a restart and with each extension", () => {
     const run = start()
     does(run, "c1", "acquire")
     const leases = [() => does(run, "c1", "extend"), () => run.restart("server")].map((happens) => {
@@ -149,8 +149,8 @@ describe("the pessimistic lock", () => {
   })
 })
 
-describe("the server of the pessimistic lock answers", () => {
-  it("a release and an extension by who never held it: it is not the owner", () => {
+describe("the server of the pessimistic lock", () => {
+  it("responds with NotOwner to a release or extension by a non-owner", () => {
     const run = start()
     const extend = { _tag: "Extend", request: 1, extension: 1 } as const
     expect(arrives(run, "c1", { _tag: "Release", request: 1 })).toEqual([{ _tag: "NotOwner", request: 1 }])
@@ -161,7 +161,7 @@ describe("the server of the pessimistic lock answers", () => {
     expect(owner(run)).toEqual({ owner: "c2", request: 1 })
   })
 
-  it("a token of another lock, and an extension after the expiry: it is not the owner", () => {
+  it("responds with NotOwner to a wrong token, and to an extension after expiry", () => {
     const run = start()
     does(run, "c1", "acquire")
     expect(arrives(run, "c1", { _tag: "Release", request: 7 })).toEqual([{ _tag: "NotOwner", request: 7 }])
@@ -170,7 +170,7 @@ describe("the server of the pessimistic lock answers", () => {
     expect(owner(run)).toEqual({ owner: null, request: 0 })
   })
 
-  it("who asks twice with the same token: it has the lock, and its lease goes on", () => {
+  it("grants a duplicate request again, without restarting the lease", () => {
     const run = start()
     does(run, "c1", "acquire")
     run.timers.delete("server: expire")
@@ -179,7 +179,7 @@ describe("the server of the pessimistic lock answers", () => {
     expect(arrives(run, "c1", { _tag: "Acquire", request: 2 })).toEqual([{ _tag: "Refused", request: 2 }])
   })
 
-  it("what comes late of an earlier request: it has the lock for another one", () => {
+  it("rejects delayed messages from the owner's earlier request", () => {
     const run = start()
     for (const input of ["acquire", "release", "acquire"] as const) does(run, "c1", input)
     const late = [{ _tag: "Acquire" }, { _tag: "Extend", extension: 1 }, { _tag: "Release" }] as const
@@ -197,7 +197,7 @@ describe("the client of the pessimistic lock", () => {
   const told = (run: HandDriven, message: typeof PessimisticLockMessage.Type) =>
     run.happens("c1", { _tag: "Message", message }, "server")
 
-  it("listens to no answer to an earlier request", () => {
+  it("ignores responses to earlier requests", () => {
     const run = start()
     asks(run, "c1", "acquire")
     expect(told(run, { _tag: "Granted", request: 0 })).toBe(false)
@@ -209,12 +209,12 @@ describe("the client of the pessimistic lock", () => {
     expect(told(run, { _tag: "Extended", request: 1, extension: 0 })).toBe(false)
     expect(told(run, { _tag: "NotOwner", request: 0 })).toBe(false)
     expect(told(run, { _tag: "Extended", request: 1, extension: 1 })).toBe(true)
-    // Told twice, it keeps the timer of the lease that it has.
+    // A duplicate confirmation must not cancel the timer of the current lease.
     expect(told(run, { _tag: "Extended", request: 1, extension: 1 })).toBe(false)
     expect([...run.timers]).toEqual(["server: expire", "c1: odd"])
   })
 
-  it("takes no grant and no extension when its clock shows that the term has ended, and gives the lock back", () => {
+  it("releases the lock if a grant or extension arrives after its term has ended", () => {
     const client = pessimisticLockClient("server", 2)
     const granted = { _tag: "Granted", request: 1 } as const
     const extended = { _tag: "Extended", request: 1, extension: 1 } as const
@@ -226,18 +226,18 @@ describe("the client of the pessimistic lock", () => {
     }
     expect([told("waiting", granted), told("waiting", granted, "even")]).toEqual([["holding", false], ["idle", true]])
     expect([told("holding", extended), told("holding", extended, "odd")]).toEqual([["holding", false], ["idle", true]])
-    // What it has asked for anew counts, and not the lease that it had before.
+    // Only the term of the extension matters, not that of the previous lease.
     expect(told("holding", extended, "even")).toEqual(["holding", false])
   })
 
-  it("holds the lock no longer when it is told that it is not the owner", () => {
+  it("stops holding the lock on NotOwner", () => {
     const run = start()
     does(run, "c1", "acquire")
     expect(told(run, { _tag: "NotOwner", request: 1 })).toBe(true)
     expect([phases(run), [...run.timers]]).toEqual([["idle", "idle"], ["server: expire"]])
   })
 
-  it("listens to nothing when it is idle", () => {
+  it("ignores all responses while idle", () => {
     const run = start()
     for (const _tag of ["Granted", "Refused", "NotOwner", "Released"] as const) {
       expect(told(run, { _tag, request: 0 })).toBe(false)
@@ -246,14 +246,14 @@ describe("the client of the pessimistic lock", () => {
   })
 })
 
-describe("the pessimistic lock refuses", () => {
+describe("the pessimistic lock rejects", () => {
   it("a lease that is not longer than the term", () => {
     const lease = { term: 2, lease: 2 }
     expect(() => pessimisticLock({ clients: 2, lease, requests: 1, extensions: 0, network: unordered(), clock: {} }))
       .toThrow(LeaseTooShort)
   })
 
-  it("what is no time, and no number of times", () => {
+  it("invalid durations and budgets", () => {
     expect(() => pessimisticLockServer(0)).toThrow(InvalidDefinition)
     expect(() => pessimisticLockClient("server", 0.5)).toThrow(InvalidDefinition)
     expect(() => pessimisticLockClient("server", 1, { requests: -1, extensions: 0 })).toThrow(InvalidBudget)

@@ -6,7 +6,7 @@ import { HandDriven } from "../hand-driven.ts"
 const start = (pooling: Pooling, lock: AdvisoryLock, clients: number, sessions: number) =>
   new HandDriven(pooledLock({ pooling, lock, clients, sessions, entries: 2, network: unordered() }).definition)
 
-/** A client asks, and all messages arrive. */
+/** Applies a client's input, and delivers all messages. */
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") => {
   const happened = run.happens(name, { _tag: "Input", input, args: {} })
   run.deliverAll()
@@ -18,7 +18,7 @@ const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) 
 describe("a lock through a pool", () => {
   it.each(
     [["session", "session"], ["session", "transaction"], ["transaction", "transaction"]] as const,
-  )("with %s pooling and a lock of the %s is held by one, and then by the next", (pooling, lock) => {
+  )("with %s pooling and %s scope is held by one client at a time", (pooling, lock) => {
     const run = start(pooling, lock, 2, 2)
     expect([...run.states.keys()]).toEqual(["database", "c1", "c2"])
     choose(run, "c1", "acquire")
@@ -38,7 +38,7 @@ describe("a lock through a pool", () => {
   })
 
   it.each(["statement", "transaction"] as const)(
-    "with %s pooling and a lock of the session is unlocked elsewhere",
+    "with %s pooling and session scope is unlocked in the wrong session",
     (pooling) => {
       const run = start(pooling, "session", 2, 2)
       choose(run, "c1", "acquire")
@@ -48,7 +48,7 @@ describe("a lock through a pool", () => {
       expect(run.inTransit.map(({ message }) => message)).toEqual([{ _tag: "Unlocked", wasLocked: false }])
       run.deliverAll()
       expect([phases(run, "c1"), run.states.get("database").owner]).toEqual([["idle"], "s1"])
-      // The next one is given the session that has the lock, and then another that has not.
+      // c2 is assigned the session that still holds the lock, and c1 then gets the other one.
       choose(run, "c2", "acquire")
       expect([phases(run, "c2"), run.states.get("database").holds]).toEqual([["holding"], 2])
       choose(run, "c1", "acquire")
@@ -56,7 +56,7 @@ describe("a lock through a pool", () => {
     },
   )
 
-  it("keeps all sessions that are free where the last one is given first", () => {
+  it("returns all sessions to the pool with LIFO reuse", () => {
     const definition = {
       pooling: "session",
       lock: "session",
@@ -71,7 +71,7 @@ describe("a lock through a pool", () => {
     expect(run.states.get("database").free).toEqual(["s2", "s1"])
   })
 
-  it("is had as often as it was taken by one session, and unlocked as often", () => {
+  it("stacks within a session, and needs one unlock per acquisition", () => {
     const run = start("statement", "session", 2, 1)
     for (const name of ["c1", "c2"]) choose(run, name, "acquire")
     expect([phases(run, "c1", "c2"), run.states.get("database").holds]).toEqual([["holding", "holding"], 2])
@@ -82,13 +82,13 @@ describe("a lock through a pool", () => {
     expect(run.states.get("database")).toMatchObject({ owner: null, holds: 0 })
   })
 
-  it("ends with its statement where that is a transaction by itself", () => {
+  it("ends with its statement under autocommit", () => {
     const run = start("statement", "transaction", 1, 1)
     choose(run, "c1", "acquire")
     expect([phases(run, "c1"), run.states.get("database").owner]).toEqual([["holding"], null])
   })
 
-  it("lets a client wait for a session that is free", () => {
+  it("makes a client wait for a free session", () => {
     const run = start("session", "session", 2, 1)
     choose(run, "c1", "acquire")
     run.happens("c2", { _tag: "Input", input: "acquire", args: {} })
@@ -99,7 +99,7 @@ describe("a lock through a pool", () => {
     expect(locks()).toBe(true)
   })
 
-  it("lets nobody release who does not hold it, nor lock more often than it may", () => {
+  it("ignores a release by a non-holder, and acquisitions beyond the limit", () => {
     const run = start("session", "session", 1, 1)
     expect(choose(run, "c1", "release")).toBe(false)
     for (const _ of [1, 2]) {
@@ -117,7 +117,7 @@ describe("a lock through a pool", () => {
     [{ sessions: 0 }, "sessions is 0; a lock through a pool needs at least 1"],
     [{ entries: -1 }, "entries is -1; a lock through a pool needs at least 1"],
     [{ sessions: 1.5 }, "sessions is 1.5; a lock through a pool needs at least 1"],
-  ])("is refused with %j", (wrong, reason) => {
+  ])("rejects %j", (wrong, reason) => {
     const sizes = { clients: 1, sessions: 1, entries: 1, ...wrong }
     const make = () => pooledLock({ pooling: "session", lock: "session", ...sizes, network: unordered() })
     expect(make).toThrow(InvalidDefinition)

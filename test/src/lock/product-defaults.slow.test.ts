@@ -14,7 +14,10 @@ import {
   semaphore,
 } from "../../../src/lock/index.ts"
 
-/** In random behaviours, since so many ticks are too many to explore: whether two ever held the lock, and whether anybody did. */
+/**
+ * Returns the overall verdict, and whether `c1` ever held the lock. Uses random simulation, because these durations
+ * make the state space too large.
+ */
 const walked = (model: Model<any>) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 150, depth: 150, seed: 1 }))
   return [verdict, properties.find(({ name }) => name === "c1MayHold")?.verdict]
@@ -22,8 +25,8 @@ const walked = (model: Model<any>) => {
 const NOTHING_WRONG = ["incomplete", "holds"]
 
 /** A tick is a second. */
-describe("with the times that the documentation of a product gives", () => {
-  it("leaders of Kubernetes' client-go are alone: LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s", () => {
+describe("with the documented timings of real products", () => {
+  it("Kubernetes' client-go has at most one leader: LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s", () => {
     const lease = { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, judgedBy: "change" } as const
     const make = (times: Partial<Record<keyof typeof lease, number>>) =>
       leaderElection({
@@ -36,7 +39,7 @@ describe("with the times that the documentation of a product gives", () => {
       })
     const system = make({})
     expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
-    // The package takes these, and the old leader stops three seconds after the new one has begun.
+    // client-go accepts these values, although the old and the new leader can overlap for three seconds.
     expect(() => make({ duration: 16, renewDeadline: 14, retryPeriod: 5 })).toThrow(NoTimeToStepDown)
   })
 
@@ -53,7 +56,7 @@ describe("with the times that the documentation of a product gives", () => {
     expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
   })
 
-  it("Redlock is exclusive: 5 nodes, keys of 10 s, and less than a second of patience with each node", () => {
+  it("Redlock is exclusive: 5 nodes, a TTL of 10 s, and a timeout of less than a second per node", () => {
     const system = redlock({
       nodes: 5,
       clients: 2,
@@ -67,8 +70,8 @@ describe("with the times that the documentation of a product gives", () => {
     expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
   })
 
-  it("a lock in ZooKeeper is exclusive: sessions of 20 ticks of 2 s, whose client gives up after two thirds of that in silence", () => {
-    // Counted from the last answer, which may have been on its way: for twelve seconds, and no longer.
+  it("a lock in ZooKeeper is exclusive: sessions of 20 ticks of 2 s, and a client timeout of two thirds of that", () => {
+    // The term starts at the last response, which may have been in flight for at most twelve seconds.
     const [term, lease, delay] = [27, 40, { min: 0, max: 12 }]
     expect(leastLeaseGranted(term, {}, delay)).toBe(lease)
     const system = semaphore({ permits: 1, clients: 2, lease: { term, lease }, requests: 3, delay, clock: {} })

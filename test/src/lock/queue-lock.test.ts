@@ -14,14 +14,14 @@ const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) 
 const nodes = (run: HandDriven) =>
   run.states.get("ensemble").nodes.map(({ number, session }: any) => `${number} of ${session}`)
 
-/** A connection between a client and the ensemble breaks: all that is on its way is gone, and the client notices. */
+/** Breaks a client's connection to the ensemble: drops its in-flight messages, and notifies the client. */
 const disconnect = (run: HandDriven, name: string) => {
   run.inTransit = run.inTransit.filter(({ from, to }) => from !== name && to !== name)
   return run.happens(name, { _tag: "Closed", from: "ensemble" }, "ensemble")
 }
 
 describe("a queue lock", () => {
-  it("costs 4 messages in 4 rounds to lock where nobody competes, and 2 to release", () => {
+  it("costs 4 messages in 4 rounds to lock without contention, and 2 to release", () => {
     const run = start(1)
     choose(run, "c1", "acquire")
     run.deliverAll()
@@ -29,11 +29,11 @@ describe("a queue lock", () => {
     choose(run, "c1", "release")
     run.deliverAll()
     expect([run.sent, phases(run, "c1"), nodes(run)]).toEqual([6, ["idle"], []])
-    // It asks no more often than it may.
+    // The client has used up its entries.
     expect(choose(run, "c1", "acquire")).toBe(false)
   })
 
-  it("costs 5 messages more for who waits, and tells one of many who wait", () => {
+  it("costs 5 more messages per waiting client, and notifies only the next one", () => {
     const run = start(4)
     expect([...run.states.keys()]).toEqual(["ensemble", "c1", "c2", "c3", "c4"])
     const all = names("c", 4)
@@ -45,7 +45,7 @@ describe("a queue lock", () => {
     const before = run.sent
     choose(run, "c1", "release")
     run.deliverAll()
-    // The release and its answer; one is told, and gets the children.
+    // Two messages for the release; then one notification, and two messages to list the children.
     expect(run.sent - before).toBe(2 + 3)
     expect(phases(run, ...all)).toEqual(["idle", "holding", "waiting", "waiting"])
     for (const name of ["c2", "c3", "c4"]) {
@@ -56,20 +56,20 @@ describe("a queue lock", () => {
     expect(phases(run, ...all)).toEqual(["idle", "idle", "idle", "idle"])
   })
 
-  it("is suspended while its holder is not connected, which then holds it again", () => {
+  it("is suspended while its holder is disconnected, and resumes on reconnection", () => {
     const run = start(1)
     choose(run, "c1", "acquire")
     run.deliverAll()
     expect(disconnect(run, "c1")).toBe(true)
     expect([phases(run, "c1"), choose(run, "c1", "release")]).toEqual([["suspended"], false])
-    // The connection breaks once more, before it has an answer.
+    // The connection breaks again before the response arrives.
     disconnect(run, "c1")
     expect(phases(run, "c1")).toEqual(["suspended"])
     run.deliverAll()
     expect([phases(run, "c1"), nodes(run)]).toEqual([["holding"], ["1 of c1"]])
   })
 
-  it("recognises its node by an identifier, when it was not told of it", () => {
+  it("finds its node by the identifier if the response to Create is lost", () => {
     const run = start(1)
     choose(run, "c1", "acquire")
     const [create] = run.inTransit.splice(0)
@@ -79,7 +79,7 @@ describe("a queue lock", () => {
     expect([phases(run, "c1"), nodes(run)]).toEqual([["holding"], ["1 of c1"]])
   })
 
-  it("creates its node again where there is none of its own", () => {
+  it("retries Create if the request was lost", () => {
     const run = start(1)
     choose(run, "c1", "acquire")
     disconnect(run, "c1")
@@ -87,7 +87,7 @@ describe("a queue lock", () => {
     expect([phases(run, "c1"), nodes(run)]).toEqual([["holding"], ["1 of c1"]])
   })
 
-  it("waits for a node of its own, without an identifier", () => {
+  it("waits for its own orphaned node if it uses no identifier", () => {
     const run = start(1, { identifies: false })
     choose(run, "c1", "acquire")
     const [create] = run.inTransit.splice(0)
@@ -98,7 +98,7 @@ describe("a queue lock", () => {
     expect(run.states.get("ensemble").watches).toEqual([{ watcher: "c1", number: 1 }])
   })
 
-  it("moves on when a session expires, from who waits too, and answers that client no more", () => {
+  it("deletes the node of an expired holder or waiter, and rejects that client's requests", () => {
     const run = start(3)
     const all = names("c", 3)
     for (const name of all) {
@@ -110,7 +110,7 @@ describe("a queue lock", () => {
     expect([phases(run, ...all), nodes(run)]).toEqual([["holding", "idle", "waiting"], ["1 of c1", "3 of c3"]])
     expect(run.states.get("ensemble").watches).toEqual([{ watcher: "c3", number: 1 }])
     run.timeout("ensemble", "c1")
-    // c1 has not yet heard of it.
+    // c1 has not yet learned that its session expired.
     run.deliverAll(["c1"])
     expect(phases(run, "c1", "c3")).toEqual(["holding", "holding"])
     choose(run, "c1", "release")
@@ -126,7 +126,7 @@ describe("a queue lock", () => {
     }
   })
 
-  it("looks again when it may have missed that it is next, and releases again", () => {
+  it("lists the children again, or repeats its release, after a disconnection", () => {
     const run = start(2)
     for (const name of ["c1", "c2"]) {
       choose(run, name, "acquire")
@@ -144,7 +144,7 @@ describe("a queue lock", () => {
     expect([phases(run, "c2"), nodes(run)]).toEqual([["idle"], []])
   })
 
-  it("survives a restart of the ensemble, which watches all whose sessions have not expired", () => {
+  it("survives a restart of the ensemble, which restarts the timers of live sessions", () => {
     const run = start(3)
     for (const name of names("c", 3)) {
       choose(run, name, "acquire")
@@ -156,14 +156,14 @@ describe("a queue lock", () => {
     expect([...run.timers]).toEqual(["ensemble: c1", "ensemble: c2"])
     choose(run, "c1", "release")
     run.deliverAll()
-    // It has forgotten whom to tell.
+    // The crash lost the watches, so c2 is not notified.
     expect([phases(run, "c1", "c2"), nodes(run)]).toEqual([["idle", "waiting"], ["2 of c2"]])
     disconnect(run, "c2")
     run.deliverAll()
     expect(phases(run, "c2")).toEqual(["holding"])
   })
 
-  it("lets nobody release who does not hold it, nor ask more often than it may", () => {
+  it("ignores a release by a non-holder, and requests beyond the limit", () => {
     const run = start(2)
     expect(choose(run, "c1", "release")).toBe(false)
     choose(run, "c1", "acquire")
@@ -173,11 +173,11 @@ describe("a queue lock", () => {
   })
 })
 
-it("expires the sessions of clients that are down, and no others, unless another detector is given", () => {
+it("defaults to a perfect failure detector for session expiry", () => {
   expect(queueLock({ clients: 1, entries: 1, network: connections() }).definition.detector).toBe("perfect")
 })
 
-describe("a queue lock is refused", () => {
+describe("a queue lock rejects a definition", () => {
   it.each([
     [0, 1, "clients is 0; a queue lock needs at least one"],
     [1.5, 1, "clients is 1.5; a queue lock needs at least one"],

@@ -40,11 +40,11 @@ const owners = (run: HandDriven, nodes = 3) =>
 const phases = (run: HandDriven) => ["c1", "c2"].map((name) => run.states.get(name).phase)
 
 describe("Redlock", () => {
-  it("is a system of its nodes and clients", () => {
+  it("has a process for each node and client", () => {
     expect([...start(3).states.keys()]).toEqual(["n1", "n2", "n3", "c1", "c2"])
   })
 
-  it.each([[1, 1], [3, 2], [5, 3]])("on %i nodes is held with %i of them", (nodes, quorum) => {
+  it.each([[1, 1], [3, 2], [5, 3]])("on %i nodes needs a quorum of %i", (nodes, quorum) => {
     const run = start(nodes)
     does(run, "c1", "acquire")
     run.deliverAll()
@@ -57,7 +57,7 @@ describe("Redlock", () => {
     expect(owners(run, nodes)).toEqual(Array(nodes).fill(null))
   })
 
-  it("waits for a node for less than a tick, unless it is told for how long", () => {
+  it("defaults the node timeout to less than a tick", () => {
     const client = redlockClient(["n1"], 1, 5)
     const acquire = { _tag: "Input", input: "acquire", args: {} } as const
     expect(react("c1", client, client.start.state, acquire, { now: 0 })).toMatchObject({
@@ -65,7 +65,7 @@ describe("Redlock", () => {
     })
   })
 
-  it("is refused to the other, which gives back what it has got, and nothing else", () => {
+  it("releases only the client's own keys when it fails to get a quorum", () => {
     const run = start()
     for (const node of ["n3", "n2"]) arrives(run, node, { _tag: "Set", request: 9 }, "c1")
     run.loseAll()
@@ -75,7 +75,7 @@ describe("Redlock", () => {
     expect(run.timers).toEqual(new Set(["n3: expire", "n2: expire"]))
   })
 
-  it("is asked for at the next node after a refusal, as long as there may be a quorum", () => {
+  it("tries the next node after a rejection, while a quorum is still possible", () => {
     const run = start()
     arrives(run, "n2", { _tag: "Set", request: 9 }, "c1")
     run.loseAll()
@@ -84,7 +84,7 @@ describe("Redlock", () => {
     expect([phases(run), owners(run)]).toEqual([["idle", "holding"], ["c2", "c1", "c2"]])
   })
 
-  it("is known at the client for its term, and at each node for its lease", () => {
+  it("times the term at the client, and the lease at each node", () => {
     const run = start()
     does(run, "c1", "acquire")
     expect(does(run, "c1", "acquire")).toBe(false)
@@ -100,7 +100,7 @@ describe("Redlock", () => {
     }
   })
 
-  it("is deleted at a node by the request that has set it, and by no other", () => {
+  it("deletes a key only for the request that set it", () => {
     const run = start()
     const isDeleted = (request: number, from: string) => arrives(run, "n1", { _tag: "Del", request }, from)
     arrives(run, "n1", { _tag: "Set", request: 2 }, "c1")
@@ -109,7 +109,7 @@ describe("Redlock", () => {
     )
   })
 
-  it("ends by itself: who still waits gives back, who holds leaves it to the nodes", () => {
+  it("at the end of the term, deletes a waiting client's keys, and lets a holder's keys expire", () => {
     const run = start()
     does(run, "c1", "acquire")
     expect(run.timeout("c1", "end")).toBe(true)
@@ -126,7 +126,7 @@ describe("Redlock", () => {
     expect(does(run, "c1", "acquire")).toBe(false)
   })
 
-  it("is asked for at the next node when one says nothing for a short time, and given back at that too", () => {
+  it("skips a node that times out, but includes it in the release", () => {
     const run = start()
     does(run, "c1", "acquire")
     run.loseAll()
@@ -142,12 +142,12 @@ describe("Redlock", () => {
     run.loseAll()
     run.timeout("c1", "next")
     run.loseAll()
-    // With two of three that say nothing, there is no quorum.
+    // With two of three nodes unresponsive, a quorum is impossible.
     run.timeout("c1", "next")
     expect([phases(run), run.timers.has("c1: next")]).toEqual([["idle", "idle"], false])
   })
 
-  it("is not held by who sees on its clock that its term has ended, and given back", () => {
+  it("releases the keys if the quorum is reached after the term has ended", () => {
     const client = redlockClient(["n1"], 1, 2)
     const waiting = { requests: 1, phase: "waiting", asked: 1, granted: 0 } as const
     const ok = { _tag: "Message", message: { _tag: "Ok", request: 1 } } as const
@@ -162,7 +162,7 @@ describe("Redlock", () => {
     expect([after(false), after(true)]).toEqual([["holding", false], ["idle", true]])
   })
 
-  it("waits for a node as long as an answer may take, where that is known", () => {
+  it("defaults the node timeout to the maximum round trip if the delay is bounded", () => {
     const definition = {
       nodes: 3,
       clients: 1,
@@ -180,7 +180,7 @@ describe("Redlock", () => {
     expect([patience(), patience({ timeout: 1 })]).toEqual([4, 1])
   })
 
-  it("listens to no answer but the one that it waits for", () => {
+  it("ignores all responses except the awaited one", () => {
     const run = start()
     does(run, "c1", "acquire")
     const told = (_tag: "Ok" | "Nil", request: number, from: string) => arrives(run, "c1", { _tag, request }, from)
@@ -213,7 +213,7 @@ describe("a node of Redlock that crashes", () => {
     return run
   }
 
-  it("has the key on its disk, and its lease begins anew", () => {
+  it("recovers the key from disk, and restarts its lease", () => {
     const run = crashed("disk")
     expect([owners(run), run.timers.has("n2: expire")]).toEqual([["c1", "c1", null], true])
     const fresh = start(3, "disk")
@@ -222,7 +222,7 @@ describe("a node of Redlock that crashes", () => {
     expect(fresh.timers.size).toBe(0)
   })
 
-  it("forgets the key, and gives it to the next at once", () => {
+  it("loses an in-memory key, and immediately grants it to another client", () => {
     const run = crashed("memory")
     expect(owners(run)).toEqual(["c1", null, null])
     does(run, "c2", "acquire")
@@ -230,7 +230,7 @@ describe("a node of Redlock that crashes", () => {
     expect(phases(run)).toEqual(["holding", "holding"])
   })
 
-  it("forgets the key, and takes no part for a lease", () => {
+  it("ignores requests for one lease with a delayed restart", () => {
     const run = crashed("delayedRestart")
     does(run, "c2", "acquire")
     run.deliverAll()
@@ -240,8 +240,8 @@ describe("a node of Redlock that crashes", () => {
   })
 })
 
-describe("Redlock refuses", () => {
-  it("quorums that do not intersect, and says what would", () => {
+describe("Redlock rejects", () => {
+  it("quorums that need not intersect, and states the minimum size", () => {
     const make = (nodes: number, quorum: number, mayBeDisjoint?: boolean) => () =>
       redlock({
         nodes,
@@ -260,7 +260,7 @@ describe("Redlock refuses", () => {
     expect(make(4, 3)).not.toThrow()
   })
 
-  it("what is no time, no number of times, and a lease that is not longer than the term", () => {
+  it("invalid durations and budgets, and a lease that does not exceed the term", () => {
     expect(() => redlockNode(0, "memory")).toThrow(InvalidDefinition)
     expect(() => redlockClient(["n1"], 1, 0)).toThrow(InvalidDefinition)
     expect(() => redlockClient(["n1"], 1, 1, -1)).toThrow(InvalidBudget)

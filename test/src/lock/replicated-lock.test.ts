@@ -12,7 +12,7 @@ const owners = (run: HandDriven) => ["primary", "replica"].map((name) => run.sta
 
 describe("a lock with a replica", () => {
   it.each([["atOnce", 4], ["afterCopy", 4]] as const)(
-    "is copied before or after the answer: %s",
+    "replicates grants and releases: %s",
     (answers, messages) => {
       const run = start(answers)
       input(run, "c1", "acquire")
@@ -21,7 +21,7 @@ describe("a lock with a replica", () => {
       run.deliverAll()
       expect(phases(run)).toEqual(["holding", "idle"])
       expect(owners(run)).toEqual(["c1", "c1"])
-      // Two more for who is refused.
+      // Two more messages for the rejected request.
       expect(run.sent).toBe(messages + 2)
       input(run, "c1", "release")
       run.deliverAll()
@@ -29,10 +29,10 @@ describe("a lock with a replica", () => {
     },
   )
 
-  it("is asked for by who has none, and no more often than it may", () => {
+  it("can be requested only by an idle client, up to its limit", () => {
     const run = start("atOnce")
     expect([...run.states.keys()]).toEqual(["primary", "replica", "c1", "c2"])
-    // As long as the primary serves, the replica lets clients wait.
+    // The replica defers requests while the primary serves.
     for (const _tag of ["Acquire", "Release"]) {
       expect(run.happens("replica", { _tag: "Message", message: { _tag } }, "c1")).toBe(false)
     }
@@ -47,7 +47,7 @@ describe("a lock with a replica", () => {
     expect(input(run, "c1", "acquire")).toBe(false)
   })
 
-  it("is known to the replica when it takes over, which then serves all", () => {
+  it("keeps its owner across a failover, after which the replica serves all clients", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.deliverAll()
@@ -62,7 +62,7 @@ describe("a lock with a replica", () => {
     expect(owners(run)).toEqual(["c1", "c2"])
   })
 
-  it("asks the replica again for what the primary has not answered, and is given the lock once", () => {
+  it("repeats an unanswered request to the replica, and is granted only once", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.timeout("c1", "primary")
@@ -75,7 +75,7 @@ describe("a lock with a replica", () => {
     expect(run.states.get("c1")).toMatchObject({ phase: "holding", requests: 2 })
   })
 
-  it("is free when the primary has failed with its release", () => {
+  it("is freed at the replica if the release was lost with the primary", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.deliverAll()
@@ -86,21 +86,21 @@ describe("a lock with a replica", () => {
     expect(owners(run)).toEqual(["c1", null])
   })
 
-  it("is given back by a client that restarts, which does not ask again", () => {
+  it("is released by a restarted client, which makes no further request", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.deliverAll()
     run.crash("c1")
     run.restart("c1")
     run.loseAll()
-    // The primary has failed with its release.
+    // The release was lost with the primary.
     for (const process of ["replica", "c1", "c2"]) run.timeout(process, "primary")
     run.deliverAll()
     expect([phases(run), owners(run)]).toEqual([["releasing", "idle"], ["c1", null]])
     expect(input(run, "c1", "acquire")).toBe(false)
   })
 
-  it("is served by nobody who has forgotten its owner", () => {
+  it("is not served by a restarted server", () => {
     const run = start("afterCopy")
     for (const server of ["primary", "replica"]) {
       run.crash(server)
@@ -110,7 +110,7 @@ describe("a lock with a replica", () => {
     }
   })
 
-  it("is not refused by a primary that was given up", () => {
+  it("ignores a rejection from a suspected primary", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.timeout("c1", "primary")
@@ -119,6 +119,6 @@ describe("a lock with a replica", () => {
   })
 })
 
-it("refuses a number of requests that is none", () => {
+it("rejects an invalid request budget", () => {
   expect(() => replicatedLockClient("primary", "replica", -1)).toThrow(InvalidBudget)
 })

@@ -23,12 +23,12 @@ describe("a resource", () => {
   const written = (token: number) => ({ _tag: "Written", token })
   const stale = (token: number) => ({ _tag: "Stale", token })
 
-  it("that checks no token does as it is asked to", () => {
+  it("without fencing executes every request", () => {
     expect(ask("none", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
     expect(ask("none", write(33))).toEqual([{ value: 8, token: 34 }, written(33)])
   })
 
-  it("that checks those of writes knows the tokens of who has written", () => {
+  it("with fenced writes checks and records only the tokens of writes", () => {
     expect(ask("writes", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
     expect(ask("writes", read(35))).toEqual([{ value: 7, token: 34 }, value(35)])
     expect(ask("writes", write(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
@@ -36,7 +36,7 @@ describe("a resource", () => {
     expect(ask("writes", write(35))).toEqual([{ value: 8, token: 35 }, written(35)])
   })
 
-  it("that checks all knows those of who has read, too", () => {
+  it("with full fencing also checks and records the tokens of reads", () => {
     expect(ask("all", read(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
     expect(ask("all", read(34))).toEqual([{ value: 7, token: 34 }, value(34)])
     expect(ask("all", read(35))).toEqual([{ value: 7, token: 35 }, value(35)])
@@ -45,7 +45,7 @@ describe("a resource", () => {
   })
 })
 
-/** Reads, and then writes one more, so many times; without a lock. */
+/** A client that reads and increments the resource `times` times, without a lock. */
 const user = (token: number, times: number, reads = true) => {
   const { next, process, send } = machine({ volatile: { left: Schema.Int }, messages: ResourceMessage })
   const again = (left: number) => {
@@ -78,23 +78,23 @@ describe("the use of a resource", () => {
     return Effect.runSync(check(model, { keepGoing: true })).properties.map(({ verdict }) => verdict)
   }
 
-  it("is exclusive where there is one user, how often it may come", () => {
+  it("is exclusive for a single user with repeated accesses", () => {
     expect(judged("none", user(0, 2))).toEqual(["holds", "holds", "holds"])
   })
 
-  it("interleaves, and loses an update, where two come without a lock", () => {
+  it("interleaves and loses an update for two users without a lock", () => {
     expect(judged("none", user(0, 1), user(0, 1))).toEqual(["violated", "violated", "holds"])
   })
 
-  it("is exclusive where all tokens are checked, and the greater one cuts off the other", () => {
+  it("is exclusive if all tokens are checked, because the higher token fences off the lower", () => {
     expect(judged("all", user(1, 1), user(2, 1))).toEqual(["holds", "holds", "holds"])
   })
 
-  it("interleaves where the tokens of writes are checked alone, for who reads is not known", () => {
+  it("interleaves if only writes are fenced", () => {
     expect(judged("writes", user(1, 1), user(2, 1))).toEqual(["violated", "violated", "holds"])
   })
 
-  it("loses an update where one writes what it has not read", () => {
+  it("loses an update on a blind write", () => {
     expect(judged("none", user(0, 2, false))).toEqual(["violated", "violated", "violated"])
   })
 })

@@ -22,7 +22,7 @@ describe("Ricart and Agrawala's algorithm", () => {
     for (const name of names("p", nodes)) expect(run.costs(name)).toMatchObject({ records: 0, forced: 0 })
   })
 
-  it("costs as much for each of those who want to enter at once, who enter in the order of their names", () => {
+  it("admits concurrent requesters in name order, at the same cost per entry", () => {
     const run = start(4)
     const all = names("p", 4)
     for (const name of all) choose(run, name, "acquire")
@@ -36,7 +36,7 @@ describe("Ricart and Agrawala's algorithm", () => {
     expect(run.sent).toBe(4 * 2 * 3)
   })
 
-  it("lets who has heard of a request enter after it", () => {
+  it("orders a node's request after those that it has received", () => {
     const run = start(2)
     choose(run, "p1", "acquire")
     run.deliverAll()
@@ -50,7 +50,7 @@ describe("Ricart and Agrawala's algorithm", () => {
     expect(phases(run, "p1", "p2")).toEqual(["waiting", "holding"])
   })
 
-  it("lets nobody enter who is not waiting, nor leave who is not inside, nor enter more often than it may", () => {
+  it("ignores events in the wrong phase, and entries beyond the limit", () => {
     const run = start(2, 1)
     expect(choose(run, "p1", "release")).toBe(false)
     expect(run.happens("p1", { _tag: "Message", message: { _tag: "Reply" } }, "p2")).toBe(false)
@@ -64,7 +64,7 @@ describe("Ricart and Agrawala's algorithm", () => {
   })
 })
 
-describe("Ricart and Agrawala's algorithm is refused", () => {
+describe("Ricart and Agrawala's algorithm rejects a definition", () => {
   it.each([
     [1, 1, "nodes is 1; there must be two that exclude each other"],
     [0, 1, "nodes is 0; there must be two that exclude each other"],

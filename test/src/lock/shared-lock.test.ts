@@ -47,7 +47,7 @@ describe("a semaphore", () => {
     expect(run.costs("server").forced).toBe(2)
   })
 
-  it("has so many permits, and serves those who wait in their order", () => {
+  it("limits the holders to the number of permits, and serves waiters in FIFO order", () => {
     const run = permitsOf(2, 4)
     for (const name of ["c3", "c1", "c4", "c2"]) choose(run, name, "acquire")
     expect([clientsIn(run, "held"), clientsIn(run, "queue")]).toEqual([["c3", "c1"], ["c4", "c2"]])
@@ -57,7 +57,7 @@ describe("a semaphore", () => {
     expect([clientsIn(run, "held"), clientsIn(run, "queue")]).toEqual([["c3", "c2"], []])
   })
 
-  it("takes a permit back when its lease has ended, and its client relies on it no longer", () => {
+  it("reclaims a permit when its lease expires, after the client's term has ended", () => {
     const run = permitsOf(1, 2)
     choose(run, "c1", "acquire")
     choose(run, "c2", "acquire")
@@ -72,7 +72,7 @@ describe("a semaphore", () => {
     ])
   })
 
-  it("does not take a release or a request from before for one of now", () => {
+  it("ignores stale releases, requests and grants", () => {
     const run = permitsOf(1, 2, 2)
     choose(run, "c1", "acquire")
     run.timeout("c1", "term")
@@ -88,7 +88,7 @@ describe("a semaphore", () => {
     expect(message(run, "c1", { _tag: "Granted", request: 2 }, "server")).toBe(false)
   })
 
-  it("waits for as long as a lease may last when the server has crashed", () => {
+  it("restarts the full lease after a server crash", () => {
     const run = permitsOf(1, 2)
     for (const name of ["c1", "c2"]) choose(run, name, "acquire")
     run.crash("server")
@@ -99,7 +99,7 @@ describe("a semaphore", () => {
     expect([clientsIn(run, "held"), clientsIn(run, "queue")]).toEqual([["c1"], ["c2"]])
   })
 
-  it("lets nobody release who has no permit, nor ask more often than it may", () => {
+  it("ignores a release without a permit, and requests beyond the limit", () => {
     const run = permitsOf(1, 1)
     expect(choose(run, "c1", "release")).toBe(false)
     choose(run, "c1", "acquire")
@@ -120,7 +120,7 @@ describe("a semaphore", () => {
     [{ delay: { min: -1, max: 1 } }, "the min of the delay of messages is -1"],
     [{ delay: { min: 0, max: 0 } }, "the max of the delay of messages is 0"],
     [{ delay: { min: 2, max: 1 } }, "the min of the delay of messages is 2, but its max is 1"],
-  ])("is refused with %j", (wrong, reason) => {
+  ])("rejects %j", (wrong, reason) => {
     const make = () => semaphore({ permits: 1, clients: 1, requests: 1, ...times, ...wrong })
     expect(make).toThrow(InvalidDefinition)
     expect(make).toThrow(reason)
@@ -141,7 +141,7 @@ describe("a reader–writer lock", () => {
     expect(phases(run, "w2")).toEqual(["holding"])
   })
 
-  it("lets a reader wait that comes after a writer who waits", () => {
+  it("queues a reader behind a waiting writer", () => {
     const run = locking(3, 1)
     for (const name of ["r1", "w1", "r2", "r3"]) choose(run, name, "acquire")
     expect(phases(run, "r1", "w1", "r2", "r3")).toEqual(["holding", "waiting", "waiting", "waiting"])
@@ -168,21 +168,21 @@ describe("a reader–writer lock", () => {
     [{ readers: -1 }, "readers is -1; a reader–writer lock needs at least 0"],
     [{ writers: 0.5 }, "writers is 0.5; a reader–writer lock needs at least 0"],
     [{ requests: 0 }, "requests is 0; a reader–writer lock needs at least 1"],
-  ])("is refused with %j", (wrong, reason) => {
+  ])("rejects %j", (wrong, reason) => {
     const make = () => readerWriterLock({ readers: 1, writers: 1, requests: 1, ...times, ...wrong })
     expect(make).toThrow(InvalidDefinition)
     expect(make).toThrow(reason)
   })
 })
 
-describe("a lease that is granted to who has waited", () => {
-  it("must last longer than its term by what its message takes, on the fastest clock", () => {
+describe("the lease of a queued client", () => {
+  it("must exceed the term by the message delay, measured on the fastest clock", () => {
     expect(leastLeaseGranted(1, {}, { min: 0, max: 1 })).toBe(3)
     expect(leastLeaseGranted(1, {}, { min: 0, max: 4 })).toBe(6)
     expect(leastLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 })).toBe(13)
   })
 
-  it("is refused if it is shorter, unless somebody wants to see why", () => {
+  it("is rejected if it is too short, unless mayOverlap is set", () => {
     const short = { term: 1, lease: 2 }
     expect(() => semaphore({ permits: 1, clients: 1, requests: 1, ...times, lease: short })).toThrow(LeaseTooShort)
     expect(() => readerWriterLock({ readers: 1, writers: 1, requests: 1, ...times, lease: short })).toThrow(

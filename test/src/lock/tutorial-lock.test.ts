@@ -29,27 +29,27 @@ const seen = (run: HandDriven) => ({
 })
 
 describe("the lock of the tutorials", () => {
-  it("as taught, gives to the second what the first holds, and is deleted by the first", () => {
+  it("as taught, lets a second client overwrite the key, and the first client delete it", () => {
     const run = start({ set: "always", del: "always" })
     lock(run, "c1")
     lock(run, "c2")
     expect(seen(run)).toEqual({ owner: "c2", phases: ["holding", "holding"] })
     expect(done(run, "c1")).toBe(true)
     expect(seen(run)).toEqual({ owner: null, phases: ["idle", "holding"] })
-    // The key that is not there cannot be deleted, and does not expire.
+    // The key is gone, so it has no expiry timer, and another `DEL` has no effect.
     expect(run.timers).toEqual(new Set(["c2: done"]))
     expect(done(run, "c2")).toBe(true)
     expect(seen(run)).toEqual({ owner: null, phases: ["idle", "idle"] })
   })
 
-  it("is taken for a yes by who does not look at the answer, also with NX", () => {
+  it("has two holders even with NX if clients ignore the response", () => {
     const run = start({ answer: "ignored", set: "ifAbsent", del: "always" })
     lock(run, "c1")
     lock(run, "c2")
     expect(seen(run)).toEqual({ owner: "c1", phases: ["holding", "holding"] })
   })
 
-  it("with NX, says no while the key is there", () => {
+  it("with NX, rejects SET while the key exists", () => {
     const run = start({ set: "ifAbsent", del: "always" })
     lock(run, "c1")
     expect(lock(run, "c1")).toBe(false)
@@ -62,7 +62,7 @@ describe("the lock of the tutorials", () => {
   })
 
   it.each([["always", null], ["ifOwner", "c2"]] as const)(
-    "with NX and a DEL that deletes %s, leaves the lock of another to %s",
+    "with NX and del: %s, has the owner %s after an expired holder's DEL",
     (del, owner) => {
       const run = start({ set: "ifAbsent", del })
       lock(run, "c1")
@@ -74,7 +74,7 @@ describe("the lock of the tutorials", () => {
     },
   )
 
-  it("says how many keys were deleted, to clients that do not look", () => {
+  it("reports the number of deleted keys", () => {
     const run = start({ set: "ifAbsent", del: "always" })
     expect([...run.states.keys()]).toEqual(["server", "c1", "c2"])
     const deleted = () => {
@@ -103,7 +103,7 @@ describe("the lock of the tutorials", () => {
     [() => tutorialLockServer({ set: "ifAbsent", del: "ifOwner" }, 0), "the lease of a lock is 0"],
     [() => tutorialLockServer({ set: "ifAbsent", del: "ifOwner" }, Number.NaN), "the lease of a lock is NaN"],
     [() => tutorialLockClient("server", -1), "the work of a client is -1"],
-  ])("refuses what is no time: %s", (make, reason) => {
+  ])("rejects an invalid duration: %s", (make, reason) => {
     expect(make).toThrow(InvalidDefinition)
     expect(make).toThrow(reason)
   })

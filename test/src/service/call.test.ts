@@ -4,7 +4,7 @@ import { composedProcess, ignore, InvalidBudget, machine, named } from "../../..
 import { caller, circuitBreaker, fallibleService } from "../../../src/service/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
-/** Takes orders, and needs another service for them. */
+/** A role that takes orders, and relies on another service for the payment. */
 const orders = () => {
   const { input, next, process, reply } = machine({
     volatile: { told: Schema.Array(Schema.Json) },
@@ -20,7 +20,7 @@ const orders = () => {
   })
 }
 
-it("a fallible service fails as often as it may, and stays what it is when it crashes", () => {
+it("a fallible service respects its outage budget, and keeps its state across a crash", () => {
   const run = new HandDriven({ processes: [named("service", fallibleService({ outages: 2 }))] })
   const happens = (...inputs: ReadonlyArray<string>) =>
     inputs.map((input) => run.happens("service", { _tag: "Input", input, args: {} }))
@@ -32,7 +32,7 @@ it("a fallible service fails as often as it may, and stays what it is when it cr
 })
 
 describe("a caller", () => {
-  it("is a role of a service that calls another one through a breaker", () => {
+  it("works as a role of a service that calls another through a breaker", () => {
     const service = composedProcess({ orders: orders(), payment: caller({ self: "o1", to: "breaker", calls: 2 }) }, {
       "payment.call": { orders: (price) => ({ request: price }) },
       "orders.paid": { payment: (reply) => ({ result: reply._tag === "Answer" ? reply.result : reply._tag }) },
@@ -55,7 +55,7 @@ describe("a caller", () => {
     expect(run.answers).toEqual([])
   })
 
-  it("waits until its call has ended, and calls no more often than it may", () => {
+  it("makes one call at a time, up to its budget", () => {
     const ann = caller({ self: "ann", to: "orders", calls: 1 })
     const { on } = ann.inputs["call"]!
     expect(on({ id: 0, waits: true }, { request: null }, { now: 0 })).toBe(ignore)

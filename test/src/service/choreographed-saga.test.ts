@@ -29,14 +29,14 @@ describe("a saga without an orchestrator", () => {
     expect(run.replies).toEqual([{ from: "shipping", value: { saga: "order1", outcome: "done" } }])
   })
 
-  it("is undone by events that go back", () => {
+  it("is compensated by events that propagate backwards", () => {
     const { kept, run } = shop({ payment: 1, stock: 1, shipping: 0 })
     expect(run.settle()).toBe(4)
     expect(kept()).toEqual([1, 1, 0])
     expect(run.replies).toEqual([{ from: "payment", value: { saga: "order1", outcome: "undone" } }])
   })
 
-  it("goes on after a crash that has swallowed an event", () => {
+  it("republishes an event that was lost in a crash", () => {
     const { kept, run } = shop({ payment: 1, stock: 1, shipping: 1 })
     run.loseAll()
     run.crash("payment")
@@ -45,7 +45,7 @@ describe("a saga without an orchestrator", () => {
     expect(kept()).toEqual([0, 0, 0])
   })
 
-  it("refuses an event of a saga or a step that it does not know", () => {
+  it("rejects an event for an unknown saga or step", () => {
     const payment = choreographedParticipant({ self: "payment", keeps: 1, sagas: { order1: steps } })
     const hear = (saga: string, step: string) => () => {
       const message = { _tag: "StepUndone", saga, step }
@@ -59,7 +59,7 @@ describe("a saga without an orchestrator", () => {
     expect(hear("order1", "wrap")).toThrow("order1 has no step wrap; expected one of: charge, take, send")
   })
 
-  it("cannot have steps that are no saga, or of nobody", () => {
+  it("rejects invalid steps, and steps of an unknown service", () => {
     const [charge, take] = steps as [SagaStep, SagaStep]
     const participant = (...steps: ReadonlyArray<SagaStep>) => () =>
       choreographedParticipant({ self: "payment", keeps: 1, sagas: { order1: steps } })

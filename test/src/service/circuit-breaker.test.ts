@@ -26,7 +26,7 @@ const call = (run: HandDriven, ...callers: ReadonlyArray<string>): void => {
 const circuitOf = (run: HandDriven): string => run.states.get("breaker").circuit
 
 describe("a circuit breaker", () => {
-  it("opens after so many failures in a row, refuses, and closes when a probe is answered", () => {
+  it("opens at the failure threshold, rejects calls, and closes after a successful probe", () => {
     const run = breaking(1, 2)
     const outage = (input: "fail" | "recover") => run.happens("service", { _tag: "Input", input, args: {} })
     const calls = () => {
@@ -43,7 +43,7 @@ describe("a circuit breaker", () => {
     expect(calls()).toEqual([4, "closed"])
     expect(calls()).toEqual([4, "open"])
     expect(run.after.get("breaker: rest")).toBe(30)
-    // The service hears nothing of this one.
+    // This call never reaches the service.
     expect(calls()).toEqual([2, "open"])
     run.timeout("breaker", "rest")
     expect(calls()).toEqual([4, "open"])
@@ -53,7 +53,7 @@ describe("a circuit breaker", () => {
     expect(run.states.get("breaker")).toEqual({ circuit: "closed", failures: 0, underWay: {} })
   })
 
-  it("opens after one failure, for a tick, and waits a tick for an answer, unless told otherwise", () => {
+  it("defaults the failure threshold, the cool-down and the timeout to 1", () => {
     const { definition } = callsThroughBreaker({ callers: 2, calls: 1, outages: 0, network: unordered() })
     expect(definition.processes.map(({ name }) => name)).toEqual(["breaker", "service", "c1", "c2"])
     const run = new HandDriven(definition)
@@ -64,7 +64,7 @@ describe("a circuit breaker", () => {
     expect([circuitOf(run), run.after.get("breaker: rest")]).toEqual(["open", 1])
   })
 
-  it("takes a call without an answer for a failure, and tells its caller", () => {
+  it("counts a timeout as a failure, and notifies the caller", () => {
     const run = breaking(1, 1)
     call(run, "c1")
     run.deliver()
@@ -75,7 +75,7 @@ describe("a circuit breaker", () => {
     expect(run.states.get("c1")).toEqual({ id: 1, waits: false })
   })
 
-  it("passes an answer from before on, and does not learn from it", () => {
+  it("forwards a response from before a state change without counting it", () => {
     const run = breaking(2, 1)
     call(run, "c1", "c2")
     run.deliver()
@@ -86,7 +86,7 @@ describe("a circuit breaker", () => {
     expect(circuitOf(run)).toBe("half-open")
   })
 
-  it("is told of the last call of a caller alone, and answers to whom it has the call from", () => {
+  it("tracks only a caller's latest call, and responds to its sender", () => {
     const run = new HandDriven({
       processes: [named("breaker", circuitBreaker({ callers: ["c1"], service: "service" }))],
     })
@@ -101,7 +101,7 @@ describe("a circuit breaker", () => {
     expect(run.inTransit).toMatchObject([{ to: "proxy", message: { _tag: "Answer", id: 2 } }])
   })
 
-  it("is left half-open where only a budget keeps callers from calling again", () => {
+  it("gets the verdict incomplete if it stays half-open only because the call budget is spent", () => {
     const { infinitelyOften, model } = callsThroughBreaker({
       callers: 1,
       calls: 1,
@@ -113,7 +113,7 @@ describe("a circuit breaker", () => {
     expect(Effect.runSync(check(model({ closes }))).verdict).toBe("incomplete")
   })
 
-  it("refuses thresholds that make no sense, and callers that it cannot tell apart", () => {
+  it("rejects invalid thresholds and duplicate callers", () => {
     const given = { callers: ["c1"], service: "service" }
     expect(() => circuitBreaker({ ...given, failures: 0 })).toThrow(
       "opens after 0 failures; give a positive integer",

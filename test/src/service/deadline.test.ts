@@ -9,7 +9,7 @@ const chain = (...timeouts: ReadonlyArray<number>) => callsWithDeadline({ timeou
 const work = { _tag: "Input", input: "work", args: { caller: "c1" } } as const
 
 describe("a call with a deadline", () => {
-  it("has less and less time along a chain", () => {
+  it("has less time left at each hop", () => {
     const run = new HandDriven(chain(20, 15, 6))
     run.happens("c1", { _tag: "Input", input: "call", args: {} })
     const left = ["s1", "s2", "s3"].map((service) => {
@@ -24,7 +24,7 @@ describe("a call with a deadline", () => {
     expect(run.sent).toBe(6)
   })
 
-  it("tells its caller what came of it, once", () => {
+  it("ends with its first outcome, and ignores later ones", () => {
     const heard = (...events: ReadonlyArray<"Answer" | "Failed" | "timeout">) => {
       const caller = impatientCaller({ self: "c1", to: "s1", timeout: 5, allowance: 2 })
       const run = new HandDriven({ processes: [named("c1", caller)] })
@@ -42,7 +42,7 @@ describe("a call with a deadline", () => {
     expect(heard("Answer", "Failed")).toEqual([[true, false], "answered"])
   })
 
-  it("has nothing to do with those of others", () => {
+  it("is independent of other callers' calls", () => {
     const service = timedService({ callers: ["c1", "c2"], next: "s2", allowance: 1 })
     const run = new HandDriven({ processes: [named("s1", service)] })
     for (const caller of ["c1", "c2"]) {
@@ -53,7 +53,7 @@ describe("a call with a deadline", () => {
     expect(run.states.get("s1").underWay).toMatchObject({ c1: { isPassedOn: true }, c2: { isPassedOn: false } })
   })
 
-  it("is not passed on when there is no time for it", () => {
+  it("fails instead of being forwarded if no time is left", () => {
     const service = timedService({ callers: ["c1"], next: "s2", allowance: 2 })
     const call = { _tag: "TimedCall", caller: "c1", id: 1, request: null, left: 8 } as const
     const state = { underWay: { c1: { call, from: "c1", until: 8, isPassedOn: false } } }
@@ -65,7 +65,7 @@ describe("a call with a deadline", () => {
     expect(sent(6)).toMatchObject({ to: "c1", message: { _tag: "Failed" } })
   })
 
-  it("takes the place of the one before, whose answer means nothing any more", () => {
+  it("replaces the caller's previous call, whose response is then ignored", () => {
     const run = new HandDriven({
       processes: [named("s1", timedService({ callers: ["c1"], next: "s2", allowance: 1 }))],
     })
@@ -80,7 +80,7 @@ describe("a call with a deadline", () => {
     expect(run.happens("s1", work)).toBe(false)
   })
 
-  it("is refused where the next service has more time than is left", () => {
+  it("is rejected if the next service's timeout exceeds the remaining time", () => {
     expect(() => chain(8, 5)).toThrow(new TimeoutTooLong({ service: "s2", timeout: 5, most: 4 }))
     expect(() => chain(8, 4, 3)).toThrow("s3 has 3 ticks for a call, but its caller may give up after 2")
     expect(() => callsWithDeadline({ timeouts: [8], allowance: 1, network, horizon: 9 })).toThrow(TimeoutTooLong)
@@ -91,7 +91,7 @@ describe("a call with a deadline", () => {
     expect(chain(8).clock).toEqual({ horizon: 20 })
   })
 
-  it("is refused without time", () => {
+  it("is rejected with too short a timeout, or with duplicate callers", () => {
     expect(() => chain()).toThrow("the timeout of c1 is 0; expected a whole number of ticks, 3 or more")
     expect(() => chain(8, 0)).toThrow(InvalidDefinition)
     expect(() => impatientCaller({ self: "c1", to: "s1", timeout: 2, allowance: 2 })).toThrow(InvalidDefinition)

@@ -23,7 +23,7 @@ describe("requests with an idempotency key", () => {
     expect(run.timers).toEqual(new Set())
   })
 
-  it("are answered as the draft says: done, in progress, done before, used for another request", () => {
+  it("get the responses of the IETF draft: completed, in progress, replayed, key reused", () => {
     const requests = [order("k", "a"), order("k", "a"), order("k", "b")]
     const run = new HandDriven(
       idempotencyKey({ object: appendLog(), requests, keyScope: "global", network: unordered() }).definition,
@@ -50,7 +50,7 @@ describe("requests with an idempotency key", () => {
       .toThrow(`keyScope is "user"; give "client" or "global"`)
   })
 
-  it("are sent again after a tick unless another back-off is given, and never where no attempt is allowed", () => {
+  it("are retried every tick by default, and never sent with 0 attempts", () => {
     const run = asking(order("k", "a"))
     for (const _ of [1, 2, 3]) run.timeout("c1", "retry")
     expect([run.after.get("c1: retry"), run.sent]).toEqual([1, 4])
@@ -59,7 +59,7 @@ describe("requests with an idempotency key", () => {
     expect(keyedClient({ ...given, attempts: 1 }).start.commands).toHaveLength(1)
   })
 
-  it("are done one after the other, whatever their keys are called", () => {
+  it("are executed sequentially, even with keys such as __proto__", () => {
     const run = asking(order("constructor", "a"), order("__proto__", "b"), order("", "c"))
     run.deliverAll()
     while (run.timeout("service", "work"));
@@ -68,7 +68,7 @@ describe("requests with an idempotency key", () => {
     expect(answers(run, "c1", "c2", "c3")).toEqual(["Completed", "Completed", "Completed"])
   })
 
-  it("are begun anew after a crash of the service, and known after one of the client", () => {
+  it("are executed on a retry after a service crash, and deduplicated after a client crash", () => {
     const run = asking(order("k", "a"))
     run.deliver()
     run.crash("service")
@@ -85,18 +85,18 @@ describe("requests with an idempotency key", () => {
   })
 })
 
-describe("the life of a key", () => {
+describe("the lifetime of a key", () => {
   const network = unordered({ delay: { min: 1, max: 3 } })
   const requests = [order("k", "a")]
 
-  it("is longer than from the first attempt to the last one, on the clocks that there are", () => {
+  it("covers the time from the first attempt to the last, allowing for clock drift", () => {
     const attempts = { attempts: 3, backOff: { min: 2, max: 60 } }
     expect(leastKeyLife(attempts, {}, { min: 1, max: 3 })).toBe(2 + 4 + (3 - 1) + 1)
     expect(leastKeyLife(attempts, { rate: { min: 1, max: 2 }, late: 1 }, { min: 1, max: 3 })).toBe(2 * (3 + 5 + 2) + 1)
     expect(leastKeyLife({ attempts: 1 }, {}, { min: 0, max: 0 })).toBe(1)
   })
 
-  it("is refused if it is too short, with what to do", () => {
+  it("is rejected with a remedy if it is too short", () => {
     const given = { object: appendLog(), requests, clock: { horizon: 9 }, network }
     expect(() => idempotencyKey({ ...given, attempts: 2, life: 3 })).toThrow("give a life of 4 or more")
     expect(() => idempotencyKey({ ...given, life: 1000 })).toThrow("bound the attempts of the client")
@@ -104,7 +104,7 @@ describe("the life of a key", () => {
     expect(idempotencyKey({ ...given, attempts: 2, life: 3, mayBeForgotten: true }).definition.name).toBeDefined()
   })
 
-  it("and the attempts are refused where they make no sense", () => {
+  it("is validated, as are the attempts and the backoff", () => {
     expect(() => keyedService({ object: appendLog(), life: 0 })).toThrow(InvalidDefinition)
     expect(() => idempotencyKey({ object: appendLog(), requests, network, attempts: -1 })).toThrow(InvalidBudget)
     expect(() => idempotencyKey({ object: appendLog(), requests, network, backOff: { min: 3, max: 2 } }))

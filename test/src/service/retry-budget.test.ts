@@ -3,7 +3,7 @@ import { InvalidDefinition, named, unordered } from "../../../src/index.ts"
 import { mostCalls, retrier, type Retries, retriesInChain } from "../../../src/service/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
-/** How often the last service is asked where all calls fail. */
+/** The number of calls that reach the last service if all of them fail. */
 const load = (calls: number, services: number, retries: Retries): number => {
   const chain = retriesInChain({ callers: 1, calls, services, outages: 1, network: unordered(), ...retries })
   const run = new HandDriven(chain.definition)
@@ -30,12 +30,12 @@ describe("retries in a chain", () => {
     [100, 1, { attempts: 3 }, 300],
     [100, 1, { attempts: 3, budget }, 110],
     [100, 3, { attempts: 3, budget }, 134],
-  ])("make of %i calls, by way of %i services with %j, %i", (calls, services, retries, expected) => {
+  ])("amplify %i calls through %i services with %j to %i", (calls, services, retries, expected) => {
     expect(load(calls, services, retries)).toBe(expected)
     expect(mostCalls(calls, Array(services).fill(retries))).toBe(expected)
   })
 
-  it("wait longer each time, up to a bound", () => {
+  it("back off exponentially, up to a bound", () => {
     const chain = { callers: ["c1"], service: "service", attempts: 6, backOff: { min: 10, max: 60 } }
     const run = new HandDriven({ processes: [named("s1", retrier(chain))] })
     const call = { _tag: "Call", caller: "c1", id: 1, request: null }
@@ -49,7 +49,7 @@ describe("retries in a chain", () => {
     expect(waits).toEqual([10, 20, 40, 60, 60])
   })
 
-  it("wait a tick each time unless told otherwise, and forget a call that is answered meanwhile", () => {
+  it("wait one tick by default, and are dropped if a response arrives meanwhile", () => {
     const run = new HandDriven({ processes: [named("s1", retrier({ callers: ["c1"], service: "s2", attempts: 3 }))] })
     const hear = (_tag: string) => {
       const message = { _tag, caller: "c1", id: 1, request: null, result: null }
@@ -65,7 +65,7 @@ describe("retries in a chain", () => {
     expect(run.timeout("s1", "call-c1")).toBe(false)
   })
 
-  it("have a breaker before the last service where one is given", () => {
+  it("pass through an optional breaker before the last service", () => {
     const given = { callers: 1, calls: 1, services: 1, attempts: 1, outages: 1, network: unordered() }
     const namesOf = ({ processes }: { readonly processes: ReadonlyArray<{ readonly name: string }> }) =>
       processes.map(({ name }) => name)
@@ -79,7 +79,7 @@ describe("retries in a chain", () => {
     expect(run.states.get("breaker")).toEqual({ circuit: "closed", failures: 1, underWay: {} })
   })
 
-  it("go on with the last call of a caller, and answer to whom they have it from", () => {
+  it("track only a caller's latest call, and respond to its sender", () => {
     const run = new HandDriven({ processes: [named("s1", retrier({ callers: ["c1"], service: "s2", attempts: 2 }))] })
     const hear = (message: { readonly _tag: string }, from: string) =>
       run.happens("s1", { _tag: "Message", message }, from)
@@ -94,7 +94,7 @@ describe("retries in a chain", () => {
     expect(run.inTransit).toMatchObject([{ to: "proxy", message: { _tag: "Refused", id: 2 } }])
   })
 
-  it("refuse a budget of nothing, and bounds that are the wrong way round", () => {
+  it("reject invalid budgets, attempts, backoff bounds and callers", () => {
     const given = { callers: ["c1"], service: "service", attempts: 2 }
     expect(() => retrier({ ...given, budget: { ...budget, reserve: 0 } })).toThrow(
       "the reserve of a retry budget is 0; give a positive integer, or 1 attempt to turn retries off",

@@ -12,7 +12,7 @@ const take: SagaStep<number> = {
 describe("a semantic lock", () => {
   const { clear, mark } = semanticLock(take)
 
-  it("keeps others waiting until the saga has ended, either way", () => {
+  it("blocks other sagas until the saga completes or is compensated", () => {
     const marked = { value: 0, pending: "order1" }
     expect(mark.does({ value: 1, pending: null }, "order1")).toEqual(marked)
     expect(mark.does(marked, "order2")).toBe(defer)
@@ -21,17 +21,17 @@ describe("a semantic lock", () => {
     expect(clear.does(marked, "order1")).toEqual({ value: 0, pending: null })
   })
 
-  it("marks nothing where the step is refused, and cannot undo what the step cannot", () => {
+  it("marks nothing if the step is rejected, and has a compensation only if the step does", () => {
     expect(mark.does({ value: 0, pending: null }, "order1")).toBe(undefined)
     const { undoes: _, ...final } = take
     expect(semanticLock(final).mark.undoes).toBe(undefined)
   })
 })
 
-describe("a value that is read again", () => {
+describe("rereadValue", () => {
   const { change, read } = rereadValue(take)
 
-  it("is changed if it is what was read, and not otherwise", () => {
+  it("applies the step only if the value is unchanged since the read", () => {
     expect(read.does({ value: 2, read: {} }, "order1")).toEqual({ value: 2, read: { order1: 2 } })
     expect(change.does({ value: 2, read: { order1: 2 } }, "order1")).toEqual({ value: 1, read: {} })
     expect(change.does({ value: 1, read: { order1: 2 } }, "order1")).toBe(undefined)

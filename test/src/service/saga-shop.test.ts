@@ -7,7 +7,7 @@ const charge = { name: "charge", service: "payment", does: (money: number) => mo
 const shopOf = (...steps: ReadonlyArray<typeof take | typeof charge>) =>
   sagaShop({ steps, services: { stock: 1, payment: 1 }, network: unordered() }).definition
 
-it("an event begins the saga of its order, once, and in the step in which it is confirmed", () => {
+it("an event starts its order's saga once, atomically with its acknowledgement", () => {
   const orders = shopOf(take, charge).processes.find(({ name }) => name === "orders")!.process as any
   const event = { _tag: "Message", message: { _tag: "KeyedRequest", key: "service 1", request: "order" } } as const
   const hear = (state: unknown) => {
@@ -30,7 +30,7 @@ it("an event begins the saga of its order, once, and in the step in which it is 
   expect(hear(begun.state)).toEqual({ _tag: "Next", state: begun.state, commands: [confirmed] })
 })
 
-it("a step that nobody can undo is refused where another one follows that may be refused", () => {
+it("rejects a step without a compensation before one that can fail, and an unknown service", () => {
   expect(() => shopOf(charge, take)).toThrow(InvalidSaga)
   expect(() => shopOf(take, { ...charge, service: "bank" })).toThrow("bank")
 })

@@ -30,7 +30,7 @@ const shop = (
 }
 
 describe("a saga", () => {
-  it("does its steps one after the other, with 2 messages, 2 delays and 2 forced writes for each", () => {
+  it("runs its steps sequentially, with 2 messages, 2 delays and 2 forced writes each", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 1 })
     expect(begin()).toBe(true)
     expect(run.settle()).toBe(6)
@@ -41,7 +41,7 @@ describe("a saga", () => {
     expect(begin()).toBe(false)
   })
 
-  it("undoes those before the one that is refused, the last one first", () => {
+  it("compensates the steps before a rejected one in reverse order", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 0 })
     begin()
     const undone: Array<unknown> = []
@@ -54,7 +54,7 @@ describe("a saga", () => {
     expect(run.answers).toEqual([{ saga: "order1", outcome: "undone" }])
   })
 
-  it("goes on after a crash where its log says", () => {
+  it("resumes from its log after a crash", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 1 })
     begin()
     run.settle(() => run.states.get("order1").at === 1)
@@ -68,7 +68,7 @@ describe("a saga", () => {
     expect(run.answers).toEqual([{ saga: "order1", outcome: "done" }, { saga: "order1", outcome: "done" }])
   })
 
-  it("is given up after its deadline, and a request that comes later is refused", () => {
+  it("aborts at its deadline, and rejects a delayed request", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 1 })
     begin()
     expect([run.after.get("order1: retry"), run.after.get("order1: deadline")]).toEqual([1, 5])
@@ -82,7 +82,7 @@ describe("a saga", () => {
     expect(run.answers).toHaveLength(1)
   })
 
-  it("cannot be given up while it waits for a step that nothing undoes", () => {
+  it("cannot abort while it waits for a step without a compensation", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 1 })
     begin()
     run.settle(() => run.states.get("order1").at === 2)
@@ -91,7 +91,7 @@ describe("a saga", () => {
     expect(kept()).toEqual([0, 0, 0])
   })
 
-  it("has no deadline where nothing undoes its only step", () => {
+  it("has no deadline if its only step has no compensation", () => {
     const { begin, run } = shop({ van: 1 }, [ship])
     begin()
     expect(run.timers).toEqual(new Set(["order1: retry"]))
@@ -105,32 +105,32 @@ describe("a saga", () => {
   })
 })
 
-describe("steps that cannot be a saga are refused:", () => {
+describe("a saga rejects", () => {
   const orderOf = (...steps: ReadonlyArray<SagaStep>) => () => sagaOrchestrator({ saga: "order1", steps })
 
-  it("none", () => {
+  it("an empty list of steps", () => {
     expect(orderOf()).toThrow(InvalidSaga)
     expect(orderOf()).toThrow("a saga has no steps; give it at least one")
   })
 
-  it("the same one twice", () => {
+  it("duplicate step names", () => {
     expect(orderOf(take, charge, take)).toThrow(InvalidSaga)
     expect(orderOf(take, charge, take)).toThrow("two steps are called take; give each a unique name")
     expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take }] })).toThrow(InvalidSaga)
     expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take, service: "van" }] })).not.toThrow()
   })
 
-  it("one without a compensation before another that can fail", () => {
+  it("a step without a compensation before one that can fail", () => {
     expect(orderOf(take, ship, charge)).toThrow(InvalidSaga)
     expect(orderOf(take, ship, charge)).toThrow(
       "van cannot undo ship, but charge may still fail after it; " +
         "give ship a compensation (undoes), or move it after charge",
     )
-    // What comes after the last one that can fail needs none.
+    // Steps after the pivot need no compensation.
     expect(orderOf(take, ship, { ...ship, name: "thank", isRetriable: true })).not.toThrow()
   })
 
-  it("one of a service that does not exist, or does not know it", () => {
+  it("a step whose service does not exist or does not define it", () => {
     expect(() => shop({ stock: 1, payment: 1 })).toThrow(InvalidSaga)
     expect(() => shop({ stock: 1, payment: 1 })).toThrow(
       "ship is a step of van, which does not exist; expected one of: stock, payment",
@@ -146,7 +146,7 @@ describe("steps that cannot be a saga are refused:", () => {
     expect(() => run.settle()).toThrow("stock has no step hide; expected one of: take")
   })
 
-  it("one that is to be done in no time", () => {
+  it("a deadline or retry interval of 0", () => {
     expect(() => sagaOrchestrator({ saga: "order1", steps: [take], deadline: 0 })).toThrow(
       "the deadline of a saga is 0",
     )
@@ -154,7 +154,7 @@ describe("steps that cannot be a saga are refused:", () => {
     expect(() => sagaOrchestrator({ saga: "order1", steps: [take], retry: 1, deadline: 1 })).not.toThrow()
   })
 
-  it("one that is undone, although nothing undoes it", () => {
+  it("a request to undo a step without a compensation", () => {
     const van = sagaParticipant({ self: "van", keeps: 1, steps: [ship] })
     const done = { kept: 0, steps: { "order1: ship": "done" } } as const
     const undo = { _tag: "Message", message: { _tag: "UndoStep", saga: "order1", step: "ship" } } as const
@@ -164,7 +164,7 @@ describe("steps that cannot be a saga are refused:", () => {
   })
 })
 
-it("what is claimed of sagas asks for their journal", async () => {
+it("sagaProperties requires withJournal", async () => {
   const sagas = { order1: [take] }
   const system = saga({ sagas, services: { stock: 1 }, network: unordered() })
   await expect(Effect.runPromise(check(system.model(sagaProperties(system, sagas)))))

@@ -19,7 +19,7 @@ const book = { item: "book", card: "Ann's" }
 const order = (key: string) =>
   ({ _tag: "Message", message: { _tag: "Routed", client: "c1", key, request: book } }) as const
 
-/** The stores, and a service that works until it has told the customer or has asked so often. */
+/** Creates both stores. `take` runs an order service until it responds, or has issued `maxOperations` operations. */
 const stores = (stock: number, money: number) => {
   const objects = { inventory: reservations({ book: stock }), payment: reservations({ "Ann's": money }) }
   const states: { [store: string]: Reservations } = {
@@ -52,7 +52,7 @@ const stores = (stock: number, money: number) => {
 }
 
 describe("an order service", () => {
-  it("reserves goods and money, and takes both when it has both", () => {
+  it("reserves the goods and the money, and then commits both", () => {
     const { left, take } = stores(1, 1)
     expect(take("o1")).toEqual({
       asked: ["Look inventory", "Prepare inventory", "Prepare payment", "Commit inventory", "Commit payment"],
@@ -61,7 +61,7 @@ describe("an order service", () => {
     expect(left()).toEqual([0, 0])
   })
 
-  it("gives the goods back where there is no money", () => {
+  it("releases the goods if the payment fails", () => {
     const { left, stateOf, take } = stores(1, 0)
     expect(take("o1")).toEqual({
       asked: ["Look inventory", "Prepare inventory", "Prepare payment", "Abort inventory"],
@@ -71,7 +71,7 @@ describe("an order service", () => {
     expect(stateOf()).toEqual(["aborted", "aborted"])
   })
 
-  it("ends what another one has begun, wherever that has stopped, and comes to the same decision", () => {
+  it("finishes an order that another service abandoned at any step, with the same decision", () => {
     for (const most of [0, 1, 2, 3, 4, 5]) {
       const { left, stateOf, take } = stores(1, 1)
       take("o1", most)
@@ -81,7 +81,7 @@ describe("an order service", () => {
     }
   })
 
-  it("refuses where nothing is left, and pays nothing", () => {
+  it("rejects an order for a sold-out item without charging", () => {
     const { stateOf, take } = stores(0, 1)
     expect(take("o1")).toEqual({ asked: ["Look inventory", "Prepare inventory"], told: "refused" })
     expect(stateOf()).toEqual(["aborted", undefined])
@@ -165,7 +165,7 @@ describe("reservations", () => {
   const prepare = (transaction: string, condition: "left" | { readonly version: number } = "left", item = "book") =>
     ({ _tag: "Prepare", transaction, item, condition }) as const
 
-  it("are taken in the version that was seen, or not at all", () => {
+  it("succeed only if the expected version matches", () => {
     expect(after({ _tag: "Look", item: "book" })[1]).toEqual({ left: 1, version: 0 })
     expect(after(prepare("t", { version: 0 }))[1]).toBe(true)
     expect(after(prepare("t", { version: 1 }))[1]).toBe(false)
@@ -173,7 +173,7 @@ describe("reservations", () => {
     expect(after(prepare("t"), { _tag: "Abort", transaction: "t" }, prepare("u", { version: 2 }))[1]).toBe(true)
   })
 
-  it("are taken of one item, whatever is left of others, and given back once", () => {
+  it("affect only their own item, and are released only once", () => {
     const { apply, initial } = reservations({ book: 1, pen: 1 })
     const [taken] = apply(initial, prepare("t"))
     expect(apply(taken, { _tag: "Look", item: "pen" })[1]).toEqual({ left: 1, version: 0 })
@@ -183,7 +183,7 @@ describe("reservations", () => {
     expect(apply(back, { _tag: "Look", item: "book" })[1]).toEqual({ left: 1, version: 2 })
   })
 
-  it("keep a vote and a decision for ever", () => {
+  it("never change a vote or a decision", () => {
     const commit = { _tag: "Commit", transaction: "t" } as const
     expect(after(prepare("t"), commit)[1]).toBe(true)
     expect(after(prepare("t"), commit, { _tag: "Look", item: "book" })[1]).toEqual({ left: 0, version: 1 })
@@ -195,7 +195,7 @@ describe("reservations", () => {
     expect(after({ _tag: "Commit", transaction: "t" })[1]).toBe(false)
   })
 
-  it("have nothing of an item that is not there", () => {
+  it("treat an unknown item as out of stock", () => {
     expect(after({ _tag: "Look", item: "constructor" })[1]).toEqual({ left: 0, version: 0 })
     expect(after(prepare("t", { version: 0 }, "constructor"))[1]).toBe(false)
     expect(after(prepare("constructor"))[0].transactions).toEqual({ constructor: { item: "book", state: "prepared" } })
@@ -212,7 +212,7 @@ const small = {
   network: fifo(),
 }
 
-it("a shop refuses an order for what it does not have, and says what there is", () => {
+it("a shop rejects an order with an unknown item or card, and lists the known ones", () => {
   const ordered = (order: typeof book) => () => shop({ ...small, orders: [order] })
   expect(ordered({ ...book, item: "bok" })).toThrow(UnknownItem)
   expect(ordered({ ...book, item: "bok" })).toThrow("there is no bok in the inventory store; expected one of: book")
@@ -224,7 +224,7 @@ it("a shop refuses an order for what it does not have, and says what there is", 
   )
 })
 
-it("a shop looks at the version of goods, and commits in two phases, unless told otherwise", () => {
+it("a shop defaults to version checks and two-phase commit", () => {
   const { definition } = shop({ ...small, orders: [book], attempts: 1 })
   const run = new HandDriven(definition)
   const asked: Array<unknown> = []
@@ -243,7 +243,7 @@ it("a shop looks at the version of goods, and commits in two phases, unless told
   expect(run.timers).toEqual(new Set())
 })
 
-it("a specification stands for nothing that was not shown", () => {
+it("a specification can replace a protocol only with evidence from a suite", () => {
   expect(() => shown(primaryBackupSuite, "stop", "linearizable")).toThrow(
     "the suite replication/primary-backup has no configuration stop; expected one of: stops,",
   )
@@ -253,9 +253,9 @@ it("a specification stands for nothing that was not shown", () => {
   expect(() => shown(primaryBackupSuite, "stops", "linearisable")).toThrow(
     "has no property linearisable; expected one of:",
   )
-  // @ts-expect-error what is shown can only be had of a suite
+  // @ts-expect-error evidence must come from a suite
   expect(() => standsFor(atomicService, { by: "me" })).not.toThrow()
-  // @ts-expect-error a specification is no store by itself
+  // @ts-expect-error a specification without evidence is not a store
   const unshown: Parameters<typeof shop>[0]["inventory"] = atomicService
   expect(typeof unshown).toBe("object")
 })

@@ -28,7 +28,7 @@ describe("a transactional outbox", () => {
     expect([run.inTransit, shipped()]).toEqual([[], ["tea"]])
   })
 
-  it("sends what commits later with a smaller number", () => {
+  it("sends an event that commits after one with a higher id", () => {
     const { begin, commit, run, shipped } = shop("tea", "milk")
     begin("tea")
     begin("milk")
@@ -41,7 +41,7 @@ describe("a transactional outbox", () => {
     expect(shipped()).toEqual(["milk", "tea"])
   })
 
-  it("sends an event again until it is answered, and that of a transaction that was rolled back never", () => {
+  it("resends an event until it is acknowledged, and never sends one that was rolled back", () => {
     const { begin, commit, run, shipped } = shop("tea", "milk")
     begin("tea")
     commit("tea")
@@ -59,7 +59,7 @@ describe("a transactional outbox", () => {
     expect(run.states.get("service").outbox).toMatchObject([{ id: 1, isSent: true }, { id: 3, isSent: false }])
   })
 
-  it("is part of another process, whose step writes the event too", () => {
+  it("writes the event in the same step as another role's change", () => {
     const { next, process, reply } = machine({
       durable: { taken: Schema.Int },
       messages: Schema.TaggedStruct("Take", { order: Schema.String }),
@@ -78,7 +78,7 @@ describe("a transactional outbox", () => {
     })
   })
 
-  it.each([[undefined, 1], [5, 5]])("looks again after its period: given %s, after %i ticks", (period, after) => {
+  it.each([[undefined, 1], [5, 5]])("with the period %s, polls every %i ticks", (period, after) => {
     const service = outboxService({ self: "s", consumer: "c", orders: [], ...period !== undefined && { period } })
     const run = new HandDriven({ processes: [named("s", service)] })
     expect(run.after.get("s: relay")).toBe(after)
@@ -87,7 +87,7 @@ describe("a transactional outbox", () => {
     expect(run.after.get("s: relay")).toBe(after)
   })
 
-  it("takes each order once, and only those that it may be given", () => {
+  it("accepts each order only once, and rejects an invalid period", () => {
     const { begin, commit } = shop("tea")
     expect([begin("tea"), begin("tea"), commit("tea"), commit("tea"), begin("tea")])
       .toEqual([true, false, true, false, false])
