@@ -132,8 +132,16 @@ class Trials<K> implements Finder {
   /** Makes a trial. If the result is the same, records the locations to which the order was carried. */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
     const targets = new Set<Location>()
+    const known = this.found.length
     const result = this.#repeat(reordering, targets, iterated)
-    if (result !== this.#call.result && iterated !== undefined) return this.#changesResult(reordering)
+    if (iterated !== undefined && result !== this.#call.result) {
+      if (this.#changesResult(reordering)) return true
+      // The function cannot run on proxies, so it may have iterated any container.
+      for (const container of this.found) iterated.add(container)
+      return false
+    }
+    // The containers that this trial was the first to read had no spies.
+    if (iterated !== undefined && this.found.length > known) return this.#changesResult(reordering, iterated)
     // A copy alone changes the result of a function that compares objects with `===`.
     if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering), new Set())) return true
     for (const target of targets) {

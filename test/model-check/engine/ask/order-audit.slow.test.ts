@@ -100,3 +100,16 @@ it("holds for a path that is taken step by step, as in a replay", () => {
   })
   expect(rarest).toBeGreaterThan(inFull(4))
 })
+
+it.each(["set", "map"] as const)("reorders a %s that is read only in some orders of another container", (second) => {
+  const program: Program = {
+    isSystem: false,
+    representations: ["set", second, "set"],
+    keys: ["q", "p", "r"],
+    isFull: false,
+    operations: ["addSorted", "copy", "touch", "add"],
+    invariant: "both",
+  }
+  expect(inJavaScript(program).verdict).toBe("violated")
+  expect(() => searching("bfs")(program)).toThrow("insertion order")
+})
