@@ -9,6 +9,7 @@
  *
  * @module touchstone/model-check
  */
+export * from "./deprecated.ts"
 export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/step/compiled-model.ts"
 export { type GuidedWalk, guidedWalks } from "./engine/walk/guided-walk.ts"
 export { type Segments, type Violation, type Walk, walks } from "./engine/walk/walk.ts"
@@ -21,8 +22,16 @@ export * from "./report/mermaid.ts"
 export { errorText, outcomeText } from "./report/outcome-text.ts"
 export { CheckResult, checkResultJsonSchema, TraceJson } from "./report/result-schema.ts"
 export { NotASystem, sequenceDiagram } from "./report/sequence-diagram.ts"
-export { summaryText, type Summed } from "./report/summary.ts"
-export { listText, type Paint, plain, progressLine, type RunProgress, showConstants, showPlace } from "./report/text.ts"
+export { type SummaryOutcome, summaryText } from "./report/summary.ts"
+export {
+  listText,
+  type Paint,
+  plain,
+  progressLine,
+  type RunProgress,
+  showConstants,
+  showLocation,
+} from "./report/text.ts"
 export { changes, stateLines, traceLines } from "./report/trace.ts"
 export * from "./report/untested.ts"
 export * from "./report/value.ts"

@@ -63,3 +63,4 @@ export {
 export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
 export { CheckpointFailed } from "./engine/threads/checkpoint-failed.ts"
+export * from "./touchstone-deprecated.ts"

@@ -47,12 +47,12 @@ export const lasts = (
   ticks: { readonly [timer: string]: number },
 ): Properties =>
   Object.fromEntries(
-    Object.entries(ticks).flatMap(([timer, most]) => {
+    Object.entries(ticks).flatMap(([timer, duration]) => {
       const left = ({ timers }: State<TimerVariables>) =>
         timers.where({ _tag: "Timer", process, timer }).map(({ at }) => at ?? Infinity)
       return [
-        [`${timer} ends`, always((s) => left(s).every((ticks) => ticks <= most))],
-        [`${timer} lasts`, reachable((s) => left(s).includes(most))],
+        [`${timer} ends`, always((s) => left(s).every((ticks) => ticks <= duration))],
+        [`${timer} lasts`, reachable((s) => left(s).includes(duration))],
       ]
     }),
   )

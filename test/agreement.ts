@@ -74,7 +74,7 @@ const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: bool
 })
 
 /** Asserts that every reported trace replays, and decides its property. */
-const replays = (model: Model<any>, results: ReadonlyArray<PropertyResult>): void => {
+const expectReplays = (model: Model<any>, results: ReadonlyArray<PropertyResult>): void => {
   for (const { name, parameters, trace } of results) {
     if (trace !== undefined) expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
   }
@@ -84,28 +84,28 @@ const replays = (model: Model<any>, results: ReadonlyArray<PropertyResult>): voi
  * Asserts that a possibly partial report is sound: its verdicts match the twin's, and `holds` implies a complete
  * search.
  */
-const isTrueOf = (report: Report, twin: TwinReport): void => {
-  const said = Object.fromEntries(report.properties.map(({ name, verdict }) => [name, { verdict }]))
+const expectSound = (report: Report, twin: TwinReport): void => {
+  const reported = Object.fromEntries(report.properties.map(({ name, verdict }) => [name, { verdict }]))
   const known = Object.fromEntries(
     Object.entries(twin.properties).map(([name, { verdict }]) => [
       name,
-      { verdict: said[name]?.verdict === "incomplete" ? "incomplete" : verdict },
+      { verdict: reported[name]?.verdict === "incomplete" ? "incomplete" : verdict },
     ]),
   )
-  expect(said).toEqual(known)
+  expect(reported).toEqual(known)
   expect(report.distinct).toBeLessThanOrEqual(twin.distinct)
   if (report.verdict === "holds") expect(report.distinct).toBe(twin.distinct)
   if (report.stopped === undefined) expect(report.verdict).toBe(twin.verdict)
 }
 
 /** The search modes to compare. */
-const EVERY_ORDER: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, {
+const MODES: ReadonlyArray<SearchOptions> = [{}, { exact: true }, { search: "dfs" }, {
   search: "dfs",
   exact: true,
 }]
 
 /** The tag and variable of the model error that `run` throws, if any. */
-const refusal = (run: () => unknown): string | undefined => {
+const errorOf = (run: () => unknown): string | undefined => {
   try {
     run()
     return undefined
@@ -121,42 +121,42 @@ const refusal = (run: () => unknown): string | undefined => {
  * @param stateLimit - models with at least this many states are skipped, since the twin is slow.
  * @returns the number of states, 0 if both reject the model, or undefined if it was skipped.
  */
-export const agree = (model: Model<any>, choices: Choices, most: number): number | undefined => {
+export const agree = (model: Model<any>, choices: Choices, stateLimit: number): number | undefined => {
   const explore = explored(choices.slice)
-  const refused = new Set<string>()
-  const twin = naiveTwin(model, { maxStates: most, onRefused: ({ message }) => refused.add(message) })
-  if (twin.distinct >= most) return undefined
-  if (refused.size > 0) {
+  const rejections = new Set<string>()
+  const twin = naiveTwin(model, { maxStates: stateLimit, onRefused: ({ message }) => rejections.add(message) })
+  if (twin.distinct >= stateLimit) return undefined
+  if (rejections.size > 0) {
     // The engine may encounter any of the errors first.
-    for (const mode of EVERY_ORDER) {
-      expect(refused).toContain(refusal(() => explore(model, { ...mode, keepGoing: true })))
+    for (const mode of MODES) {
+      expect(rejections).toContain(errorOf(() => explore(model, { ...mode, keepGoing: true })))
     }
     return 0
   }
   const { maxDepth, maxStates, memory, order, seed } = choices
 
-  for (const mode of EVERY_ORDER) {
+  for (const mode of MODES) {
     const isShortest = mode.search === undefined
     const whole = explore(model, { ...mode, seed, keepGoing: true })
     expect(summary(whole, isShortest)).toEqual(twinSummary(twin, isShortest))
     expect(whole.coverage.reduce((sum, { enabled }) => sum + enabled, model.initial.length)).toBe(twin.generated)
-    replays(model, whole.properties)
+    expectReplays(model, whole.properties)
   }
 
-  const [stopping, within, few, bounded] = [0, 1, 2, 3].map((turn) => EVERY_ORDER[(order + turn) % 4] as SearchOptions)
+  const [stopping, within, few, bounded] = [0, 1, 2, 3].map((turn) => MODES[(order + turn) % 4] as SearchOptions)
   const first = explore(model, { ...stopping, seed })
-  isTrueOf(first, twin)
+  expectSound(first, twin)
   expect(first.verdict).toBe(twin.verdict)
-  replays(model, first.properties)
+  expectReplays(model, first.properties)
   if (stopping?.search === undefined) {
     for (const { name, trace } of first.properties) {
       if (trace !== undefined) expect(trace.steps.length - 1).toBe(twin.properties[name]?.steps)
     }
   }
 
-  isTrueOf(explore(model, { ...within, seed, keepGoing: true, memory }), twin)
+  expectSound(explore(model, { ...within, seed, keepGoing: true, memory }), twin)
   const part = explore(model, { ...few, seed, keepGoing: true, maxStates })
-  isTrueOf(part, twin)
+  expectSound(part, twin)
   // All initial states are visited, regardless of the limit.
   expect(part.distinct).toBeGreaterThanOrEqual(Math.min(maxStates, twin.distinct))
   expect(part.distinct).toBeLessThanOrEqual(Math.max(maxStates, model.initial.length))
@@ -164,7 +164,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
   const shallow = explore(model, { ...bounded, seed, keepGoing: true, maxDepth })
   const isShortest = bounded?.search === undefined
   expect(summary(shallow, isShortest)).toEqual(twinSummary(naiveTwin(model, { maxDepth }), isShortest))
-  replays(model, shallow.properties)
+  expectReplays(model, shallow.properties)
 
   // Without properties, no violation ends a walk early.
   for (const walked of [model, { ...model, properties: {} }]) {
@@ -174,7 +174,7 @@ export const agree = (model: Model<any>, choices: Choices, most: number): number
       expect(naiveReplay(walked, trace, "")).toBe("there is no ")
       if (violation !== undefined) {
         expect(twin.properties[violation.property]).toMatchObject({ verdict: "violated" })
-        replays(walked, [{ ...violation, name: violation.property, verdict: "violated", trace }])
+        expectReplays(walked, [{ ...violation, name: violation.property, verdict: "violated", trace }])
       }
       const met = naivelyDecided(walked, trace)
       // A walk need not evaluate the remaining properties in a violating state.

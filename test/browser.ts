@@ -12,7 +12,7 @@ import { setTimeout } from "node:timers/promises"
 import { executable, FLAGS } from "./chromium.ts"
 
 /** The browser's response to a command. */
-interface Said {
+interface DevToolsResponse {
   readonly id?: number
   readonly result?: { readonly [name: string]: any }
   readonly error?: { readonly message: string }
@@ -29,7 +29,7 @@ export interface Page {
   readonly press: (key: string) => Promise<void>
   readonly resize: (width: number, height: number) => Promise<void>
   /** Emulates a light screen, a dark screen or print media. */
-  readonly showAs: (how: "light" | "dark" | "print") => Promise<void>
+  readonly showAs: (medium: "light" | "dark" | "print") => Promise<void>
   /** A PNG screenshot of the whole page, or only of the viewport. */
   readonly picture: (isWhole?: boolean) => Promise<Buffer>
 }
@@ -52,22 +52,22 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A |
     stdio: "ignore",
   })
   try {
-    const told = join(profile, "DevToolsActivePort")
-    while (!existsSync(told) || !readFileSync(told, "utf8").includes("\n")) await setTimeout(20)
-    const [port = ""] = readFileSync(told, "utf8").split("\n")
+    const portFile = join(profile, "DevToolsActivePort")
+    while (!existsSync(portFile) || !readFileSync(portFile, "utf8").includes("\n")) await setTimeout(20)
+    const [port = ""] = readFileSync(portFile, "utf8").split("\n")
     const targets = await (await fetch(`http://127.0.0.1:${port}/json`)).json() as ReadonlyArray<{
       readonly type: string
       readonly webSocketDebuggerUrl: string
     }>
     const socket = new WebSocket(targets.find(({ type }) => type === "page")?.webSocketDebuggerUrl ?? "")
     await once(socket, "open")
-    const waiting = new Map<number, (said: Said) => void>()
+    const waiting = new Map<number, (response: DevToolsResponse) => void>()
     socket.addEventListener("message", ({ data }) => {
-      const said = JSON.parse(String(data)) as Said
-      if (said.id !== undefined) waiting.get(said.id)?.(said)
+      const response = JSON.parse(String(data)) as DevToolsResponse
+      if (response.id !== undefined) waiting.get(response.id)?.(response)
     })
-    const tell = async (method: string, params: object = {}): Promise<{ readonly [name: string]: any }> => {
-      const { error, result = {} } = await new Promise<Said>((resolve) => {
+    const send = async (method: string, params: object = {}): Promise<{ readonly [name: string]: any }> => {
+      const { error, result = {} } = await new Promise<DevToolsResponse>((resolve) => {
         const id = waiting.size
         waiting.set(id, resolve)
         socket.send(JSON.stringify({ id, method, params }))
@@ -76,7 +76,7 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A |
       return result
     }
     const value: Page["value"] = async (expression) => {
-      const { exceptionDetails, result } = await tell("Runtime.evaluate", {
+      const { exceptionDetails, result } = await send("Runtime.evaluate", {
         expression,
         awaitPromise: true,
         returnByValue: true,
@@ -93,30 +93,30 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A |
       value,
       until,
       open: async (address) => {
-        await tell("Page.navigate", { url: "about:blank" })
-        await tell("Page.navigate", { url: address })
+        await send("Page.navigate", { url: "about:blank" })
+        await send("Page.navigate", { url: address })
         await until(`location.href !== "about:blank" && document.readyState === "complete"`)
       },
       press: async (key) => {
         const code = CODES[key] ?? 0
         const typed = key.length === 1 ? { text: key } : key === "Enter" ? { text: "\r" } : {}
-        await tell("Input.dispatchKeyEvent", { type: "keyDown", key, windowsVirtualKeyCode: code, ...typed })
-        await tell("Input.dispatchKeyEvent", { type: "keyUp", key, windowsVirtualKeyCode: code })
+        await send("Input.dispatchKeyEvent", { type: "keyDown", key, windowsVirtualKeyCode: code, ...typed })
+        await send("Input.dispatchKeyEvent", { type: "keyUp", key, windowsVirtualKeyCode: code })
       },
       resize: async (width, height) =>
-        void await tell("Emulation.setDeviceMetricsOverride", {
+        void await send("Emulation.setDeviceMetricsOverride", {
           width,
           height,
           deviceScaleFactor: 1,
           mobile: width < 600,
         }),
-      showAs: async (how) =>
-        void await tell("Emulation.setEmulatedMedia", {
-          media: how === "print" ? "print" : "screen",
-          features: [{ name: "prefers-color-scheme", value: how === "dark" ? "dark" : "light" }],
+      showAs: async (medium) =>
+        void await send("Emulation.setEmulatedMedia", {
+          media: medium === "print" ? "print" : "screen",
+          features: [{ name: "prefers-color-scheme", value: medium === "dark" ? "dark" : "light" }],
         }),
       picture: async (isWhole = true) => {
-        const { data } = await tell("Page.captureScreenshot", { captureBeyondViewport: isWhole })
+        const { data } = await send("Page.captureScreenshot", { captureBeyondViewport: isWhole })
         return Buffer.from(data as string, "base64")
       },
     })

@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { createContext, runInContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import { suites } from "../model-check/suites/index.ts"
-import { doors } from "./doors.ts"
+import { entryPointSources } from "./doors.ts"
 
 const root = new URL("..", import.meta.url).pathname
 
@@ -16,7 +16,7 @@ const root = new URL("..", import.meta.url).pathname
 const bundle = async (contents: string): Promise<string> => {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: root },
-    alias: Object.fromEntries(Array.from(doors, ([name, file]) => [name, join(root, file)])),
+    alias: Object.fromEntries(Array.from(entryPointSources, ([name, file]) => [name, join(root, file)])),
     bundle: true,
     format: "iife",
     globalName: "bundled",
@@ -56,7 +56,7 @@ const inWorker = async (name: string, script: string): Promise<string> => {
   const profile = mkdtempSync(join(tmpdir(), "touchstone-browser-"))
   const { promise, resolve } = Promise.withResolvers<string>()
   const server = createServer((request, response) => {
-    if (request.url === "/told") request.on("data", (said: Buffer) => resolve(said.toString()))
+    if (request.url === "/told") request.on("data", (body: Buffer) => resolve(body.toString()))
     const isScript = request.url === "/worker.js"
     response.setHeader("content-type", isScript ? "text/javascript" : "text/html").end(isScript ? script : page)
   })
@@ -105,7 +105,7 @@ describe("bundled for a browser", () => {
 
   it("every browser-compatible entry point loads", async () => {
     // These entry points need Vitest, or Node's network and file system.
-    const ofNode = new Set([
+    const nodeOnly = new Set([
       "touchstone/vitest",
       "touchstone/runtime",
       "touchstone/experiment",
@@ -114,8 +114,10 @@ describe("bundled for a browser", () => {
       "touchstone/cluster",
       "touchstone/proof",
     ])
-    const open = [...doors.keys()].filter((door) => !ofNode.has(door))
-    const script = await bundle(open.map((door, index) => `export * as door${index} from "${door}"`).join("\n"))
+    const open = [...entryPointSources.keys()].filter((entryPoint) => !nodeOnly.has(entryPoint))
+    const script = await bundle(
+      open.map((entryPoint, index) => `export * as door${index} from "${entryPoint}"`).join("\n"),
+    )
     const names = runInContext(
       `${script}\nObject.values(bundled).map((door) => Object.keys(door).length)`,
       createContext({ ...WEB }),

@@ -61,8 +61,8 @@ ${libraries.map((path) => `<script src="file://${path}"></script>`).join("")}
     const { stdout } = await promisify(execFile)(executable, [...FLAGS, ...wanted, `file://${page}`], {
       maxBuffer: 2 ** 28,
     })
-    const said = /<pre>(.*?)<\/pre>/.exec(stdout)?.[1] ?? ""
-    const { error, result } = JSON.parse(decodeURIComponent(said) || "{\"error\":\"the page says nothing\"}") as {
+    const encoded = /<pre>(.*?)<\/pre>/.exec(stdout)?.[1] ?? ""
+    const { error, result } = JSON.parse(decodeURIComponent(encoded) || "{\"error\":\"the page says nothing\"}") as {
       readonly error?: string
       readonly result?: unknown
     }

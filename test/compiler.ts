@@ -31,11 +31,11 @@ export const problemsOf = (
   folder: string,
   modules: ReadonlyMap<string, string>,
   compilerOptions: object,
-  asked: ReadonlyArray<string> = [...modules.keys()],
+  roots: ReadonlyArray<string> = [...modules.keys()],
 ): ReadonlyMap<string, ReadonlyArray<Problem>> => {
   const config = `${folder}/tsconfig.asked.json`
   const texts = new Map(Array.from(modules, ([path, text]) => [`${folder}/${path}`, text]))
-  texts.set(config, JSON.stringify({ compilerOptions, files: asked }))
+  texts.set(config, JSON.stringify({ compilerOptions, files: roots }))
   const folders = new Set(Array.from(texts.keys(), (path) => path.slice(0, path.lastIndexOf("/"))))
   const compiler = new API({
     cwd: folder,
@@ -51,7 +51,7 @@ export const problemsOf = (
     if (program === undefined) throw new Error(`there is nothing to compile in ${folder}`)
     const wrong = program.getConfigFileParsingDiagnostics()
     if (wrong.length > 0) throw new Error(wrong.map(flat).join("\n"))
-    return new Map(asked.map((path) => {
+    return new Map(roots.map((path) => {
       const file = `${folder}/${path}`
       const found = [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)]
       return [path, found.map((problem) => ({ start: problem.pos, end: problem.end, message: flat(problem) }))]

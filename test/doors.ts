@@ -11,7 +11,7 @@ const { exports, name } = JSON.parse(readFileSync(new URL("../package.json", imp
 }
 
 /** Maps each entry point to its source, such as `touchstone/commit` to `src/commit/index.ts`. */
-export const doors: ReadonlyMap<string, string> = new Map(
+export const entryPointSources: ReadonlyMap<string, string> = new Map(
   Object.entries(exports).flatMap(([path, target]) =>
     // The export of package.json is not an entry point.
     typeof target === "string"

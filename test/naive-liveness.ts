@@ -7,13 +7,13 @@
  *
  * @module
  */
-import type { KeptFairness, PropertyResult } from "../model-check/engine/report.ts"
+import type { FairnessWitness, PropertyResult } from "../model-check/engine/report.ts"
 import type { Liveness } from "../src/model/liveness.ts"
 import type { Model } from "../src/model/model.ts"
 import { bindings, naiveInitial, naiveState, type NaiveStep, naiveSteps, type State, text } from "./naive-twin.ts"
 
 /** The fairness obligations that a step fulfils. Faults and stuttering steps fulfil none. */
-const kept = (model: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
+const fulfilledBy = (model: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
   if (isFault || text(state) === text(before)) return []
   const { fairness } = model.actions[action] ?? {}
   const groups = Object.entries(model.fairness ?? {}).filter(([, { actions }]) => actions.includes(action))
@@ -22,20 +22,20 @@ const kept = (model: Model<any>, before: State, { action, isFault, parameters, s
   ) => `${strength} ${text([name, ...each.map((parameter) => parameters[parameter])])}`)
 }
 
-const isStrong = (promise: string): boolean => promise.startsWith("strong")
+const isStrong = (obligation: string): boolean => obligation.startsWith("strong")
 
 /** A set of states, as a bit mask. */
-type Some = number
+type StateSet = number
 
 /** All states and steps of a small model. */
 interface Explored {
   readonly states: ReadonlyArray<State>
-  readonly initial: Some
+  readonly initial: StateSet
   /** The states outside the constraint. `goesOn` adds those whose behaviour continues beyond the model. */
-  readonly outside: Some
-  readonly goesOn: Some
+  readonly outside: StateSet
+  readonly goesOn: StateSet
   /** As `goesOn`, plus the states in which only a process's budget ends the behaviour. */
-  readonly bounded: Some
+  readonly bounded: StateSet
   readonly steps: ReadonlyArray<
     { readonly from: number; readonly to: number; readonly isFault: boolean; readonly keeps: ReadonlyArray<string> }
   >
@@ -44,7 +44,7 @@ interface Explored {
 const isBounded = ({ boundOf, goesOn }: Model<any>, state: State): boolean =>
   goesOn?.(state) === true || boundOf?.(state) !== undefined
 
-const explore = (model: Model<any>, most: number): Explored | undefined => {
+const explore = (model: Model<any>, maxStates: number): Explored | undefined => {
   const numbers = new Map<string, number>()
   const states: Array<State> = []
   const steps: Array<Explored["steps"][number]> = []
@@ -53,58 +53,64 @@ const explore = (model: Model<any>, most: number): Explored | undefined => {
     if (!numbers.has(name)) numbers.set(name, states.push(state) - 1)
     return numbers.get(name) as number
   }
-  const initial = naiveInitial(model).reduce((some, state) => some | (1 << numberOf(state)), 0)
+  const initial = naiveInitial(model).reduce((mask, state) => mask | (1 << numberOf(state)), 0)
   let outside = 0
   for (let from = 0; from < states.length; from++) {
-    if (states.length > most) return undefined
+    if (states.length > maxStates) return undefined
     const before = states[from] as State
     if (model.constraint?.(before) === false) outside |= 1 << from
     else {
       for (const step of naiveSteps(model, before)) {
         const to = numberOf(step.state)
-        if (to !== from) steps.push({ from, to, isFault: step.isFault, keeps: kept(model, before, step) })
+        if (to !== from) steps.push({ from, to, isFault: step.isFault, keeps: fulfilledBy(model, before, step) })
       }
     }
   }
   const besides = (is: (state: State) => boolean) =>
-    states.reduce((some, state, at) => is(state) ? some | (1 << at) : some, outside)
+    states.reduce((mask, state, at) => is(state) ? mask | (1 << at) : mask, outside)
   const goesOn = besides((state) => model.goesOn?.(state) === true)
   return { states, initial, outside, goesOn, bounded: besides((state) => isBounded(model, state)), steps }
 }
 
-const has = (some: Some, state: number): boolean => ((some >> state) & 1) === 1
+const has = (mask: StateSet, state: number): boolean => ((mask >> state) & 1) === 1
 
 /** The states reachable from `from` without leaving `within`. */
-const reached = (from: Some, within: Some, steps: ReadonlyArray<{ readonly from: number; readonly to: number }>) => {
-  let [some, before] = [from & within, 0]
-  while (some !== before) {
-    before = some
-    for (const { from, to } of steps) if (has(some, from) && has(within, to)) some |= 1 << to
+const reached = (
+  from: StateSet,
+  within: StateSet,
+  steps: ReadonlyArray<{ readonly from: number; readonly to: number }>,
+) => {
+  let [mask, before] = [from & within, 0]
+  while (mask !== before) {
+    before = mask
+    for (const { from, to } of steps) if (has(mask, from) && has(within, to)) mask |= 1 << to
   }
-  return some
+  return mask
 }
 
 /** The sets that can be exactly the recurrent states of a fair behaviour. `open` states continue beyond the model. */
 const recurring = (
   { assumes }: Model<any>,
   { outside, states, steps }: Explored,
-  open: Some,
-): ReadonlyArray<Some> => {
-  const again = assumes === undefined ? steps : steps.filter(({ isFault }) => !isFault)
-  const back = again.map(({ from, to }) => ({ from: to, to: from }))
-  const promises = new Set(steps.flatMap(({ keeps }) => keeps))
-  const all: Array<Some> = []
-  for (let some = 1; some < 1 << states.length; some++) {
-    const first = some & -some
+  open: StateSet,
+): ReadonlyArray<StateSet> => {
+  const repeatable = assumes === undefined ? steps : steps.filter(({ isFault }) => !isFault)
+  const back = repeatable.map(({ from, to }) => ({ from: to, to: from }))
+  const obligations = new Set(steps.flatMap(({ keeps }) => keeps))
+  const all: Array<StateSet> = []
+  for (let mask = 1; mask < 1 << states.length; mask++) {
+    const first = mask & -mask
     // Continuing beyond the model is a fairness obligation too, which no step of the model fulfils.
-    if ((some & outside) !== 0 || (some & ~open) === 0) continue
-    if (reached(first, some, again) !== some || reached(first, some, back) !== some) continue
-    const isFair = Array.from(promises).every((promise) => {
-      const keeping = steps.filter(({ from, keeps }) => has(some, from) && keeps.includes(promise))
-      if (keeping.some(({ to }) => has(some, to))) return true
-      return isStrong(promise) ? keeping.length === 0 : keeping.reduce((one, { from }) => one | (1 << from), 0) !== some
+    if ((mask & outside) !== 0 || (mask & ~open) === 0) continue
+    if (reached(first, mask, repeatable) !== mask || reached(first, mask, back) !== mask) continue
+    const isFair = Array.from(obligations).every((obligation) => {
+      const fulfilling = steps.filter(({ from, keeps }) => has(mask, from) && keeps.includes(obligation))
+      if (fulfilling.some(({ to }) => has(mask, to))) return true
+      return isStrong(obligation)
+        ? fulfilling.length === 0
+        : fulfilling.reduce((one, { from }) => one | (1 << from), 0) !== mask
     })
-    if (isFair) all.push(some)
+    if (isFair) all.push(mask)
   }
   return all
 }
@@ -114,31 +120,34 @@ const recurring = (
  *
  * @returns `undefined` if the number of states is outside the given range.
  */
-export const naivePromises = (
+export const naiveLiveness = (
   model: Model<any>,
   { least = 1, most }: { readonly least?: number; readonly most: number },
 ): { readonly [name: string]: "holds" | "violated" | "incomplete" } | undefined => {
   const explored = explore(model, most)
   if (explored === undefined || explored.states.length < least) return undefined
   const { bounded, goesOn, initial, states, steps } = explored
-  const [sets, withoutBudgets] = [bounded, goesOn].map((open) => recurring(model, explored, open)) as [Some[], Some[]]
+  const [sets, withoutBudgets] = [bounded, goesOn].map((open) => recurring(model, explored, open)) as [
+    StateSet[],
+    StateSet[],
+  ]
   const all = (1 << states.length) - 1
   const judged = ({ after = () => false, holds, kind, parameters }: Liveness) =>
     bindings(parameters, states[0] as State).map((args) => {
-      const where = (is: Liveness["holds"]) => states.reduce((some, s, at) => is(s, args) ? some | (1 << at) : some, 0)
-      const [done, asked] = [where(holds), where(after)]
+      const where = (is: Liveness["holds"]) => states.reduce((mask, s, at) => is(s, args) ? mask | (1 << at) : mask, 0)
+      const [done, triggered] = [where(holds), where(after)]
       // The states in which the property can still be pending.
-      const late = {
+      const pending = {
         eventually: reached(initial, all & ~done, steps),
-        leadsTo: reached(asked, all & ~done, steps),
+        leadsTo: reached(triggered, all & ~done, steps),
         infinitelyOften: all,
         eventuallyAlways: all,
-        leadsToAlways: reached(asked, all, steps),
+        leadsToAlways: reached(triggered, all, steps),
       }[kind]
-      const isBroken = (some: Some): boolean =>
-        (some & ~late) === 0 && (kind.endsWith("Always") ? (some & ~done) !== 0 : (some & done) === 0)
+      const isBroken = (mask: StateSet): boolean =>
+        (mask & ~pending) === 0 && (kind.endsWith("Always") ? (mask & ~done) !== 0 : (mask & done) === 0)
       if (sets.some(isBroken)) return "violated"
-      return (late & goesOn) === 0 && !withoutBudgets.some(isBroken) ? "holds" : "incomplete"
+      return (pending & goesOn) === 0 && !withoutBudgets.some(isBroken) ? "holds" : "incomplete"
     })
   return Object.fromEntries(
     Object.entries(model.properties).flatMap(([name, property]) => {
@@ -150,49 +159,51 @@ export const naivePromises = (
 }
 
 /** A lasso to validate, state by state. */
-interface Endless {
+interface Lasso {
   /** The indices of the states in the cycle. */
   readonly cycle: ReadonlyArray<number>
   /** Per state, the enabled steps and the obligations that they fulfil. */
   readonly offers: ReadonlyArray<ReadonlyArray<NaiveStep & { readonly keeps: ReadonlyArray<string> }>>
   /** Per state of the cycle, the steps that lead to the next state. */
-  readonly taken: Endless["offers"]
+  readonly taken: Lasso["offers"]
 }
 
-const keeping = (promise: string) => ({ keeps }: { readonly keeps: ReadonlyArray<string> }): boolean =>
-  keeps.includes(promise)
+const keeping = (obligation: string) => ({ keeps }: { readonly keeps: ReadonlyArray<string> }): boolean =>
+  keeps.includes(obligation)
 
 /** The first fairness obligation that a lasso violates, if any. */
-const unkept = ({ cycle, offers, taken }: Endless, promises: ReadonlyArray<string>): string | undefined =>
-  promises.find((promise) => {
-    const enabled = cycle.filter((at) => offers[at]?.some(keeping(promise)))
-    return !taken.flat().some(keeping(promise)) && enabled.length >= (isStrong(promise) ? 1 : cycle.length)
+const violatedObligation = ({ cycle, offers, taken }: Lasso, obligations: ReadonlyArray<string>): string | undefined =>
+  obligations.find((obligation) => {
+    const enabled = cycle.filter((at) => offers[at]?.some(keeping(obligation)))
+    return !taken.flat().some(keeping(obligation)) && enabled.length >= (isStrong(obligation) ? 1 : cycle.length)
   })
 
 /** The first obligation whose fairness witness is wrong or missing, if any. */
-const unexcused = (
-  { cycle, offers, taken }: Endless,
-  promises: ReadonlyArray<string>,
-  fairness: ReadonlyArray<KeptFairness>,
+const invalidWitness = (
+  { cycle, offers, taken }: Lasso,
+  obligations: ReadonlyArray<string>,
+  fairness: ReadonlyArray<FairnessWitness>,
   listsAll: boolean,
 ): string | undefined => {
-  const excused = new Map(
+  const witnessed = new Map(
     fairness.map(({ action, kept, parameters, step = NaN, strength }) => {
-      const promise = `${strength} ${text([action, ...Object.values(parameters)])}`
-      const isEnabled = (at: number) => offers[at]?.some(keeping(promise)) === true
-      const isSo = {
-        taken: taken[step - 1 - (cycle[0] as number)]?.some(keeping(promise)) === true,
+      const obligation = `${strength} ${text([action, ...Object.values(parameters)])}`
+      const isEnabled = (at: number) => offers[at]?.some(keeping(obligation)) === true
+      const matches = {
+        taken: taken[step - 1 - (cycle[0] as number)]?.some(keeping(obligation)) === true,
         disabled: strength === "weak" && cycle.includes(step) && !isEnabled(step),
         // Only systems and views fulfil obligations in these ways.
         reset: false,
         renumbered: false,
         "never enabled": !cycle.some(isEnabled),
       }[kept]
-      return [promise, isSo] as const
+      return [obligation, matches] as const
     }),
   )
-  const owed = promises.filter((promise) => listsAll || cycle.some((at) => offers[at]?.some(keeping(promise))))
-  return [...owed, ...excused.keys()].find((promise) => excused.get(promise) !== true)
+  const required = obligations.filter((obligation) =>
+    listsAll || cycle.some((at) => offers[at]?.some(keeping(obligation)))
+  )
+  return [...required, ...witnessed.keys()].find((obligation) => witnessed.get(obligation) !== true)
 }
 
 /**
@@ -208,7 +219,7 @@ export const naiveLasso = (
   const last = states.length - 1
   const isAt = (state: State, at: number): boolean => text(state) === text(states[at])
   const offers = states.map((before) =>
-    naiveSteps(model, before).map((step) => ({ ...step, keeps: kept(model, before, step) }))
+    naiveSteps(model, before).map((step) => ({ ...step, keeps: fulfilledBy(model, before, step) }))
   )
   if (!naiveInitial(model).some((state) => isAt(state, 0))) return "it starts elsewhere"
   const wrong = steps.findIndex(({ action, parameters }, at) =>
@@ -226,12 +237,12 @@ export const naiveLasso = (
   if (model.assumes !== undefined && taken.some((steps) => steps.every(({ isFault }) => isFault))) {
     return "faults do not end"
   }
-  const promises = [...new Set(offers.flat().flatMap(({ keeps }) => keeps))]
-  const unfair = unkept({ cycle, offers, taken }, promises)
+  const obligations = [...new Set(offers.flat().flatMap(({ keeps }) => keeps))]
+  const unfair = violatedObligation({ cycle, offers, taken }, obligations)
   if (unfair !== undefined) return `it is not fair: ${unfair}`
   // Walks do not list the actions that are never enabled in the cycle.
-  const unsaid = unexcused({ cycle, offers, taken }, promises, fairness, replay === undefined)
-  if (unsaid !== undefined) return `it is not said truly why it is fair: ${unsaid}`
+  const unwitnessed = invalidWitness({ cycle, offers, taken }, obligations, fairness, replay === undefined)
+  if (unwitnessed !== undefined) return `it is not said truly why it is fair: ${unwitnessed}`
 
   const { after = () => false, holds, kind } = model.properties[name] as Liveness
   const done = states.map((state) => holds(state, parameters))

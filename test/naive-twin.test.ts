@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { add, bag, record, remove, set, struct, variables } from "../src/index.ts"
-import { naiveTwin, Refused } from "./naive-twin.ts"
+import { naiveTwin, TwinModelError } from "./naive-twin.ts"
 
 const Bounded = Schema.Literals([0, 1, 2, 3])
 
@@ -210,11 +210,11 @@ describe("the naive twin", () => {
   it("rejects a lost update, or reports and skips it with onRefused", () => {
     const { action, model, sequence } = variables({ n: record(["a", "b"], Bounded), held: set(["x", "y"]) })
     const taking = (act: Parameters<typeof model>[0]["actions"][string]) => {
-      const refused: Array<string> = []
+      const errors: Array<string> = []
       naiveTwin(model({ name: "losing", initial: { n: () => 0, held: [] }, actions: { act } }), {
-        onRefused: ({ message }) => refused.push(message),
+        onRefused: ({ message }) => errors.push(message),
       })
-      return refused
+      return errors
     }
     expect(taking(action(() => ({ n: { a: 1 }, held: ["x"] })))).toEqual([])
     expect(taking(action(() => sequence({ n: { a: 1 } }, { n: { b: 1, a: () => 2 } }, { held: ["x"] })))).toEqual([])
@@ -226,7 +226,7 @@ describe("the naive twin", () => {
       initial: { n: () => 0, held: [] },
       actions: { act: action(() => sequence({ held: ["x"] }, { held: ["y"] })) },
     })
-    expect(() => naiveTwin(lossy)).toThrow(Refused)
+    expect(() => naiveTwin(lossy)).toThrow(TwinModelError)
   })
 
   it("does not treat a bounded range of fractions as finite", () => {

@@ -40,13 +40,13 @@ export interface TwinReport {
 type Path = ReadonlyArray<string | number>
 
 /** A model error: a value outside its domain, a lost update, or an initial state outside the constraint. */
-export class Refused extends Error {
+export class TwinModelError extends Error {
   constructor(reason: "ValueOutsideDomain" | "LostUpdate" | "InitialStateOutside", variable: Path) {
     super(reason === "InitialStateOutside" ? reason : `${reason}: ${variable.join(".")}`)
   }
 }
 /** The twin cannot enumerate a domain. */
-class Endless extends Error {}
+class NotEnumerable extends Error {}
 
 const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
 
@@ -112,7 +112,7 @@ const hasNumber = (part: SchemaAST.AST): boolean =>
 const open = new Set<SchemaAST.AST>()
 
 const unfolded = (ast: SchemaAST.Suspend): ReadonlyArray<unknown> => {
-  if (open.has(ast)) throw new Endless("the twin enumerates nothing that contains itself")
+  if (open.has(ast)) throw new NotEnumerable("the twin enumerates nothing that contains itself")
   open.add(ast)
   try {
     return candidates(ast.thunk())
@@ -136,7 +136,7 @@ const instances = (ast: SchemaAST.Declaration): ReadonlyArray<unknown> => {
       return parts.map((part) => Schema.make<Schema.Top>(ast).make(part))
     }
   }
-  throw new Endless("the twin enumerates no other classes")
+  throw new NotEnumerable("the twin enumerates no other classes")
 }
 
 /** A superset of a finite schema's values, before its checks are applied. */
@@ -147,7 +147,7 @@ const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
     case "Declaration":
       return instances(ast)
     case "TemplateLiteral":
-      if (ast.parts.some(hasNumber)) throw new Endless("the twin writes no numbers")
+      if (ast.parts.some(hasNumber)) throw new NotEnumerable("the twin writes no numbers")
       return rows(ast.parts.map(candidates)).map((row) => row.join(""))
     case "Literal":
       return [ast.literal]
@@ -165,27 +165,27 @@ const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
     case "Number": {
       const { integers, least, most } = limits(ast)
       if (!integers || !Number.isFinite(most - least)) {
-        throw new Endless("the twin enumerates integers between two bounds")
+        throw new NotEnumerable("the twin enumerates integers between two bounds")
       }
       return Array.from({ length: Math.floor(most) - Math.ceil(least) + 1 }, (_, n) => Math.ceil(least) + n)
     }
     case "Union":
       return ast.types.flatMap(candidates)
     case "Arrays":
-      if (ast.rest.length > 0) throw new Endless("the twin enumerates no arrays of any length")
+      if (ast.rest.length > 0) throw new NotEnumerable("the twin enumerates no arrays of any length")
       // Only a suffix of a tuple can be omitted.
       return places(ast.elements)
         .filter((row) => row.every((value, at) => value !== ABSENT || row.slice(at).every((rest) => rest === ABSENT)))
         .map((row) => row.filter((value) => value !== ABSENT))
     case "Objects": {
-      if (ast.indexSignatures.length > 0) throw new Endless("the twin enumerates no objects with any keys")
+      if (ast.indexSignatures.length > 0) throw new NotEnumerable("the twin enumerates no objects with any keys")
       const names = ast.propertySignatures.map(({ name }) => name)
       return places(ast.propertySignatures.map(({ type }) => type)).map((row) =>
         Object.fromEntries(row.map((value, at) => [names[at], value]).filter(([, value]) => value !== ABSENT))
       )
     }
     default:
-      throw new Endless(`the twin does not enumerate ${ast._tag}`)
+      throw new NotEnumerable(`the twin does not enumerate ${ast._tag}`)
   }
 }
 
@@ -193,7 +193,7 @@ const candidates = (ast: SchemaAST.AST): ReadonlyArray<unknown> => {
  * Whether an element has the tag and fields of a pattern. A pattern without fields, such as a date, matches by
  * equality.
  */
-const agrees = (element: any, pattern: any): boolean =>
+const matches = (element: any, pattern: any): boolean =>
   typeof pattern === "object" && pattern !== null && (Array.isArray(pattern) || isPlain(pattern))
     ? Object.keys(pattern).every((field) =>
       element !== null && element !== undefined && text(element[field]) === text(pattern[field])
@@ -227,10 +227,10 @@ class Members implements FiniteBag<any> {
     return this.count(element) > 0
   }
   where(pattern: unknown): ReadonlyArray<any> {
-    return this.members.filter((member) => agrees(member, pattern))
+    return this.members.filter((member) => matches(member, pattern))
   }
   some(pattern: unknown) {
-    return this.members.some((member) => agrees(member, pattern))
+    return this.members.some((member) => matches(member, pattern))
   }
   [Symbol.iterator]() {
     return this.members[Symbol.iterator]()
@@ -244,7 +244,7 @@ const unique = (elements: Iterable<unknown>): ReadonlyArray<unknown> => [
 type Domain = Exclude<Parameter, Each<any>>
 
 /** Memoises a function of a domain. */
-const once = <A>(find: (of: Domain) => A): (of: Domain) => A => {
+const memoised = <A>(find: (of: Domain) => A): (of: Domain) => A => {
   const found = new WeakMap<Domain, A>()
   return (of) => {
     const known = found.get(of) ?? find(of)
@@ -253,28 +253,28 @@ const once = <A>(find: (of: Domain) => A): (of: Domain) => A => {
   }
 }
 
-const values = once((of): ReadonlyArray<unknown> => {
+const values = memoised((of): ReadonlyArray<unknown> => {
   if (!Schema.isSchema(of)) return unique(of)
   const schema = of as Schema.Schema<unknown>
   return unique(candidates(SchemaAST.toType(schema.ast)).filter(Schema.is(schema)))
 })
 
 /** The membership test of a domain: by enumeration if possible, otherwise by its Schema without excess properties. */
-const membership = once((of): (value: unknown) => boolean => {
+const membership = memoised((of): (value: unknown) => boolean => {
   try {
     const members = new Set(values(of).map(text))
     return (value) => members.has(text(value))
   } catch (error) {
-    if (!(error instanceof Endless)) throw error
+    if (!(error instanceof NotEnumerable)) throw error
     const decode = Schema.decodeUnknownExit(Schema.toType(of as Schema.Schema<unknown>), { onExcessProperty: "error" })
     return (value) => decode(value)._tag === "Success"
   }
 })
 
 const admitted = (of: Domain, value: unknown, path: Path): unknown => {
-  const kept = copy(value)
-  if (!membership(of)(kept)) throw new Refused("ValueOutsideDomain", path)
-  return kept
+  const copied = copy(value)
+  if (!membership(of)(copied)) throw new TwinModelError("ValueOutsideDomain", path)
+  return copied
 }
 
 const kindOf = (variable: Variable): string => "kind" in variable ? String(variable.kind) : "value"
@@ -295,7 +295,9 @@ const build = (variable: any, initial: any, path: Path): unknown => {
     case "bag":
       return new Members(variable.elements, initial, path)
     case "list": {
-      if (!Array.isArray(initial) || initial.length > variable.most) throw new Refused("ValueOutsideDomain", path)
+      if (!Array.isArray(initial) || initial.length > variable.most) {
+        throw new TwinModelError("ValueOutsideDomain", path)
+      }
       const placeOf = (place: number): Path => [...path.slice(0, -1), `${path.at(-1)}[${place}]`]
       return initial.map((item, place) => admitted(variable.items, item, placeOf(place)))
     }
@@ -310,7 +312,7 @@ const buildAll = (variables: Variables, initial: any, path: Path = []): State =>
   )
 
 /** Applies removals and then additions to a set or bag. */
-const exchanged = (variable: any, now: Iterable<unknown>, { add = [], remove = [] }: any, path: Path): unknown => {
+const applyDelta = (variable: any, now: Iterable<unknown>, { add = [], remove = [] }: any, path: Path): unknown => {
   const members = [...now]
   for (const removed of remove.map((element: unknown) => text(admitted(variable.elements, element, path)))) {
     const at = members.findIndex((member) => text(member) === removed)
@@ -328,21 +330,21 @@ const exchanged = (variable: any, now: Iterable<unknown>, { add = [], remove = [
 const change = (variable: any, now: any, update: any, path: Path, written: Set<string>): unknown => {
   const kind = kindOf(variable)
   if (kind === "record" || kind === "struct") {
-    if (typeof update === "function") throw new Refused("ValueOutsideDomain", path)
+    if (typeof update === "function") throw new TwinModelError("ValueOutsideDomain", path)
     const parts = Object.keys(update).map((key) => [
       key,
       change(variable.of ?? variable.fields[key], now[key], update[key], [...path, key], written),
     ])
     return { ...now, ...Object.fromEntries(parts) }
   }
-  const isExchange = (update: any) => (kind === "set" || kind === "bag") && !(Symbol.iterator in update)
+  const isDelta = (update: any) => (kind === "set" || kind === "bag") && !(Symbol.iterator in update)
   // Only a function or an add/remove delta preserves an earlier write.
-  if (written.has(text(path)) && typeof update !== "function" && !isExchange(update)) {
-    throw new Refused("LostUpdate", path)
+  if (written.has(text(path)) && typeof update !== "function" && !isDelta(update)) {
+    throw new TwinModelError("LostUpdate", path)
   }
   written.add(text(path))
   const made = typeof update === "function" ? update(now) : update
-  return isExchange(made) ? exchanged(variable, now, made, path) : build(variable, made, path)
+  return isDelta(made) ? applyDelta(variable, now, made, path) : build(variable, made, path)
 }
 
 /** The key under which a sequence stores its updates. */
@@ -387,8 +389,8 @@ export const bindings = (parameters: DependentParameters, state: State): Readonl
       [{}],
     )
 
-const rethrow = (refused: Refused): void => {
-  throw refused
+const rethrow = (error: TwinModelError): void => {
+  throw error
 }
 
 /** A step that can be taken, and the state to which it leads. */
@@ -401,7 +403,7 @@ export interface NaiveStep extends TakenStep {
 const FAULT = Symbol.for("touchstone/fault")
 
 /** Whether a state is terminal. Faults and stuttering steps do not count, unless the property allows them. */
-const isLast = (
+const isTerminal = (
   { faults, stutters }: Extract<Property, { about: "ends" }>,
   state: State,
   steps: ReadonlyArray<NaiveStep>,
@@ -428,7 +430,7 @@ export const naiveSteps = (
         const isFault = fault !== undefined || update[FAULT] === true
         return [{ action, parameters: args, isFault, state: updated(variables, state, update) }]
       } catch (error) {
-        if (!(error instanceof Refused)) throw error
+        if (!(error instanceof TwinModelError)) throw error
         onRefused(error)
         return []
       }
@@ -462,7 +464,7 @@ export const naiveTwin = (
   { maxDepth = Infinity, maxStates = Infinity, onRefused = rethrow }: {
     readonly maxDepth?: number
     readonly maxStates?: number
-    readonly onRefused?: (refused: Refused) => void
+    readonly onRefused?: (error: TwinModelError) => void
   } = {},
 ): TwinReport => {
   const properties = Object.entries(model.properties)
@@ -470,7 +472,7 @@ export const naiveTwin = (
   const decided = new Map<string, number>()
   const decide = (name: string, steps: number) => decided.has(name) || decided.set(name, steps)
 
-  const look = (state: State, steps: number) => {
+  const checkState = (state: State, steps: number) => {
     for (const [name, property] of properties) {
       if (property.about !== "states") continue
       const decisive = property.sought === "example"
@@ -479,7 +481,7 @@ export const naiveTwin = (
     }
   }
 
-  const lookAtStep = (before: State, after: State, steps: number) => {
+  const checkStep = (before: State, after: State, steps: number) => {
     for (const [name, property] of properties) {
       if (property.about === "steps") {
         const decisive = property.sought === "example"
@@ -488,18 +490,18 @@ export const naiveTwin = (
       }
       if (property.about === "behaviours" && !decided.has(name)) {
         const { abstract, mapping } = property
-        const [from, to] = [seenAs(abstract, mapping, before), text(seenAs(abstract, mapping, after))]
+        const [from, to] = [abstractState(abstract, mapping, before), text(abstractState(abstract, mapping, after))]
         const allowed = text(from) === to || successors(abstract, from).some((state) => text(state) === to)
         if (!allowed) decide(name, steps)
       }
     }
   }
 
-  const lookAtInitial = (state: State) => {
+  const checkInitial = (state: State) => {
     for (const [name, property] of properties) {
       if (property.about !== "behaviours") continue
       const { abstract, mapping } = property
-      const mapped = text(seenAs(abstract, mapping, state))
+      const mapped = text(abstractState(abstract, mapping, state))
       const allowed = abstract.initial.some((initial) => text(buildAll(abstract.variables, initial)) === mapped)
       if (!allowed) decide(name, 0)
     }
@@ -510,18 +512,18 @@ export const naiveTwin = (
   for (const initial of model.initial) {
     const state = buildAll(model.variables, initial)
     if (visited.has(text(state))) continue
-    if (model.constraint?.(state) === false) onRefused(new Refused("InitialStateOutside", []))
+    if (model.constraint?.(state) === false) onRefused(new TwinModelError("InitialStateOutside", []))
     visited.add(text(state))
-    lookAtInitial(state)
-    look(state, 0)
+    checkInitial(state)
+    checkState(state, 0)
     level.push(state)
   }
 
-  let [generated, depth, stuttering, outside, cut] = [model.initial.length, 0, 0, 0, visited.size > maxStates]
+  let [generated, depth, stuttering, outside, isTruncated] = [model.initial.length, 0, 0, 0, visited.size > maxStates]
   while (level.length > 0) {
     depth++
-    cut ||= depth >= maxDepth
-    if (cut) break
+    isTruncated ||= depth >= maxDepth
+    if (isTruncated) break
     const next: Array<State> = []
     for (const before of level) {
       if (model.constraint?.(before) === false) {
@@ -536,19 +538,19 @@ export const naiveTwin = (
       if (reached.length > 0 && texts.every((after) => after === unchanged)) stuttering++
       for (const [name, property] of properties) {
         if (property.about !== "ends") continue
-        if (isLast(property, before, steps) && !mayEnd(model, property, before)) decide(name, depth - 1)
+        if (isTerminal(property, before, steps) && !mayEnd(model, property, before)) decide(name, depth - 1)
       }
       for (const [index, after] of reached.entries()) {
         const written = texts[index] as string
         if (written === unchanged) continue
-        lookAtStep(before, after, depth)
+        checkStep(before, after, depth)
         if (visited.has(written)) continue
         visited.add(written)
-        look(after, depth)
+        checkState(after, depth)
         next.push(after)
       }
-      cut ||= visited.size > maxStates
-      if (cut) break
+      isTruncated ||= visited.size > maxStates
+      if (isTruncated) break
     }
     level = next
   }
@@ -557,7 +559,7 @@ export const naiveTwin = (
     const steps = decided.get(name)
     if (steps === undefined) {
       // A goal that is not reached within the constraint may be reachable beyond it.
-      if (cut || (sought === "example" && outside > 0)) return [name, { verdict: "incomplete" }] as const
+      if (isTruncated || (sought === "example" && outside > 0)) return [name, { verdict: "incomplete" }] as const
       return [name, { verdict: sought === "example" ? "violated" : "holds" }] as const
     }
     return [name, { verdict: sought === "example" ? "holds" : "violated", steps }] as const
@@ -565,7 +567,7 @@ export const naiveTwin = (
   return {
     verdict: results.some(([, { verdict }]) => verdict === "violated")
       ? "violated"
-      : cut || results.some(([, { verdict }]) => verdict === "incomplete")
+      : isTruncated || results.some(([, { verdict }]) => verdict === "incomplete")
       ? "incomplete"
       : "holds",
     properties: Object.fromEntries(results),
@@ -578,7 +580,7 @@ export const naiveTwin = (
 }
 
 /** Applies a refinement mapping to a state. */
-const seenAs = (
+const abstractState = (
   { variables }: Model<any>,
   mapping: { readonly [variable: string]: (state: State) => unknown },
   state: State,
@@ -632,7 +634,7 @@ export const naiveReplay = (
   const start = first === undefined ? undefined : buildAll(variables, first.state)
   if (!initial.some((state: unknown) => text(buildAll(variables, state)) === text(start))) return "it starts elsewhere"
   let [before, state] = [start as State, start as State]
-  for (const { action, parameters, state: told } of rest) {
+  for (const { action, parameters, state: reported } of rest) {
     const taken = actions[action ?? ""]
     if (taken === undefined || !bindings(taken.parameters, state).some((bound) => text(bound) === text(parameters))) {
       return `${action} has no such arguments`
@@ -640,7 +642,7 @@ export const naiveReplay = (
     const update: unknown = taken.run(state, parameters)
     if (typeof update !== "object") return `${action} is not enabled`
     ;[before, state] = [state, updated(variables, state, update)]
-    if (text(state) !== text(buildAll(variables, told))) return `${action} leads elsewhere`
+    if (text(state) !== text(buildAll(variables, reported))) return `${action} leads elsewhere`
   }
   const property = model.properties[name]
   if (property !== undefined && "parameters" in property) {
@@ -660,15 +662,15 @@ export const naiveReplay = (
       }
       return property.holds(before, state, args) ? `${name} holds` : undefined
     case "ends":
-      return !isLast(property, state, naiveSteps(model, state)) || mayEnd(model, property, state)
+      return !isTerminal(property, state, naiveSteps(model, state)) || mayEnd(model, property, state)
         ? `${name} holds`
         : undefined
     case "behaviours": {
       const { abstract, mapping } = property
-      const [from, to] = [seenAs(abstract, mapping, before), text(seenAs(abstract, mapping, state))]
-      const begins = abstract.initial.some((state: unknown) => text(buildAll(abstract.variables, state)) === to)
-      const goes = text(from) === to || successors(abstract, from).some((state) => text(state) === to)
-      return (rest.length === 0 ? begins : goes) ? `${name} holds` : undefined
+      const [from, to] = [abstractState(abstract, mapping, before), text(abstractState(abstract, mapping, state))]
+      const isInitial = abstract.initial.some((state: unknown) => text(buildAll(abstract.variables, state)) === to)
+      const isAllowed = text(from) === to || successors(abstract, from).some((state) => text(state) === to)
+      return (rest.length === 0 ? isInitial : isAllowed) ? `${name} holds` : undefined
     }
     default:
       return `there is no ${name}`

@@ -12,7 +12,7 @@ import { naiveReplay } from "./naive-twin.ts"
 import { renamedState } from "./random-symmetry.ts"
 
 /** The state limit, since brute force is slow. */
-const MOST = 100
+const MAX_STATES = 100
 
 const permutations = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   names.length === 0
@@ -30,18 +30,18 @@ const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
     },
     step: (from: number) => void (steps[from] as number)++,
   })
-  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MOST, symmetry: false }, { observe })
+  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES, symmetry: false }, { observe })
   while (!search.run(60_000));
   const report = search.report()
   if (report.stopped !== undefined) return undefined
-  const ways = permutations(processes).flatMap((order) =>
+  const renamings = permutations(processes).flatMap((order) =>
     permutations(["v1", "v2"]).map((values) => {
       const to = new Map([...processes.map((p, at) => [p, order[at]] as const), ["v1", values[0]], ["v2", values[1]]])
       return (name: string) => to.get(name) ?? name
     })
   )
   const orbits = new Map(states.map((state, index) => [
-    ways.map((way) => JSON.stringify(renamedState(state, way))).toSorted()[0] as string,
+    renamings.map((renaming) => JSON.stringify(renamedState(state, renaming))).toSorted()[0] as string,
     steps[index] as number,
   ]))
   const generated = [...orbits.values()].reduce((sum, steps) => sum + steps, model.initial.length)
@@ -55,7 +55,7 @@ const verdicts = ({ properties }: Report, isShortest: boolean) =>
  * Whether the engine rejects a model as asymmetric. If it does not, asserts that the reduced search agrees with brute
  * force. Returns `undefined` if the model is too large.
  */
-export const isRefused = (
+export const isRejected = (
   model: Model<any>,
   processes: ReadonlyArray<string>,
   search: "bfs" | "dfs",

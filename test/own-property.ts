@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AnyState, Follower, GraphProperty } from "../src/index.ts"
+import type { AnyState, GraphObserver, GraphProperty } from "../src/index.ts"
 
 /** Records predecessors, and searches backwards from the goal states. */
-class Possibility implements Follower {
+class Possibility implements GraphObserver {
   readonly #into: Array<Array<number>> = []
   readonly #possible = new Set<number>()
 

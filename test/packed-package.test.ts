@@ -5,7 +5,7 @@ import { dirname, join } from "node:path"
 import { publint } from "publint"
 import ts from "typescript"
 import { beforeAll, describe, expect, it } from "vitest"
-import { doors } from "./doors.ts"
+import { entryPointSources } from "./doors.ts"
 import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
 import { all } from "./replay.ts"
 import { long } from "./slow.ts"
@@ -119,7 +119,11 @@ describe("the packed package", () => {
   })
 
   it("has the declarations that the types of its entry points reach, and no others", async () => {
-    write("all.ts", Array.from(doors.keys(), (door, index) => `export * as door${index} from "${door}"\n`).join(""))
+    write(
+      "all.ts",
+      Array.from(entryPointSources.keys(), (entryPoint, index) => `export * as door${index} from "${entryPoint}"\n`)
+        .join(""),
+    )
     const options = ["--ignoreConfig", "--listFilesOnly", "--module", "nodenext", "all.ts"]
     const { output } = await execute(join(root, "node_modules/.bin/tsc"), options, folder)
     const read = Array.from(output.matchAll(/node_modules\/touchstone\/(dist\/.*)/g), ([, file]) => file)
@@ -237,16 +241,20 @@ describe("installed into an empty folder", () => {
   it.each([
     ["nodenext", ["--module", "nodenext"]],
     ["bundler", ["--module", "esnext", "--moduleResolution", "bundler"]],
-  ])("has types under %s module resolution", async (_, how) => {
+  ])("has types under %s module resolution", async (_, moduleFlags) => {
     const tsc = join(root, "node_modules/.bin/tsc")
     const options = [
       ...["--noEmit", "--strict", "--exactOptionalPropertyTypes", "--target", "es2024", "--skipLibCheck"],
       ...["--types", "node", "--typeRoots", join(root, "node_modules/@types")],
-      ...how,
+      ...moduleFlags,
     ]
     write("consumer.ts", consumer)
     write("wrong.ts", consumer.replace("s.n < 3", "s.m < 3"))
-    write("doors.ts", Array.from(doors.keys(), (door, index) => `export * as door${index} from "${door}"\n`).join(""))
+    write(
+      "doors.ts",
+      Array.from(entryPointSources.keys(), (entryPoint, index) => `export * as door${index} from "${entryPoint}"\n`)
+        .join(""),
+    )
     const { output, status } = await execute(tsc, [...options, "consumer.ts", "doors.ts", "wrong.ts"], folder)
     expect(status).not.toBe(0)
     expect(output).toMatch(
@@ -351,8 +359,8 @@ describe("installed into an empty folder", () => {
 
   it("creates a project in which the printed steps work", async () => {
     const command = join(folder, "node_modules/.bin/touchstone")
-    const begun = await execute(command, ["init", "my-protocol"], folder)
-    expect(begun.output).toBe([
+    const created = await execute(command, ["init", "my-protocol"], folder)
+    expect(created.output).toBe([
       "Created an example model, my-protocol/lease.ts, and its test. It requires Node >=22.19.0 <23 || >=24.0.0",
       "(see node --version). To check the model:",
       ...["cd my-protocol", "npm install", "npx touchstone check .", "npm test"].map((step) => `  ${step}`),

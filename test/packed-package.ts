@@ -23,7 +23,7 @@ const root = new URL("..", import.meta.url).pathname
 const run = promisify(execFile)
 
 /** The folders that are not copied, since they are not sources. */
-const MADE = new Set(["node_modules", "dist", ".git", "site", "generated"])
+const NOT_COPIED = new Set(["node_modules", "dist", ".git", "site", "generated"])
 
 /** Creates an empty temporary folder. */
 export const emptyFolder = (): string => mkdtempSync(join(tmpdir(), "touchstone-"))
@@ -48,7 +48,7 @@ const packedIn = (checkout: string, folder: string, output: string): Packed => {
 
 const packCopy = async (): Promise<Packed> => {
   const copy = emptyFolder()
-  cpSync(root, copy, { recursive: true, filter: (path) => !MADE.has(basename(path)) })
+  cpSync(root, copy, { recursive: true, filter: (path) => !NOT_COPIED.has(basename(path)) })
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"))
   // The scripts' own output would come before the JSON.
   await run("npm", ["run", "build"], { cwd: copy })
@@ -85,13 +85,16 @@ export const install = async (tarball: string, ...besides: ReadonlyArray<string>
 export const installNode = async (version: string): Promise<string> => {
   const name = `node-${process.platform}-${process.arch}`
   const folder = join(root, "node_modules/.cache/touchstone", `${name}-${version}`)
-  const kept = join(folder, "node")
-  if (!existsSync(kept)) {
+  const cached = join(folder, "node")
+  if (!existsSync(cached)) {
     mkdirSync(folder, { recursive: true })
-    copyFileSync(join(await install(`${name}@${version}`), "node_modules", name, "bin/node"), `${kept}.${process.pid}`)
-    renameSync(`${kept}.${process.pid}`, kept)
+    copyFileSync(
+      join(await install(`${name}@${version}`), "node_modules", name, "bin/node"),
+      `${cached}.${process.pid}`,
+    )
+    renameSync(`${cached}.${process.pid}`, cached)
   }
-  return kept
+  return cached
 }
 
 /** Packs the package and installs it into an empty folder, which is returned. */

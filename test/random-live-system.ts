@@ -259,26 +259,26 @@ const reaching = (goal: Phase): Model<any> => {
  */
 export const propertiesOf = ({ goal, of }: LiveSystem, system: System<any>, prefix = "") => {
   const phaseOf = (s: any): Phase => s.state[prefix + of].phase
-  const isThere = (s: any) => phaseOf(s) === goal
+  const isAtGoal = (s: any) => phaseOf(s) === goal
   return {
-    eventually: system.eventually(isThere),
-    infinitelyOften: system.infinitelyOften(isThere),
+    eventually: system.eventually(isAtGoal),
+    infinitelyOften: system.infinitelyOften(isAtGoal),
     eventuallyAlways: system.eventuallyAlways((s) => phaseOf(s) !== 0),
-    leadsTo: system.leadsTo(isThere, (s) => !isThere(s)),
+    leadsTo: system.leadsTo(isAtGoal, (s) => !isAtGoal(s)),
     refines: system.refines(reaching(goal), { phase: phaseOf }, { liveness: true }),
-    always: system.always((s) => !isThere(s)),
-    deadlockFree: system.deadlockFree(isThere),
+    always: system.always((s) => !isAtGoal(s)),
+    deadlockFree: system.deadlockFree(isAtGoal),
   }
 }
 
 /** More messages in flight than this are outside of the constraint. */
-const MOST_IN_FLIGHT = 3
+const MAX_IN_FLIGHT = 3
 
 /** The model of a system with some properties, under the assumption of its environment. */
 export const modelOf = ({ environment }: LiveSystem, system: System<any>, properties: Properties): Model<any> => {
   const inFlight = (s: any): number =>
     environment.order === "unordered" ? s.network.size : Object.values<ReadonlyArray<unknown>>(s.channels).flat().length
   const isSet = environment.order === "unordered" && environment.duplication === "unbounded"
-  const model = system.model(properties, isSet ? undefined : (s) => inFlight(s) <= MOST_IN_FLIGHT)
+  const model = system.model(properties, isSet ? undefined : (s) => inFlight(s) <= MAX_IN_FLIGHT)
   return { eventuallySynchronous, faultsEnd, nothing: () => model }[environment.assumes](model)
 }

@@ -26,10 +26,10 @@ import {
 } from "../src/index.ts"
 import { isSequence } from "../src/model/sequence.ts"
 import { FAULT } from "../src/model/update.ts"
-import { inOrder, isExchange, order } from "./random-order.ts"
+import { inOrder, isDelta, order } from "./random-order.ts"
 
 /** The maximum number of copies in a bag. It exceeds the initial width of a count field. */
-const COPIES = 4
+const MAX_COPIES = 4
 /** The number of distinct integers from which values are built. */
 const SIZE = 3
 /** Numeric keys, since such records have a specialised view. The rich-value models use string keys. */
@@ -84,8 +84,8 @@ export const condition = fc.oneof(
     n: fc.nat(2),
   }),
   fc.record({ kind: fc.constantFrom("first" as const, "listed" as const), key: fc.constantFrom(...KEYS), element }),
-  fc.record({ kind: fc.constant("count" as const), element, n: fc.nat(COPIES) }),
-  fc.record({ kind: fc.constantFrom("flying" as const, "copies" as const), n: fc.nat(2 * COPIES) }),
+  fc.record({ kind: fc.constant("count" as const), element, n: fc.nat(MAX_COPIES) }),
+  fc.record({ kind: fc.constantFrom("flying" as const, "copies" as const), n: fc.nat(2 * MAX_COPIES) }),
   fc.record({ kind: fc.constant("flies" as const), tag: fc.constantFrom("A" as const, "B" as const) }),
 )
 type Condition = typeof condition extends fc.Arbitrary<infer A> ? A : never
@@ -227,7 +227,7 @@ const update = (s: RandomState, { effect, isCareful, isFunction }: Change) => {
   const of = <A, B>(before: A, make: (now: A) => B) => {
     if (isFunction) return make
     const made = make(before)
-    return isCareful && !isExchange(made) ? make : made
+    return isCareful && !isDelta(made) ? make : made
   }
   switch (effect.kind) {
     case "x":
@@ -301,14 +301,14 @@ const update = (s: RandomState, { effect, isCareful, isFunction }: Change) => {
         : { z: { 1: { ...s.z[effect.key] } } }
     case "put":
       return {
-        flying: of(s.flying, (flying) => ({ add: flying.count(effect.element) < COPIES ? [effect.element] : [] })),
+        flying: of(s.flying, (flying) => ({ add: flying.count(effect.element) < MAX_COPIES ? [effect.element] : [] })),
       }
     case "take":
       return { flying: of(s.flying, () => ({ remove: [effect.element, effect.element] })) }
     case "exchange":
       return { flying: of(s.flying, (flying) => ({ remove: flying.where({ _tag: "A" }), add: [effect.element] })) }
     case "putY":
-      return { flying: of(s.flying, (flying) => [...flying].slice(0, COPIES - 1).concat({ _tag: "A", n: s.y })) }
+      return { flying: of(s.flying, (flying) => [...flying].slice(0, MAX_COPIES - 1).concat({ _tag: "A", n: s.y })) }
     case "deliver":
       return { inbox: { [effect.key]: of(s.inbox[effect.key], () => ({ add: [effect.element] })) } }
     case "discard":
@@ -479,8 +479,8 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
     // The result depends on the number of copies in the bag.
     if (over === "taken") updates.push({ flying: written({ remove: [with_ as Element] }) })
     const updated = inOrder(order, updates)
-    const goesWrong = typeof fault === "object" && holds(s, fault) && !isSequence(updated)
-    return goesWrong ? { ...updated, [FAULT]: true } : updated
+    const isFault = typeof fault === "object" && holds(s, fault) && !isSequence(updated)
+    return isFault ? { ...updated, [FAULT]: true } : updated
   }
   const actions = Object.fromEntries(description.rules.map((rule, index) => {
     const name = `rule${index}`
@@ -562,7 +562,7 @@ export const randomModel = (description: ModelDescription): Model<Domains> => {
       ),
       flock: always(
         { m: each("flying") },
-        (s, { m }) => s.flying.count(m) < COPIES || !holds(s, description.memberwise),
+        (s, { m }) => s.flying.count(m) < MAX_COPIES || !holds(s, description.memberwise),
       ),
       grows: step((before, after) =>
         before.x <= after.x || holds(before, description.grows) || holds(after, description.never)

@@ -29,5 +29,5 @@ export const inOrder = (
 }
 
 /** Whether an update of a set or bag is an add/remove delta, which preserves earlier writes. */
-export const isExchange = (update: unknown): boolean =>
+export const isDelta = (update: unknown): boolean =>
   typeof update === "object" && update !== null && !(Symbol.iterator in update)

@@ -13,10 +13,10 @@ const VALUES = ["v1", "v2"] as const
  * Selectors for the process in a condition or effect: an argument, or a name in the state. The `special` ones break
  * symmetry.
  */
-const fair = ["p", "q", "holder", "head"] as const
+const symmetricSelectors = ["p", "q", "holder", "head"] as const
 const special = ["first", "last", "least", "shown"] as const
-type Who = (typeof fair)[number] | (typeof special)[number]
-const who: fc.Arbitrary<Who> = fc.constantFrom<Who>("p", "p", "q", ...fair)
+type Selector = (typeof symmetricSelectors)[number] | (typeof special)[number]
+const who: fc.Arbitrary<Selector> = fc.constantFrom<Selector>("p", "p", "q", ...symmetricSelectors)
 const level = fc.constantFrom(0 as const, 1 as const, 2 as const)
 
 const condition = fc.record({
@@ -100,7 +100,7 @@ export const nearlySymmetricDescription = fc.record({
   const description: Description = usual
   const nth = <A>(all: ReadonlyArray<A>, change: (one: A) => A): ReadonlyArray<A> =>
     all.map((one, index) => index === at % all.length ? change(one) : one)
-  const of = <A extends { readonly who: Who }>(one: A): A => ({ ...one, who })
+  const of = <A extends { readonly who: Selector }>(one: A): A => ({ ...one, who })
   const over = (usual: string) => isAlone ? "nothing" : usual
   switch (where) {
     // Placed after the other guards, so that the symmetry check must look beyond the first read.
@@ -207,7 +207,7 @@ export const symmetricModel = (description: Description): Model<any> => {
     /** A note per pair of processes: a single value that contains many names. */
     notes: Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.String)),
   }) as any
-  const named = (s: any, { p, q }: any, who: Who): string | undefined => {
+  const named = (s: any, { p, q }: any, who: Selector): string | undefined => {
     // Read only the variable that the selector needs.
     switch (who) {
       case "p":
@@ -339,12 +339,15 @@ export const symmetricModel = (description: Description): Model<any> => {
         return {}
     }
   }
-  const told = ({ m, ...args }: any) => m === undefined ? args : { p: m.from, q: m.to, v: m.value }
+  const argumentsOf = ({ m, ...args }: any) => m === undefined ? args : { p: m.from, q: m.to, v: m.value }
   const actions = Object.fromEntries(description.rules.map(({ effects, guard, over }, index) => [
     `rule${index}`,
-    language.action(parametersOf(over), (s: any, args: any) =>
-      guard.every((one) => isTrue(s, told(args), one)) &&
-      Object.assign({}, ...effects.map((one) => changed(s, told(args), one)))),
+    language.action(
+      parametersOf(over),
+      (s: any, args: any) =>
+        guard.every((one) => isTrue(s, argumentsOf(args), one)) &&
+        Object.assign({}, ...effects.map((one) => changed(s, argumentsOf(args), one))),
+    ),
   ]))
   const start = {
     phase: () => 0,

@@ -320,7 +320,7 @@ const ghostsOf = (description: SystemDescription): Ghosts<State> =>
 export const namesOf = ({ behaviours }: SystemDescription): ReadonlyArray<Name> => NAMES.slice(0, behaviours.length)
 
 /** Builds a clock, dropping incompatible options. */
-const ticking = ({ horizon, jumps, late, rate, skew }: NonNullable<SystemDescription["clock"]>): Clock => ({
+const clockOf = ({ horizon, jumps, late, rate, skew }: NonNullable<SystemDescription["clock"]>): Clock => ({
   late,
   ...(horizon === undefined ? { rate } : {
     horizon,
@@ -358,7 +358,7 @@ const commanding = (description: SystemDescription) => {
  * The initial state and start handler of a process. The handler depends on the state, including any that survived a
  * crash.
  */
-const beginningOf = (description: SystemDescription, { fuel, starts }: Behaviour) => ({
+const startOf = (description: SystemDescription, { fuel, starts }: Behaviour) => ({
   initial: { fuel, kept: 0, lost: 0 } as State,
   start: ({ fuel, kept, lost }: State) =>
     next(
@@ -368,10 +368,10 @@ const beginningOf = (description: SystemDescription, { fuel, starts }: Behaviour
 })
 
 /** The start handlers of the processes that rerun them after a crash, by name. */
-export const beginningAgain = (description: SystemDescription) =>
+export const restartDefaults = (description: SystemDescription) =>
   Object.fromEntries(
     description.behaviours.flatMap((behaviour, index) =>
-      behaviour.onRestart === undefined ? [[NAMES[index] as Name, beginningOf(description, behaviour)]] : []
+      behaviour.onRestart === undefined ? [[NAMES[index] as Name, startOf(description, behaviour)]] : []
     ),
   )
 
@@ -420,7 +420,7 @@ export const systemOf = (description: SystemDescription) => {
     return named(
       names[index] as Name,
       (unforced === undefined ? member : lazy[unforced]).process({
-        ...beginningOf(description, behaviour),
+        ...startOf(description, behaviour),
         receive: {
           Put: (state, { n }, context) => react(onMessage.Put[n], state, context, context.from),
           Get: (state, _, context) => react(onMessage.Get, state, context, context.from),
@@ -453,7 +453,7 @@ export const systemOf = (description: SystemDescription) => {
   const { disconnects, duplication, ignored, links, loss, order, partitions } = network
   const isTimed = clock !== null && (order === "connections" || duplication !== "unbounded")
   const delay = isTimed ? network.delay : undefined
-  const travelling = () => {
+  const buildNetwork = () => {
     switch (order) {
       case "unordered":
         return unordered({ loss, duplication, partitions, links, ignored, delay })
@@ -478,7 +478,7 @@ export const systemOf = (description: SystemDescription) => {
     if (of.length === 0) return [kind, 0] as const
     return [kind, fault.atOnce === undefined ? bounded : { ...bounded, atOnce: atMost(fault.atOnce, of) }] as const
   })
-  const detecting = (): Detector | undefined => {
+  const buildDetector = (): Detector | undefined => {
     if (description.detector === null || clock !== null || !names.includes("q")) return undefined
     const { kind, recovered, wrongSuspicions } = description.detector
     // The detector infers recoveries from the remaining per-process budgets.
@@ -492,13 +492,13 @@ export const systemOf = (description: SystemDescription) => {
     const isIdle = kind === "failStop" && order === "unordered" && duplication === "unbounded"
     return { kind: isIdle ? "perfect" : kind, ...besides }
   }
-  const detector = detecting()
+  const detector = buildDetector()
   return system({
     name: "random",
     processes,
-    network: travelling(),
+    network: buildNetwork(),
     faults: Object.fromEntries(concerned),
-    ...(clock !== null && { clock: ticking(clock) }),
+    ...(clock !== null && { clock: clockOf(clock) }),
     ...(recorded !== null && { recording: recordingOf(recorded) }),
     ...(detector !== undefined && { detector }),
     ghosts: ghostsOf(description),

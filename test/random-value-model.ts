@@ -27,7 +27,7 @@ import {
   variables,
 } from "../src/index.ts"
 import { text } from "./naive-twin.ts"
-import { inOrder, isExchange, order } from "./random-order.ts"
+import { inOrder, isDelta, order } from "./random-order.ts"
 
 interface Domain {
   readonly of: Schema.Top
@@ -42,9 +42,9 @@ interface Domain {
 }
 
 /** The maximum number of copies of an element in a bag. */
-const COPIES = 5
+const MAX_COPIES = 5
 /** The capacity of a list. The updates of one step cannot append more than this to an empty list. */
-const LONGEST = 6
+const MAX_LENGTH = 6
 /** A list stops growing at this length. */
 const LONG = 3
 const KEYS = ["k1", "k2", "\ud800"] as const
@@ -209,7 +209,7 @@ const line = fc.record({
   of: domainName,
   full: fc.boolean(),
 })
-const shelf = fc.oneof(
+const variableDescriptions = fc.oneof(
   { arbitrary: fc.array(fc.oneof(variable, collection, line), { minLength: 1, maxLength: 4 }), weight: 3 },
   { arbitrary: fc.array(collection, { minLength: 1, maxLength: 2 }), weight: 1 },
   // The second variable stores snapshots of the first, which changes.
@@ -225,7 +225,7 @@ const shelf = fc.oneof(
     weight: 1,
   },
 )
-type Kept = typeof variable | typeof collection | typeof line extends fc.Arbitrary<infer A>
+type VariableDescription = typeof variable | typeof collection | typeof line extends fc.Arbitrary<infer A>
   ? A & { readonly kind: string }
   : never
 
@@ -262,7 +262,7 @@ const rule = fc.record({
 
 /** A random model of rich values, as plain data. */
 export const valueModelDescription = fc.record({
-  kept: shelf as fc.Arbitrary<ReadonlyArray<Kept>>,
+  kept: variableDescriptions as fc.Arbitrary<ReadonlyArray<VariableDescription>>,
   starts: fc.array(index, { minLength: 1, maxLength: 2 }),
   rules: fc.array(rule, { minLength: 1, maxLength: 4, size: "max" }),
   never: fc.array(condition, { minLength: 1, maxLength: 2 }),
@@ -287,7 +287,7 @@ const isCollection = (kind: string) => isTop(kind) || kind.endsWith("sets")
 
 const isLine = (kind: string) => kind.includes("line")
 
-const declared = ({ kind, of }: Kept): Variable => {
+const declared = ({ kind, of }: VariableDescription): Variable => {
   const domain = domainOf(of)
   switch (kind) {
     case "list":
@@ -305,11 +305,11 @@ const declared = ({ kind, of }: Kept): Variable => {
     case "record of sets":
       return record(KEYS, set(domain.of as Schema.Schema<unknown>))
     case "line":
-      return list(domain.of as Schema.Schema<unknown>, LONGEST)
+      return list(domain.of as Schema.Schema<unknown>, MAX_LENGTH)
     case "line of":
-      return list(domain.values, LONGEST)
+      return list(domain.values, MAX_LENGTH)
     case "record of lines":
-      return record(KEYS, list(domain.of as Schema.Schema<unknown>, LONGEST))
+      return record(KEYS, list(domain.of as Schema.Schema<unknown>, MAX_LENGTH))
     case "struct of sets":
       return struct({ held: bag(domain.of as Schema.Schema<unknown>), on: domain.of })
     default:
@@ -317,7 +317,7 @@ const declared = ({ kind, of }: Kept): Variable => {
   }
 }
 
-const begun = ({ full, kind, of }: Kept, start: number): unknown => {
+const initialValue = ({ full, kind, of }: VariableDescription, start: number): unknown => {
   const { values } = domainOf(of)
   const members = full ? values : []
   switch (kind) {
@@ -412,7 +412,7 @@ const holds = (s: any, description: ValueModelDescription, condition: Condition)
     case "is":
       return found.has(value)
     case "count":
-      return found.count(value) <= n % COPIES
+      return found.count(value) <= n % MAX_COPIES
     case "size":
       return found.size > n % 3
     case "some":
@@ -462,7 +462,7 @@ const changed = (
   const write = (make: (now: any) => unknown) => {
     if (effect.isFunction) return written(make)
     const made = make(found)
-    return written(isCareful && !(isCollection(kind) && isExchange(made)) ? make : made)
+    return written(isCareful && !(isCollection(kind) && isDelta(made)) ? make : made)
   }
   const { next } = domainOf(of)
   const after = (value: unknown) => at(values, values.findIndex((other) => text(other) === text(value)) + 1)
@@ -510,7 +510,7 @@ const changed = (
   /** Sorted, so that the engine and the twin see the same order. */
   const members = (now: Iterable<unknown>) => [...now].toSorted((one, other) => (text(one) < text(other) ? -1 : 1))
   const fewer = (now: any, elements: ReadonlyArray<unknown>) =>
-    elements.filter((element) => now.count(element) < COPIES - 1)
+    elements.filter((element) => now.count(element) < MAX_COPIES - 1)
   switch (effect.kind) {
     case "take":
       return write(() => ({ remove: [value, value] }))
@@ -524,7 +524,7 @@ const changed = (
         return { remove: first, add: fewer(now, first.map(next ?? after)) }
       })
     case "replace":
-      return write((now) => effect.value % 2 === 0 ? [] : [value, ...members(now)].slice(0, COPIES))
+      return write((now) => effect.value % 2 === 0 ? [] : [value, ...members(now)].slice(0, MAX_COPIES))
     case "keep":
       return write((now) => now)
     case "copy":
@@ -560,7 +560,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
   }
 
   /** An update that assigns a value outside its domain. */
-  const strange = (s: any): object => {
+  const invalidUpdate = (s: any): object => {
     if (outside === null) return {}
     const { kind, of, written } = place(s, description, { on: outside.on, key: outside.value })
     const { others } = domainOf(of)
@@ -570,7 +570,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
     }
     const { values } = domainOf(of)
     if (isLine(kind) && outside.value % 4 === 0) {
-      const tooMany = Array.from({ length: LONGEST + 1 }, (_, place) => at(values, place))
+      const tooMany = Array.from({ length: MAX_LENGTH + 1 }, (_, place) => at(values, place))
       return written(outside.value % 8 === 0 ? append(...tooMany) : tooMany)
     }
     if (others.length === 0) return {}
@@ -591,7 +591,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
       const updates = rule.effects.map((effect, index) =>
         changed(s, description, rule.inOnePlace ? { ...effect, key, on } : effect, bound, careful && index > 0)
       )
-      if (gives) updates.push(strange(s))
+      if (gives) updates.push(invalidUpdate(s))
       return inOrder(rule.order, updates)
     }
     return [`rule${index}`, action(Object.fromEntries(over.map(({ range }, index) => [`p${index}`, range])), run)]
@@ -599,8 +599,8 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
 
   const always_ = (conditions: ReadonlyArray<Condition>) => (s: any) =>
     !conditions.every((c) => holds(s, description, c))
-  const asked = at(kept, description.about)
-  const { endless, of: schema, values } = domainOf(asked.of)
+  const subject = at(kept, description.about)
+  const { endless, of: schema, values } = domainOf(subject.of)
   const [first = { kind: "value", of: "flag" as const, full: false }] = kept
   const abstract = first.kind !== "value" && first.kind !== "list" && first.kind !== "line" ? undefined : (() => {
     const { values } = domainOf(first.of)
@@ -610,7 +610,7 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
         name: "abstract",
         initial: [{ w: [] }, { w: values.slice(0, LONG + 1) }],
         actions: {
-          join: action({ value: values }, (s: any, { value }: any) => s.w.length < LONGEST && { w: append(value) }),
+          join: action({ value: values }, (s: any, { value }: any) => s.w.length < MAX_LENGTH && { w: append(value) }),
           leave: action((s: any) => ({ w: description.mayLose ? tail : s.w.slice(0, -1) })),
         },
       })
@@ -631,13 +631,13 @@ export const randomValueModel = (description: ValueModelDescription): Model<any>
   return model({
     name: "rich",
     initial: description.starts.map((start) =>
-      Object.fromEntries(kept.map((of, index) => [`v${index}`, begun(of, start + index)]))
+      Object.fromEntries(kept.map((of, index) => [`v${index}`, initialValue(of, start + index)]))
     ),
     actions,
     properties: {
       never: always(always_(description.never)),
       // Ranges over the values of the domain, including those with absent keys.
-      among: always({ value: endless || asked.kind === "set of" ? values : schema }, (s: any, { value }: any) => {
+      among: always({ value: endless || subject.kind === "set of" ? values : schema }, (s: any, { value }: any) => {
         const { found, kind } = place(s, description, { on: description.about, key: 0 })
         return isCollection(kind)
           ? !found.has(value) || found.size < 3

@@ -12,7 +12,7 @@ import type { Model } from "../src/index.ts"
  * Reserves room for the bag copies that an outcome adds, as successor generation does. It takes effect when the layout
  * settles.
  */
-export const makeRoom = ({ layout, outcomes }: Transitions, outcome: number, words: Int32Array): void =>
+export const reserveCopies = ({ layout, outcomes }: Transitions, outcome: number, words: Int32Array): void =>
   (outcomes[outcome] as Written).forEach((number, at, writes) => {
     const field = writes[at - 1] as number
     if (number < 0) layout.count(field, layout.get(words, 0, field) - number)
@@ -23,7 +23,7 @@ export const makeRoom = ({ layout, outcomes }: Transitions, outcome: number, wor
  *
  * @param visit - called with each state, when the layout has settled.
  */
-export const goThrough = (
+export const walkVectors = (
   model: Model<any>,
   transitions: Transitions,
   choices: ReadonlyArray<number>,
@@ -43,7 +43,7 @@ export const goThrough = (
     const taken = enabled[choice % enabled.length]
     if (taken === undefined) return
     const outcome = transitions.outcome(taken, words, 0)
-    makeRoom(transitions, outcome, words)
+    reserveCopies(transitions, outcome, words)
     layout.settle()
     transitions.apply(outcome, words, 0)
   })

@@ -39,7 +39,7 @@ interface End {
 }
 
 /** A message in flight. `sentAt` is the global time of sending if delays are bounded, and otherwise 0. */
-interface Flying extends Envelope {
+interface InFlight extends Envelope {
   readonly sentAt: number
 }
 
@@ -57,14 +57,14 @@ export interface Core {
   readonly left: By<Budget>
   readonly leftOf: By<By<Budget>>
   /** All messages in flight in sending order, for every kind of network. */
-  readonly flying: ReadonlyArray<Flying>
+  readonly flying: ReadonlyArray<InFlight>
   /**
    * The messages that must still be delivered. Tracked only for liveness on a network that retains delivered messages.
    */
-  readonly due: ReadonlyArray<Flying>
+  readonly due: ReadonlyArray<InFlight>
   /** Only during a step: the process that reacted, and the messages that it sent. */
   readonly acting: string | undefined
-  readonly posted: ReadonlyArray<Flying>
+  readonly posted: ReadonlyArray<InFlight>
   /** On `connections`: the ends that have not yet noticed that their connection is closed. */
   readonly broken: ReadonlyArray<End>
   /** Per process: its unforced fields before each write that a crash may lose, in order. */
@@ -149,7 +149,7 @@ const FAULTS: ReadonlySet<string> = new Set([
 ])
 
 /** The status of a process while each fault affects it. */
-const BEFALLEN: By<Status> = { crashStop: "stopped", crashRecovery: "down", replacement: "wiped", pause: "paused" }
+const FAULT_STATUS: By<Status> = { crashStop: "stopped", crashRecovery: "down", replacement: "wiped", pause: "paused" }
 
 /** The reaction to an event that is not deferred. */
 type Reaction = Next<Local> | Ignored
@@ -169,7 +169,7 @@ interface Occurrence {
 }
 
 /** The initial state and start handler of a process. */
-interface Beginning {
+interface ProcessStart {
   readonly initial: Local
   readonly start: (state: any) => Next<any>
 }
@@ -182,8 +182,8 @@ interface Beginning {
  */
 export const simulator = (
   definition: SystemDefinition<Processes>,
-  beginningAgain: By<Beginning> = {},
-  howItEnds = false,
+  restartDefaults: By<ProcessStart> = {},
+  hasLiveness = false,
 ): Simulator => {
   const { clock, detector, faults = {}, ghosts = {}, network, recording } = definition
   const processes = new Map<string, AnyProcess>(definition.processes.map(({ name, process }) => [name, process]))
@@ -193,7 +193,7 @@ export const simulator = (
   const isConnected = network.order === "connections"
   /** Whether a message that was sent can be received forever: the network is a set. */
   const keepsCopies = !isOrdered && network.duplication === "unbounded"
-  const remembers = keepsCopies && howItEnds
+  const tracksPending = keepsCopies && hasLiveness
   const { late = 0, rate = { min: 1, max: 1 }, skew = 0 } = clock ?? {}
   const { delay } = network
   const { kind, of: watched = names, recovered, wrongSuspicions = 0 } = typeof detector === "object"
@@ -211,16 +211,16 @@ export const simulator = (
     isDue: (timer: string) =>
       clock !== undefined && s.timers.some((set) => set.process === name && set.timer === timer && isDue(s, set)),
   })
-  const ageOf = (s: Core, { sentAt }: Flying) => Math.min(s.clock - sentAt, delay?.max ?? 0)
+  const ageOf = (s: Core, { sentAt }: InFlight) => Math.min(s.clock - sentAt, delay?.max ?? 0)
   const isReadable = clock?.horizon !== undefined
   /** Messages and timers as the variables represent them, with their age or deadline. */
-  const shownMessage = (s: Core, { sentAt, ...envelope }: Flying): Envelope =>
+  const shownMessage = (s: Core, { sentAt, ...envelope }: InFlight): Envelope =>
     delay === undefined ? envelope : { ...envelope, ...{ age: ageOf(s, { ...envelope, sentAt }) } }
   const shownTimer = (s: Core, timer: Timer): Timer =>
     clock === undefined || isReadable
       ? timer
       : { ...timer, at: Math.max(timer.at as number - now(s, timer.process), 0 - late) }
-  const isApart = ({ cut, cutLinks }: Core, link: { readonly from: string; readonly to: string }) =>
+  const isPartitioned = ({ cut, cutLinks }: Core, link: { readonly from: string; readonly to: string }) =>
     (cut !== null && cut.includes(link.from) !== cut.includes(link.to)) || has(cutLinks, channelOf(link))
   /** For each fault: the groups of processes, and how many of each may be affected simultaneously. */
   const bounds = Object.entries(faults).flatMap(([fault, given]) => {
@@ -233,8 +233,8 @@ export const simulator = (
   const hasRoom = (s: Core, fault: string, name: string) =>
     bounds.every((bound) => {
       if (bound.fault !== fault || !bound.of.includes(name)) return true
-      const befallen = names.filter((other) => bound.of.includes(other) && s.status[other] === BEFALLEN[fault])
-      return befallen.length < bound.atOnce && s.left[counterOf(bound)] !== 0
+      const affected = names.filter((other) => bound.of.includes(other) && s.status[other] === FAULT_STATUS[fault])
+      return affected.length < bound.atOnce && s.left[counterOf(bound)] !== 0
     })
   const isLeft = (s: Core, fault: string, name?: string) =>
     s.left[fault] !== 0 && (name === undefined || (s.leftOf[fault]?.[name] !== 0 && hasRoom(s, fault, name)))
@@ -265,33 +265,33 @@ export const simulator = (
     ...s,
     timers: s.timers.filter((set) => set.process !== name || (timer !== undefined && set.timer !== timer)),
   })
-  const dueNoMore = (s: Core, envelope: Flying) => s.due.filter((other) => !isEqual(other, envelope))
+  const withoutPending = (s: Core, envelope: InFlight) => s.due.filter((other) => !isEqual(other, envelope))
   const arrived = (s: Core, index: number): Core => ({
     ...s,
     flying: s.flying.filter((_, other) => other !== index),
-    due: dueNoMore(s, s.flying[index] as Flying),
+    due: withoutPending(s, s.flying[index] as InFlight),
   })
   const noted = (s: Core, observation: Observation): Core => {
-    const asked = recording?.invocation(observation)
-    const answered = recording?.response(observation)
-    const history = asked === undefined ? s.history : invoked(s.history, asked.client, asked.operation)
+    const invocation = recording?.invocation(observation)
+    const response = recording?.response(observation)
+    const history = invocation === undefined ? s.history : invoked(s.history, invocation.client, invocation.operation)
     return {
       ...s,
-      history: answered === undefined ? history : returned(history, answered.client, answered.result),
+      history: response === undefined ? history : returned(history, response.client, response.result),
     }
   }
-  const carriedOut = (s: Core, from: string, command: Command): Core => {
+  const execute = (s: Core, from: string, command: Command): Core => {
     switch (command._tag) {
       case "Send": {
         const { message, to } = command
-        const envelope: Flying = { _tag: "Envelope", from, to, message, sentAt: delay === undefined ? 0 : s.clock }
+        const envelope: InFlight = { _tag: "Envelope", from, to, message, sentAt: delay === undefined ? 0 : s.clock }
         if (isConnected && (isGone(s, to) || has(s.broken, end(from, to)))) {
           const broken = has(s.broken, end(from, to)) ? s.broken : [...s.broken, end(from, to)]
           return noted({ ...s, broken }, { _tag: "Sent", from, to, message })
         }
-        const isHeard = s.status[to] !== "stopped"
-        const flying = isHeard && !(keepsCopies && has(s.flying, envelope)) ? [...s.flying, envelope] : s.flying
-        const posted = isHeard ? [...s.posted, envelope] : s.posted
+        const isReceivable = s.status[to] !== "stopped"
+        const flying = isReceivable && !(keepsCopies && has(s.flying, envelope)) ? [...s.flying, envelope] : s.flying
+        const posted = isReceivable ? [...s.posted, envelope] : s.posted
         return noted({ ...s, flying, posted }, { _tag: "Sent", from, to, message })
       }
       case "SetTimer": {
@@ -311,7 +311,7 @@ export const simulator = (
     }
   }
   /** Whether a command has an effect that no later crash can undo: a reply, or an entry in the history. */
-  const isRemembered = (from: string, command: Command): boolean => {
+  const isIrrevocable = (from: string, command: Command): boolean => {
     if (command._tag === "SendReply") return true
     if (command._tag !== "Send") return false
     const { message, to } = command
@@ -347,7 +347,7 @@ export const simulator = (
       }))
     })
   /** Updates a process's ghost variables from its previous state, the event and its reaction. */
-  const remembered = (s: Core, process: string, event: Event, reaction: Next<Local>): Core => ({
+  const updateGhosts = (s: Core, process: string, event: Event, reaction: Next<Local>): Core => ({
     ...s,
     ghosts: Object.fromEntries(
       Object.entries(s.ghosts).map(([name, values]) => [
@@ -369,15 +369,15 @@ export const simulator = (
    */
   const reacted = (s: Core, name: string, reaction: Reaction, on?: Event, observation?: Observation): Core => {
     if (reaction._tag === "Ignored") return s
-    const after = written(on === undefined ? s : remembered(s, name, on, reaction), name, reaction.state)
+    const after = written(on === undefined ? s : updateGhosts(s, name, on, reaction), name, reaction.state)
     return reaction.commands.reduce<Core>(
-      (state, command) => carriedOut(state, name, command),
+      (state, command) => execute(state, name, command),
       { ...(observation === undefined ? after : noted(after, observation)), acting: name },
     )
   }
   /** Takes a process down, removing its timers and connections. */
   const left = (s: Core, name: string, status: Status): Core => {
-    const isDueStill = ({ from, to }: Flying) => from !== name && (to !== name || status !== "stopped")
+    const isDueStill = ({ from, to }: InFlight) => from !== name && (to !== name || status !== "stopped")
     const quiet = { ...s, acting: undefined, posted: [], due: s.due.filter(isDueStill) }
     const there = withoutTimers(becomes(quiet, name, status), name)
     const gone = status === "down" ? there : settled(there, name)
@@ -411,14 +411,14 @@ export const simulator = (
    */
   const indices = (s: Core, end: "first" | "last"): ReadonlyArray<number> => {
     const { flying } = s
-    const isBefore = (one: Flying, other: Flying) =>
+    const isBefore = (one: InFlight, other: InFlight) =>
       isOrdered ? channelOf(one) === channelOf(other) : isEqual(shownMessage(s, one), shownMessage(s, other))
     return flying.flatMap((envelope, index) => {
       const others = end === "first" ? flying.slice(0, index) : flying.slice(index + 1)
       return others.some((other) => isBefore(other, envelope)) ? [] : [index]
     })
   }
-  const argsOf = (s: Core, envelope: Flying): By<unknown> =>
+  const argsOf = (s: Core, envelope: InFlight): By<unknown> =>
     isOrdered
       ? { channel: { _tag: "Channel", from: envelope.from, to: envelope.to } }
       : { envelope: shownMessage(s, envelope) }
@@ -426,9 +426,9 @@ export const simulator = (
   /** The deliveries that can happen, or can once the message is old enough. */
   const arrivals = (s: Core): ReadonlyArray<Occurrence & { readonly age: number }> =>
     indices(s, "first").flatMap((index) => {
-      const envelope = s.flying[index] as Flying
+      const envelope = s.flying[index] as InFlight
       const { from, message, to } = envelope
-      if (!isUp(s, to) || isApart(s, envelope) || has(s.broken, end(to, from))) return []
+      if (!isUp(s, to) || isPartitioned(s, envelope) || has(s.broken, end(to, from))) return []
       const context = { from, ...clockOf(s, to) }
       const reaction: Reaction | Deferred = (processOf(to).receive[message._tag] as any)(s.state[to], message, context)
       if (reaction._tag === "Deferred") return []
@@ -449,7 +449,7 @@ export const simulator = (
           : [{
             ...delivery,
             event: "deliver",
-            before: keepsCopies ? { ...s, due: dueNoMore(s, envelope) } : arrived(s, index),
+            before: keepsCopies ? { ...s, due: withoutPending(s, envelope) } : arrived(s, index),
           }]),
         ...(!keepsCopies && !isIgnored && isLeft(s, "duplication")
           ? [{ ...delivery, event: "redeliver", before: spent(s, "duplication") }]
@@ -467,10 +467,10 @@ export const simulator = (
       return { event: "closed", args: { end: broken }, process, reaction, on: { _tag: "Closed", from: to }, before }
     })
   /** Whether a timer can fire without a false suspicion. */
-  const isRight = (s: Core, { process, timer }: Timer): boolean => {
+  const isAccurate = (s: Core, { process, timer }: Timer): boolean => {
     if (kind === undefined || !watched.includes(timer)) return true
     const isFlushed = kind !== "failStop" || !s.flying.some(({ from, to }) => from === timer && to === process)
-    const silent = isApart(s, { from: timer, to: process })
+    const silent = isPartitioned(s, { from: timer, to: process })
     // The process has failed and recovered if its budget has decreased.
     const wasGone = budgets.some(({ each, fault }) =>
       ["crashRecovery", "replacement"].includes(fault) && s.leftOf[fault]?.[timer] !== each[timer]
@@ -482,7 +482,7 @@ export const simulator = (
    * The state after charging a timeout to the budget of false suspicions, if needed; empty if the timer cannot fire.
    */
   const suspected = (s: Core, timer: Timer): ReadonlyArray<Core> => {
-    if (kind === "unreliable" || isRight(s, timer)) return [s]
+    if (kind === "unreliable" || isAccurate(s, timer)) return [s]
     return kind === "eventuallyPerfect" && isLeft(s, "wrongSuspicions") ? [spent(s, "wrongSuspicions")] : []
   }
   const timeouts = (state: Core): ReadonlyArray<Occurrence> =>
@@ -532,7 +532,7 @@ export const simulator = (
     const occurrences = [...deliveries(s), ...closings(s), ...timeouts(s), ...choices(s)]
     const of = (status: Status) => names.filter((name) => s.status[name] === status)
     /** The processes that a fault can affect. */
-    const prey = (fault: string) => of("up").filter((name) => isLeft(s, fault, name))
+    const candidatesFor = (fault: string) => of("up").filter((name) => isLeft(s, fault, name))
     const isWaitedFor = (timer: Timer) => isUp(s, timer.process) && isDue(s, timer, late)
     const mayPass = !s.timers.some(isWaitedFor) &&
       !arrivals(s).some(({ age }) => delay !== undefined && age === delay.max)
@@ -546,17 +546,17 @@ export const simulator = (
       ...occurrences.map(taken),
       ...(isLeft(s, "loss") ? indices(s, "first") : []).map((index): Row => [
         "lose",
-        argsOf(s, s.flying[index] as Flying),
+        argsOf(s, s.flying[index] as InFlight),
         arrived(spent(s, "loss"), index),
       ]),
-      ...prey("crashRecovery").map((process): Row => ["crash", { process }, crashed(s, process)]),
+      ...candidatesFor("crashRecovery").map((process): Row => ["crash", { process }, crashed(s, process)]),
       ...of("down").map((process): Row => {
         const { durable, restart, unforced } = processOf(process)
-        const { [process]: beginning } = beginningAgain
+        const { [process]: startup } = restartDefaults
         const found = s.state[process] as Local
-        const reaction = beginning === undefined
+        const reaction = startup === undefined
           ? restart(found, clockOf(s, process)) as Reaction
-          : beginning.start({ ...beginning.initial, ...only({ ...durable, ...unforced }, found) })
+          : startup.start({ ...startup.initial, ...only({ ...durable, ...unforced }, found) })
         const up = settled(becomes(s, process, "up"), process)
         return ["restart", { process }, reacted(up, process, reaction, { _tag: "Restart" })]
       }),
@@ -566,8 +566,8 @@ export const simulator = (
         const { before, event, on, process } = occurrence
         const [, args, to] = taken({ ...occurrence, reaction: { ...reaction, commands: [] } })
         // The ghosts still see the commands.
-        const after = { ...to, ghosts: remembered(before, process, on, reaction).ghosts }
-        const isMissed = reaction.commands.some((command) => isRemembered(process, command))
+        const after = { ...to, ghosts: updateGhosts(before, process, on, reaction).ghosts }
+        const isMissed = reaction.commands.some((command) => isIrrevocable(process, command))
         return [
           ...(isLeft(s, "crashRecovery", process)
             ? [[`${event}AndCrash`, args, crashed(after, process)] satisfies Row]
@@ -577,14 +577,14 @@ export const simulator = (
             : []),
         ]
       }),
-      ...prey("crashStop").map((process): Row => [
+      ...candidatesFor("crashStop").map((process): Row => [
         "stop",
         { process },
         left(spent(s, "crashStop", process), process, "stopped"),
       ]),
       ...((!isOrdered && network.loss === "unbounded") || keepsCopies || isConnected ? [] : indices(s, "last")).flatMap(
         (index): ReadonlyArray<Row> => {
-          const envelope = s.flying[index] as Flying
+          const envelope = s.flying[index] as InFlight
           const sender = s.status[envelope.from]
           return sender !== "up" && sender !== "paused" ? [["loseUnsent", argsOf(s, envelope), arrived(s, index)]] : []
         },
@@ -594,7 +594,7 @@ export const simulator = (
         { write: { _tag: "Unforced", process, before } },
         settled({ ...s, state: { ...s.state, [process]: { ...s.state[process], ...before } } }, process),
       ]),
-      ...prey("replacement").map((process): Row => {
+      ...candidatesFor("replacement").map((process): Row => {
         const lost = written(spent(s, "replacement", process), process, processOf(process).start.state)
         return ["wipe", { process }, left(lost, process, "wiped")]
       }),
@@ -603,7 +603,7 @@ export const simulator = (
         { process },
         reacted(becomes(s, process, "up"), process, processOf(process).start as Next<Local>),
       ]),
-      ...prey("pause").map((
+      ...candidatesFor("pause").map((
         process,
       ): Row => ["pause", { process }, becomes(spent(s, "pause", process), process, "paused")]),
       ...of("paused").map((process): Row => ["resume", { process }, becomes(s, process, "up")]),
@@ -716,7 +716,7 @@ export const simulator = (
     ),
   }
   const started = names.reduce((s, name) => reacted(s, name, processOf(name).start as Next<Local>), before)
-  const initial: Core = { ...started, acting: undefined, posted: [], due: remembers ? started.posted : [] }
+  const initial: Core = { ...started, acting: undefined, posted: [], due: tracksPending ? started.posted : [] }
 
   // The variables of the guide.
 
@@ -729,7 +729,7 @@ export const simulator = (
       due,
       flying,
       posted: _posted,
-      ghosts: haunting,
+      ghosts: ghostValues,
       history,
       offset,
       unforced: _,
@@ -737,7 +737,7 @@ export const simulator = (
     } = s
     return {
       ...core,
-      ...haunting,
+      ...ghostValues,
       ...Object.fromEntries([...observed].map((field) => [
         field,
         Object.fromEntries(
@@ -760,7 +760,7 @@ export const simulator = (
           ),
         }
         : { network: inOrder(flying.map((envelope) => shownMessage(s, envelope))) }),
-      ...(remembers && { "yet to arrive": inOrder(due.map((envelope) => shownMessage(s, envelope))) }),
+      ...(tracksPending && { "yet to arrive": inOrder(due.map((envelope) => shownMessage(s, envelope))) }),
       ...(isConnected && { broken: inOrder(broken) }),
       ...(isReadable && { clock: time, offset }),
       ...(recording !== undefined && { history }),
@@ -771,13 +771,13 @@ export const simulator = (
   }
   /** The observable state, without the pending deliveries. */
   const seen = (s: Core): string => text(variables({ ...s, due: [] }))
-  const isIgnored = (s: Core, envelope: Flying, local: unknown): boolean => {
+  const isIgnored = (s: Core, envelope: InFlight, local: unknown): boolean => {
     const { from, message, to } = envelope
-    if (!isUp(s, to) || isApart(s, envelope) || network.ignored === "kept") return false
+    if (!isUp(s, to) || isPartitioned(s, envelope) || network.ignored === "kept") return false
     return (processOf(to).receive[message._tag] as any)(local, message, { from, ...clockOf(s, to) })._tag === "Ignored"
   }
   /** Whether a retransmitted message would change the state, directly or through its responses. */
-  const matters = (s: Core, envelope: Flying, before: ReadonlyArray<Flying>): boolean => {
+  const matters = (s: Core, envelope: InFlight, before: ReadonlyArray<InFlight>): boolean => {
     if (has(before, envelope)) return false
     const args = argsOf(s, envelope)
     const arrival = arrivals({ ...s, due: [envelope] }).find((other) => isEqual(other.args, args))
@@ -786,22 +786,22 @@ export const simulator = (
     return seen(to) !== seen(s) || to.posted.some((answer) => matters(s, answer, [...before, envelope]))
   }
   /** Completes a step by updating the pending deliveries. */
-  const over = (s: Core, { acting, posted, ...to }: Core): Core => {
+  const finishStep = (s: Core, { acting, posted, ...to }: Core): Core => {
     const after = { ...to, acting: undefined, posted: [] }
-    if (!remembers || acting === undefined) return after
-    const isHeard = (envelope: Flying) => !isIgnored(s, envelope, to.state[envelope.to])
+    if (!tracksPending || acting === undefined) return after
+    const isReceivable = (envelope: InFlight) => !isIgnored(s, envelope, to.state[envelope.to])
     const isNew = seen(after) !== seen(s)
-    const sent = posted.filter((envelope) => isHeard(envelope) && (isNew || matters(s, envelope, [])))
+    const sent = posted.filter((envelope) => isReceivable(envelope) && (isNew || matters(s, envelope, [])))
     const due = to.due.filter((envelope) =>
-      !has(sent, envelope) && ((envelope.to !== acting && !has(posted, envelope)) || isHeard(envelope))
+      !has(sent, envelope) && ((envelope.to !== acting && !has(posted, envelope)) || isReceivable(envelope))
     )
     return { ...after, due: [...due, ...sent.filter((envelope, index) => !has(sent.slice(0, index), envelope))] }
   }
   /** Whether a step is a fault. For repeated deliveries and false suspicions, this depends on the state. */
   const isFault = (s: Core, [event, args]: Row): boolean =>
     FAULTS.has(event) || event.endsWith("AndCrash") || event.endsWith("AndStop") ||
-    (event === "timeout" && !isRight(s, args["timer"] as Timer)) ||
-    (event === "deliver" && remembers && !s.due.some((envelope) => isEqual(argsOf(s, envelope), args)))
+    (event === "timeout" && !isAccurate(s, args["timer"] as Timer)) ||
+    (event === "deliver" && tracksPending && !s.due.some((envelope) => isEqual(argsOf(s, envelope), args)))
   const goesOn = (s: Core): boolean =>
     clock?.horizon === s.clock &&
     (s.timers.some((timer) => isUp(s, timer.process) && !isDue(s, timer)) ||
@@ -809,7 +809,7 @@ export const simulator = (
   return {
     initial,
     steps: (s) =>
-      rows(s).map((row) => ({ event: row[0], args: row[1], to: over(s, row[2]), isFault: isFault(s, row) })),
+      rows(s).map((row) => ({ event: row[0], args: row[1], to: finishStep(s, row[2]), isFault: isFault(s, row) })),
     variables,
     goesOn,
   }

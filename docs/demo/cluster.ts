@@ -17,8 +17,8 @@ import { setTimeout as pause } from "node:timers/promises"
 import { type Link, openLink } from "../../model-check/testing/experiment/link.ts"
 import { pauseTree } from "../../model-check/testing/experiment/process-tree.ts"
 import { freePorts } from "../../test/src/runtime/free-ports.ts"
-import { type Chosen, type Settings, wholeOf } from "./settings.ts"
-import type { Whole } from "./whole.ts"
+import { deploymentOf, type Settings, type SystemChoice } from "./settings.ts"
+import type { Deployment } from "./whole.ts"
 
 /** Bundles a program into one file and returns its path, so that a killed process restarts quickly. */
 export const bundled = async (program: string, folder: string): Promise<string> => {
@@ -37,7 +37,7 @@ export const bundled = async (program: string, folder: string): Promise<string> 
 
 /** A running system. */
 export class Cluster implements AsyncDisposable {
-  readonly whole: Whole
+  readonly deployment: Deployment
   /** The file into which the clients record. */
   readonly history: string
   /** The error output of processes that exited unexpectedly. */
@@ -49,18 +49,18 @@ export class Cluster implements AsyncDisposable {
   readonly #links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>
   readonly #scope: Scope.Closeable
   readonly #children = new Map<string, ChildProcess>()
-  readonly #lives = new Map<string, number>()
-  #isOver = false
+  readonly #incarnations = new Map<string, number>()
+  #isClosed = false
 
   private constructor(
-    whole: Whole,
+    deployment: Deployment,
     folder: string,
     program: string,
     settings: (name: string) => Omit<Settings, "life">,
     links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>,
     scope: Scope.Closeable,
   ) {
-    this.whole = whole
+    this.deployment = deployment
     this.history = join(folder, "history.jsonl")
     this.#folder = folder
     this.#program = program
@@ -76,12 +76,12 @@ export class Cluster implements AsyncDisposable {
    *   start the clients too. Both are true by default.
    */
   static async start(
-    chosen: Chosen,
+    chosen: SystemChoice,
     seed: number,
     { hasClients = true, isLinked = true }: { readonly isLinked?: boolean; readonly hasClients?: boolean } = {},
   ): Promise<Cluster> {
-    const whole = wholeOf(chosen)
-    const { clients, servers, steady = [] } = whole
+    const deployment = deploymentOf(chosen)
+    const { clients, servers, steady = [] } = deployment
     const names = [...servers, ...steady, ...clients]
     const folder = mkdtempSync(join(tmpdir(), "touchstone-whole-"))
     const scope = Scope.makeUnsafe()
@@ -113,8 +113,8 @@ export class Cluster implements AsyncDisposable {
       ]),
     })
     writeFileSync(join(folder, "history.jsonl"), "")
-    const cluster = new Cluster(whole, folder, program, settings, links, scope)
-    await Promise.all((hasClients ? names : [...servers, ...steady]).map((name) => cluster.begin(name)))
+    const cluster = new Cluster(deployment, folder, program, settings, links, scope)
+    await Promise.all((hasClients ? names : [...servers, ...steady]).map((name) => cluster.launch(name)))
     return cluster
   }
 
@@ -124,22 +124,22 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Starts a process that is not running. It recovers from its disk if it has run before. */
-  async begin(name: string, acceptDataLoss = false): Promise<void> {
-    if (this.#isOver || this.#children.has(name)) return
-    const life = (this.#lives.get(name) ?? 0) + 1
-    this.#lives.set(name, life)
+  async launch(name: string, acceptDataLoss = false): Promise<void> {
+    if (this.#isClosed || this.#children.has(name)) return
+    const life = (this.#incarnations.get(name) ?? 0) + 1
+    this.#incarnations.set(name, life)
     const settings: Settings = { ...this.settings(name), life, acceptDataLoss }
     const child = fork(this.#program, [JSON.stringify(settings)], {
       execArgv: ["--disable-warning=ExperimentalWarning"],
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     })
     this.#children.set(name, child)
-    let said = ""
-    child.stderr?.on("data", (text) => said = `${said}${text}`.slice(-2_000))
+    let stderr = ""
+    child.stderr?.on("data", (text) => stderr = `${stderr}${text}`.slice(-2_000))
     const ended = once(child, "exit").then(() => {
       if (this.#children.get(name) !== child) return
       this.#children.delete(name)
-      this.failures.push(`${name} exited: ${said}`)
+      this.failures.push(`${name} exited: ${stderr}`)
     })
     await Promise.race([once(child, "message"), ended])
   }
@@ -165,13 +165,13 @@ export class Cluster implements AsyncDisposable {
   async pause(name: string, milliseconds: number): Promise<void> {
     const pid = this.#children.get(name)?.pid
     if (pid === undefined) return
-    const goOn = pauseTree(pid)
+    const resume = pauseTree(pid)
     await pause(milliseconds)
-    goOn()
+    resume()
   }
 
   /** Partitions a process from all others for a while. */
-  async cut(name: string, milliseconds: number): Promise<void> {
+  async partition(name: string, milliseconds: number): Promise<void> {
     const own = this.#links.filter(({ from, to }) => from === name || to === name)
     const heal = own.map(({ link }) => link.begin({ _tag: "Cut" }))
     await pause(milliseconds)
@@ -180,7 +180,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Stops all processes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true
+    this.#isClosed = true
     await Promise.all(this.running.map((name) => this.kill(name)))
     await Effect.runPromise(Scope.close(this.#scope, Exit.void))
     rmSync(this.#folder, { recursive: true, force: true })

@@ -8,8 +8,8 @@ import { leased, mutex } from "../../model-check/oracle/index.ts"
 import { pessimisticLockSabotage } from "../../model-check/suites/lock/pessimistic-lock/sabotage.ts"
 import { changed } from "../../model-check/suites/sabotage.ts"
 import { named, names, unordered } from "../../src/index.ts"
-import { leastLease, pessimisticLock } from "../../src/lock/index.ts"
-import type { Whole } from "./whole.ts"
+import { minLease, pessimisticLock } from "../../src/lock/index.ts"
+import type { Deployment } from "./whole.ts"
 
 /** A seeded bug of the lock server. */
 export type LockSabotage = keyof typeof pessimisticLockSabotage
@@ -22,11 +22,11 @@ const TERM = 100
 /** A lock server and its clients, with an optional seeded bug. */
 export const lock = (
   { clients, sabotage }: { readonly clients: number; readonly sabotage?: LockSabotage | undefined },
-): Whole => {
+): Deployment => {
   const clock = { rate: { min: 9, max: 10 } }
   const { definition } = pessimisticLock({
     clients,
-    lease: { term: TERM, lease: leastLease(TERM, clock) },
+    lease: { term: TERM, lease: minLease(TERM, clock) },
     requests: "unbounded",
     extensions: 0,
     network: unordered({ loss: "unbounded", duplication: "unbounded" }),
@@ -37,7 +37,7 @@ export const lock = (
     named(name, sabotage && name === "server" ? changed(process, pessimisticLockSabotage[sabotage]) : process)
   )
   /** Called with each new state of the client. */
-  let heard: ((state: { readonly phase: string; readonly requests: number }) => void) | undefined
+  let onChange: ((state: { readonly phase: string; readonly requests: number }) => void) | undefined
   return {
     system: { definition: { ...definition, processes } },
     servers: ["server"],
@@ -46,13 +46,13 @@ export const lock = (
     object: leased(mutex(), { milliseconds: TERM * TICK }),
     options: () => ({
       milliseconds: TICK,
-      changed: (_, state) => heard?.(state),
+      changed: (_, state) => onChange?.(state),
     }),
     turn: async ({ call, client: owner, node, random }) => {
       await call({ _tag: "Lock", owner }, async () => {
         const { requests: earlier } = await node.state()
         const isHeld = new Promise<boolean>((resolve) => {
-          heard = ({ phase, requests }) => {
+          onChange = ({ phase, requests }) => {
             if (requests > earlier && phase !== "waiting") resolve(phase === "holding")
           }
         })

@@ -9,8 +9,8 @@ import type { AddressInfo } from "node:net"
 import { pessimisticLockSabotage } from "../../model-check/suites/lock/pessimistic-lock/sabotage.ts"
 import { Cluster } from "./cluster.ts"
 import { observe } from "./observed.ts"
-import { page, parts, type Shown } from "./page.ts"
-import type { Chosen } from "./settings.ts"
+import { page, type PageState, parts } from "./page.ts"
+import type { SystemChoice } from "./settings.ts"
 import { storeSabotage } from "./store.ts"
 
 /** The length of a run, in milliseconds. The next run uses a new seed. */
@@ -36,12 +36,12 @@ if (
   )
   process.exit(2)
 }
-const chosen = { system, servers: 3, clients: 3, sabotage } as Chosen
+const chosen = { system, servers: 3, clients: 3, sabotage } as SystemChoice
 const title = `${titles[system]}${sabotage === undefined ? "" : `, with the seeded bug ${sabotage}`}`
 
-let shown: Shown | undefined
+let shown: PageState | undefined
 const readers = new Set<ServerResponse>()
-const tell = (): void => {
+const publish = (): void => {
   if (shown === undefined) return
   for (const reader of readers) {
     reader.write(`data: ${JSON.stringify(parts(shown, shown.ended ?? performance.now()))}\n\n`)
@@ -54,7 +54,7 @@ const server = createServer((request, response) => {
   response.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" })
   readers.add(response)
   response.on("close", () => readers.delete(response))
-  tell()
+  publish()
 }).listen(0, "127.0.0.1", () => {
   console.log(`${title}: open http://127.0.0.1:${(server.address() as AddressInfo).port}/ (Ctrl-C to stop)`)
 })
@@ -72,21 +72,28 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 let before = { runs: 0, answered: 0 }
 for (let seed = 1;; seed++) {
   current = await Cluster.start(chosen, seed)
-  shown = { title, whole: current.whole, began: performance.now(), troubles: [], observed: undefined, before }
+  shown = {
+    title,
+    deployment: current.deployment,
+    startedAt: performance.now(),
+    faults: [],
+    observed: undefined,
+    before,
+  }
   const observed = await observe(current, {
     seed,
     milliseconds: RUN,
-    told: (news) => {
+    told: (update) => {
       if (shown === undefined) return
-      shown = "what" in news
-        ? { ...shown, troubles: [...shown.troubles, { ...news, at: performance.now() }] }
-        : { ...shown, observed: news }
-      tell()
+      shown = "what" in update
+        ? { ...shown, faults: [...shown.faults, { ...update, at: performance.now() }] }
+        : { ...shown, observed: update }
+      publish()
     },
   })
   await current[Symbol.asyncDispose]()
   shown = { ...shown, observed, ended: performance.now() }
-  tell()
+  publish()
   const { answered, verdict } = observed
   console.log(`run ${seed}: ${answered} operations completed: ${verdict.verdict}`)
   // Stop, so that the result stays on the page.

@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { type HistoryVerdict, judge, type RecordedOperation } from "../../model-check/oracle/index.ts"
 import { readHistory } from "../../model-check/testing/experiment/index.ts"
 import type { Cluster } from "./cluster.ts"
-import { type Trouble, troubles } from "./troubles.ts"
+import { type Fault, injectFaults } from "./troubles.ts"
 
 /** The history so far, and its verdict. */
 export interface Observed {
@@ -17,12 +17,12 @@ export interface Observed {
 }
 
 /** Checks the history recorded so far. */
-export const judged = ({ history, whole }: Cluster): Observed => {
+export const judged = ({ history, deployment }: Cluster): Observed => {
   const { operations } = readHistory(history)
   return {
     operations,
     answered: operations.filter(({ outcome }) => outcome._tag === "Ok").length,
-    verdict: judge(whole.object, operations, { milliseconds: 10_000 }),
+    verdict: judge(deployment.object, operations, { milliseconds: 10_000 }),
   }
 }
 
@@ -36,19 +36,19 @@ export const observe = async (
   { milliseconds, told = () => {}, ...how }: {
     readonly seed: number
     readonly milliseconds: number
-    readonly kinds?: ReadonlyArray<Trouble["what"]> | undefined
-    readonly told?: (news: Observed | Trouble) => void
+    readonly kinds?: ReadonlyArray<Fault["what"]> | undefined
+    readonly told?: (update: Observed | Fault) => void
   },
 ): Promise<Observed> => {
   const end = performance.now() + milliseconds
   let observed = judged(cluster)
   const isOver = () => performance.now() > end || observed.verdict.verdict !== "consistent"
-  const trouble = troubles(cluster, { ...how, isOver, told })
+  const nemesis = injectFaults(cluster, { ...how, isOver, told })
   while (!isOver()) {
     await pause(1_000)
     observed = judged(cluster)
     told(observed)
   }
-  await trouble
+  await nemesis
   return observed.verdict.verdict === "consistent" ? judged(cluster) : observed
 }

@@ -7,18 +7,18 @@ import { explain, timeLine } from "../../model-check/oracle/index.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import { THEME } from "../../model-check/report/theme.ts"
 import type { Observed } from "./observed.ts"
-import type { Trouble } from "./troubles.ts"
-import type { Whole } from "./whole.ts"
+import type { Fault } from "./troubles.ts"
+import type { Deployment } from "./whole.ts"
 
 /** The state that the page shows. */
-export interface Shown {
+export interface PageState {
   readonly title: string
-  readonly whole: Whole
+  readonly deployment: Deployment
   /** The start time in milliseconds. */
-  readonly began: number
+  readonly startedAt: number
   /** The end time, once the run has ended. */
   readonly ended?: number
-  readonly troubles: ReadonlyArray<Trouble & { readonly at: number }>
+  readonly faults: ReadonlyArray<Fault & { readonly at: number }>
   readonly observed: Observed | undefined
   /** The number of earlier runs, and of their completed operations. */
   readonly before: { readonly runs: number; readonly answered: number }
@@ -72,34 +72,34 @@ const seconds = (milliseconds: number): string => `${Math.floor(milliseconds / 1
 
 /** The HTML of the page's parts, by element ID. */
 export const parts = (
-  { before, began, observed, troubles, whole }: Shown,
+  { before, startedAt, observed, faults, deployment }: PageState,
   now: number,
 ): { readonly [id: string]: string } => {
   const current = (name: string) =>
-    troubles.findLast(({ at, milliseconds, who }) => who === name && now < at + milliseconds)
-  const who = [...whole.servers, ...whole.clients].map((name) => {
-    const trouble = current(name)
-    return `<li${trouble ? " class=\"bad\"" : ""}>${escaped(name)}: ${trouble?.what ?? "running"}</li>`
+    faults.findLast(({ at, milliseconds, who }) => who === name && now < at + milliseconds)
+  const who = [...deployment.servers, ...deployment.clients].map((name) => {
+    const fault = current(name)
+    return `<li${fault ? " class=\"bad\"" : ""}>${escaped(name)}: ${fault?.what ?? "running"}</li>`
   })
-  const listed = troubles.slice(-LISTED).toReversed().map(({ at, milliseconds, what, who }) =>
-    `<li>after ${seconds(at - began)}: ${escaped(who)} is ${what} for ${(milliseconds / 1_000).toFixed(1)} s</li>`
+  const listed = faults.slice(-LISTED).toReversed().map(({ at, milliseconds, what, who }) =>
+    `<li>after ${seconds(at - startedAt)}: ${escaped(who)} is ${what} for ${(milliseconds / 1_000).toFixed(1)} s</li>`
   )
   const processes = { who: who.join(""), troubles: listed.join("") }
   if (observed === undefined) return processes
   const { answered, operations, verdict } = observed
-  const isRight = verdict.verdict === "consistent"
+  const isConsistent = verdict.verdict === "consistent"
   const earlier = before.runs === 0 ? "" : `; ${before.answered} more in ${before.runs} earlier runs, all linearizable`
   return {
     ...processes,
-    verdict: isRight
+    verdict: isConsistent
       ? `<span class="good">Linearizable: all ${answered} results are consistent with a single copy of the object.</span>`
       : verdict.verdict === "unknown"
       ? "No verdict: the linearizability check reached its limit."
       : `<span class="bad">Not linearizable: no order of the operations explains these results.</span>`,
-    load: `${answered} operations completed in ${seconds(now - began)}${earlier}.`,
-    picture: isRight
+    load: `${answered} operations completed in ${seconds(now - startedAt)}${earlier}.`,
+    picture: isConsistent
       ? timeLine(operations.slice(-DRAWN), { verdict: "unknown", reached: "end" } as never)
       : timeLine(operations, verdict),
-    reason: isRight ? "" : escaped(explain(verdict)),
+    reason: isConsistent ? "" : escaped(explain(verdict)),
   }
 }

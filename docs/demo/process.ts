@@ -7,25 +7,25 @@ import { setTimeout as pause } from "node:timers/promises"
 import { draw } from "../../model-check/engine/walk/draw.ts"
 import { HistoryFile } from "../../model-check/testing/experiment/history-file.ts"
 import { run, type RunningNode } from "../../src/runtime/index.ts"
-import { type Settings, wholeOf } from "./settings.ts"
+import { deploymentOf, type Settings } from "./settings.ts"
 
 const { acceptDataLoss, chosen, directory, history: path, life, name, peers, seed } = JSON.parse(
   process.argv[2] as string,
 ) as Settings
-const whole = wholeOf(chosen)
+const deployment = deploymentOf(chosen)
 
 const own: { node?: RunningNode } = {}
-const node: RunningNode = await run(whole.system, {
+const node: RunningNode = await run(deployment.system, {
   name,
   peers,
   directory,
   trace: false,
   acceptDataLoss,
-  ...whole.options(name, () => own.node as RunningNode),
+  ...deployment.options(name, () => own.node as RunningNode),
 })
 own.node = node
 // The shop starts a new instance each day; the other systems start a single one here.
-if (whole.steady === undefined) await node.begin()
+if (deployment.steady === undefined) await node.begin()
 void node.stopped.then(({ message }) => {
   console.error(message)
   process.exit(1)
@@ -34,7 +34,7 @@ void node.stopped.then(({ message }) => {
 process.on("disconnect", () => process.exit())
 process.send?.("ready")
 
-if (whole.clients.includes(name)) {
+if (deployment.clients.includes(name)) {
   const client = `${name}.${life}`
   const history = new HistoryFile<any, any>(path)
   let drawn = 0
@@ -43,7 +43,7 @@ if (whole.clients.includes(name)) {
     history.run(client, operation, work)
   while (true) {
     try {
-      await whole.turn({ node, client, random, call })
+      await deployment.turn({ node, client, random, call })
     } catch {
       // The outcome is already in the history. Back off, because an immediate retry would fail too.
       await pause(50)

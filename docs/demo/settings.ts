@@ -6,10 +6,10 @@
 import { lock, type LockSabotage } from "./lock.ts"
 import { bookshop, type ShopSabotage } from "./shop.ts"
 import { store, type StoreSabotage } from "./store.ts"
-import type { Whole } from "./whole.ts"
+import type { Deployment } from "./whole.ts"
 
 /** The choice of system, its size and its seeded bug. */
-export type Chosen =
+export type SystemChoice =
   | {
     readonly system: "store"
     readonly servers: number
@@ -21,7 +21,7 @@ export type Chosen =
 
 /** The settings that a process starts with. */
 export interface Settings {
-  readonly chosen: Chosen
+  readonly chosen: SystemChoice
   readonly name: string
   /** Its incarnation number, starting at 1. */
   readonly life: number
@@ -35,5 +35,5 @@ export interface Settings {
 }
 
 /** Builds the chosen system. */
-export const wholeOf = (chosen: Chosen): Whole =>
+export const deploymentOf = (chosen: SystemChoice): Deployment =>
   chosen.system === "store" ? store(chosen) : chosen.system === "lock" ? lock(chosen) : bookshop(chosen)

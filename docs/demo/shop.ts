@@ -10,7 +10,7 @@ import type { NondeterministicObject } from "../../src/index.ts"
 import { unordered } from "../../src/index.ts"
 import { raftCluster } from "../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../src/service/index.ts"
-import type { Whole } from "./whole.ts"
+import type { Deployment } from "./whole.ts"
 
 /** A seeded bug: the services take a book without checking that its version is unchanged. */
 export type ShopSabotage = "anyVersion"
@@ -42,7 +42,7 @@ const isAnswer = (answer: unknown): answer is { readonly result: OrderOk["result
 /** The shop, with an optional seeded bug. */
 export const bookshop = (
   { clients, sabotage }: { readonly clients: number; readonly sabotage?: ShopSabotage | undefined },
-): Whole => {
+): Deployment => {
   const cards = Array.from({ length: clients }, (_, index) => `card ${index + 1}`)
   const system = shop({
     orders: cards.map((card) => ({ item: "book", card })),
@@ -60,7 +60,7 @@ export const bookshop = (
   const timersOf = (name: string) => Object.keys(all.find((one) => one.name === name)?.process.timers ?? {})
   const timeOf = (timer: string) => timer === "election" ? [400, 800] as const : timer === "heartbeat" ? 75 : 300
   const known = new Set<string>()
-  let heard: ((day: string, answer: unknown) => void) | undefined
+  let onResponse: ((day: string, answer: unknown) => void) | undefined
   return {
     system,
     servers: all.flatMap(({ name }) => isStore(name) ? [name] : []),
@@ -71,7 +71,7 @@ export const bookshop = (
     options: (name, node) => ({
       milliseconds: Object.fromEntries(timersOf(name).map((timer) => [timer, timeOf(timer)])),
       changed: (day, state) => {
-        heard?.(day, state.answer)
+        onResponse?.(day, state.answer)
         if (known.has(day)) return
         known.add(day)
         setTimeout(() => void node().end(day), MEMORY)
@@ -81,14 +81,14 @@ export const bookshop = (
       await pause(DAY - Date.now() % DAY)
       const day = `day ${Math.floor(Date.now() / DAY)}`
       await call({ _tag: "Order", day }, async () => {
-        const told = new Promise<OrderOk>((resolve) => {
-          heard = (on, answer) => {
+        const response = new Promise<OrderOk>((resolve) => {
+          onResponse = (on, answer) => {
             if (on === day && isAnswer(answer)) resolve({ _tag: "OrderOk", result: answer.result })
           }
         })
         await node.begin(day)
         return Promise.race([
-          told,
+          response,
           pause(MEMORY).then(() => {
             throw new Error("the shop has closed")
           }),

@@ -9,7 +9,7 @@ import { raftSabotage } from "../../model-check/suites/replication/raft-cluster/
 import { changed } from "../../model-check/suites/sabotage.ts"
 import { named, names, sampled, unordered } from "../../src/index.ts"
 import { raftCluster } from "../../src/replication/index.ts"
-import type { Whole } from "./whole.ts"
+import type { Deployment } from "./whole.ts"
 
 const Operation = Schema.TaggedUnion({
   Get: { key: Schema.String },
@@ -38,7 +38,7 @@ export const store = (
     readonly clients?: number
     readonly sabotage?: StoreSabotage | undefined
   } = {},
-): Whole => {
+): Deployment => {
   const cluster = raftCluster({
     object,
     servers: names("s", servers),
@@ -65,10 +65,10 @@ export const store = (
     turn: async ({ call, client, node, random }) => {
       const key = ["x", "y", "z"][Math.floor(3 * random())] as string
       const value = `${client}:${Math.floor(1e6 * random())} `
-      const dice = random()
-      const operation = dice < 0.5
+      const choice = random()
+      const operation = choice < 0.5
         ? { _tag: "Get", key }
-        : dice < 0.85
+        : choice < 0.85
         ? { _tag: "Append", key, value }
         : { _tag: "Put", key, value }
       await call(operation, () => node.request("ask", { operation }))

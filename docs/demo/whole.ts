@@ -21,7 +21,7 @@ export interface Turn {
 }
 
 /** A deployable system, with its workload and specification. */
-export interface Whole {
+export interface Deployment {
   readonly system: RunnableSystem
   /** The servers that may be killed, paused and partitioned. */
   readonly servers: ReadonlyArray<string>

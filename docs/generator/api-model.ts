@@ -109,7 +109,7 @@ const categoryOf = (reflection: DeclarationReflection): string | undefined =>
   markdownOf(commentsOf(reflection).flatMap((comment) => comment.getTags("@category"))[0]?.content).trim() || undefined
 
 /** A longer initializer is an implementation, not a declaration. */
-const LONGEST_INITIALIZER = 600
+const MAX_INITIALIZER_LENGTH = 600
 
 /** A declaration's source without its body, its `export` and its indentation. */
 const signatureOf = (node: ts.Node, type: string | undefined): string => {
@@ -130,7 +130,7 @@ const signatureOf = (node: ts.Node, type: string | undefined): string => {
   if (initializer !== undefined && ts.isArrowFunction(initializer)) {
     return keyword + until(initializer.equalsGreaterThanToken.getStart())
   }
-  const isData = initializer !== undefined && initializer.getWidth() <= LONGEST_INITIALIZER &&
+  const isData = initializer !== undefined && initializer.getWidth() <= MAX_INITIALIZER_LENGTH &&
     !initializer.getText().includes("=>")
   return keyword + (isData ? until(node.end) : `${node.name.getText()}: ${type}`)
 }

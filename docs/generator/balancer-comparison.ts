@@ -7,7 +7,7 @@
 import { ALGORITHMS, type Scenario } from "./browser/load-simulation.ts"
 import type { Page } from "./site-page.ts"
 
-const MOST_BACKENDS = 8
+const MAX_BACKENDS = 8
 
 const INCIDENTS: { readonly [incident in Scenario["incident"]]: string } = {
   none: "stays healthy",
@@ -25,7 +25,7 @@ const controls = (
   weights: ReadonlyArray<number>,
 ): string =>
   `<div class="load-charts"><form>
-<div><label>Backends <input type="range" name="backends" min="2" max="${MOST_BACKENDS}" value="4"><output></output></label>
+<div><label>Backends <input type="range" name="backends" min="2" max="${MAX_BACKENDS}" value="4"><output></output></label>
 <label>Load, % of capacity <input type="range" name="utilisation" min="30" max="95" step="5" value="70"><output></output></label>
 <label>b1 <select name="incident">${
     Object.entries(INCIDENTS).map(([value, text]) =>
@@ -34,7 +34,7 @@ const controls = (
   }</select></label>
 <button type="button" name="reseed">New requests</button></div>
 <div role="group" aria-label="Weights">Weights ${
-    Array.from({ length: MOST_BACKENDS }, (_, index) =>
+    Array.from({ length: MAX_BACKENDS }, (_, index) =>
       `<label><span class="swatch b${index + 1}"></span>b${
         index + 1
       } <input type="number" name="weight" min="1" max="10" required value="${weights[index] ?? 1}"></label>`).join("")

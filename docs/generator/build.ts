@@ -32,13 +32,13 @@ const SITE = "docs/site"
 const QUICK_STATES = 10_000
 
 /** A specification page is complete without further requests, so its size is its loading time. */
-const MOST_BYTES = 150_000
+const MAX_PAGE_BYTES = 150_000
 
 const { positionals: wanted, values: { quick } } = parseArgs({
   options: { quick: { type: "boolean" } },
   allowPositionals: true,
 })
-const isWhole = wanted.length === 0
+const isFullBuild = wanted.length === 0
 
 const isChecked = ({ expected, long = false }: Configuration): boolean =>
   !long && !(quick && expected.verdict === "holds" && (expected.distinct ?? Infinity) > QUICK_STATES)
@@ -48,7 +48,7 @@ const unknown = wanted.filter((name) => !all.some((subject) => subject.name === 
 if (unknown.length > 0) throw new Error(`unknown suite ${unknown.join(", ")}; give full names such as ${all[0]?.name}`)
 
 const subjects: Array<Subject> = []
-for (const subject of all.filter(({ name }) => isWhole || wanted.includes(name))) {
+for (const subject of all.filter(({ name }) => isFullBuild || wanted.includes(name))) {
   const { name, suite } = subject
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[Kchecking ${name}`)
   subjects.push({ ...subject, checked: suite ? await checkedOf(suite, suite.configurations.filter(isChecked)) : [] })
@@ -56,7 +56,7 @@ for (const subject of all.filter(({ name }) => isWhole || wanted.includes(name))
 if (process.stderr.isTTY) process.stderr.write("\r\x1b[K")
 
 const problems: Array<string> = []
-const api = apiReference(isWhole ? await readApi((problem) => problems.push(problem)) : [])
+const api = apiReference(isFullBuild ? await readApi((problem) => problems.push(problem)) : [])
 const links = linksOf(all, api.urls)
 const specifications = subjects.map((subject) => specificationPage(subject, links))
 const pages = [
@@ -64,7 +64,9 @@ const pages = [
   ...specifications,
   ...subjects.filter(({ files }) => files.length > 0).map((subject) => sourcePage(subject, links)),
   comparisonPage(),
-  ...isWhole ? [homePage(subjects, readFileSync("README.md", "utf8")), specificationIndex(subjects), ...api.pages] : [],
+  ...isFullBuild
+    ? [homePage(subjects, readFileSync("README.md", "utf8")), specificationIndex(subjects), ...api.pages]
+    : [],
 ]
 const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).map(({ path, title }) => ({
   path,
@@ -75,13 +77,13 @@ const files = new Map([
   ...pages.map((page) => [page.path, sitePage(page, sidebar)] as const),
   ...Object.entries(await assets(pages.flatMap(({ search = [] }) => search))),
 ])
-if (isWhole) files.set("explore.html", await tryPage())
+if (isFullBuild) files.set("explore.html", await tryPage())
 else if (existsSync(join(SITE, "assets/search-index.js"))) files.delete("assets/search-index.js")
 if (pages.some(({ body }) => body.includes(`class="mermaid"`))) {
   files.set("assets/mermaid.min.js", readFileSync("node_modules/mermaid/dist/mermaid.min.js", "utf8"))
 }
 
-if (isWhole) rmSync(SITE, { recursive: true, force: true })
+if (isFullBuild) rmSync(SITE, { recursive: true, force: true })
 for (const [path, text] of files) {
   mkdirSync(dirname(join(SITE, path)), { recursive: true })
   writeFileSync(join(SITE, path), text)
@@ -92,9 +94,9 @@ problems.push(
   ...outcomes.filter((outcome) => !isAsExpected(outcome)).map((one) =>
     `not as expected: ${one.suite}/${one.configuration}`
   ),
-  ...specifications.filter(({ path }) => Buffer.byteLength(files.get(path)!) > MOST_BYTES)
-    .map(({ path }) => `${path} is larger than ${MOST_BYTES} bytes; shorten its stories, or remove one`),
-  ...isWhole ? deadLinks(files) : [],
+  ...specifications.filter(({ path }) => Buffer.byteLength(files.get(path)!) > MAX_PAGE_BYTES)
+    .map(({ path }) => `${path} is larger than ${MAX_PAGE_BYTES} bytes; shorten its stories, or remove one`),
+  ...isFullBuild ? deadLinks(files) : [],
 )
 for (const problem of problems) console.error(problem)
 console.log(`${pages.length} pages in ${SITE}; ${outcomes.length} configurations checked`)

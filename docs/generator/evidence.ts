@@ -18,12 +18,12 @@ export const extentWith = (
   extentOf({ configurations }, new Map(checked.map(({ outcome }) => [outcome.configuration, outcome.report])))
 
 /** A configuration with more constants is identified by its name. */
-const MOST_CONSTANTS = 4
+const MAX_CONSTANTS = 4
 
 /** `1,576,277 states (participants=3)`. */
 export const exploredWords = ({ constants, distinct, name }: NonNullable<Extent["largest"]>): string => {
   const { length } = Object.keys(constants)
-  const which = length > MOST_CONSTANTS ? `<code>${escaped(name)}</code>` : escaped(showConstants(constants))
+  const which = length > MAX_CONSTANTS ? `<code>${escaped(name)}</code>` : escaped(showConstants(constants))
   return `${counted(distinct, "state")}${length === 0 ? "" : ` (${which})`}`
 }
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ProtocolPage, ToldConfiguration } from "../../model-check/suite-definition/protocol-page.ts"
+import type { ConfigurationDescription, ProtocolPage } from "../../model-check/suite-definition/protocol-page.ts"
 
 /** The reason for a violation. */
-export type FailureKind = NonNullable<ToldConfiguration["kind"]>
+export type FailureKind = NonNullable<ConfigurationDescription["kind"]>
 
 /** The label and the explanation of each kind, the most relevant to a user of the protocol first. */
 export const FAILURE_KINDS: { readonly [kind in FailureKind]: { readonly label: string; readonly about: string } } = {

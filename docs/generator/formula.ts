@@ -31,9 +31,10 @@ const OPERATORS: { readonly [operator: string]: Term } = {
 }
 
 /** A longer formula explains less than the property's sentence does. */
-const LONGEST = 260
+const MAX_LENGTH = 260
 
-const within = ([text, precedence]: Term, least: number): string => precedence >= least ? text : `(${text})`
+const within = ([text, precedence]: Term, minPrecedence: number): string =>
+  precedence >= minPrecedence ? text : `(${text})`
 
 const bare = (node: ts.Expression): ts.Expression => ts.isParenthesizedExpression(node) ? bare(node.expression) : node
 
@@ -96,8 +97,8 @@ const translate = (expression: ts.Expression, scope: Scope): Term => {
       return [`${within(term(left.operand), DISJUNCTION)} ⇒ ${within(term(node.right), DISJUNCTION)}`, IMPLICATION]
     }
     // As in TLA+, neither of ∧ and ∨ binds tighter than the other.
-    const operand = (side: Term, least: number): string =>
-      symbol === "∨" && side[1] === CONJUNCTION ? `(${side[0]})` : within(side, least)
+    const operand = (side: Term, minPrecedence: number): string =>
+      symbol === "∨" && side[1] === CONJUNCTION ? `(${side[0]})` : within(side, minPrecedence)
     const leftLeast = precedence === RELATION ? SUM : precedence
     return [`${operand(term(left), leftLeast)} ${symbol} ${operand(term(node.right), precedence + 1)}`, precedence]
   }
@@ -208,7 +209,7 @@ export const formulaOf = (property: Property): string | undefined => {
     const quantifier = bound.length === 0 ? "" : `${property.sought === "example" ? "∃" : "∀"} ${bound.join(", ")} : `
     const formula = quantifier + bodyOf(property).replace(/^¬ENABLED Next ⇒ false$/, "ENABLED Next")
     // Without an operator, it only names a helper function.
-    return formula.length <= LONGEST && /[=≠<>≤≥∈∧∨¬⇒↝◇]|ENABLED/.test(formula) ? formula : undefined
+    return formula.length <= MAX_LENGTH && /[=≠<>≤≥∈∧∨¬⇒↝◇]|ENABLED/.test(formula) ? formula : undefined
   } catch (error) {
     if (error instanceof Untranslatable) return undefined
     throw error

@@ -4,10 +4,10 @@
  * @module
  */
 import { lexer, type Tokens } from "marked"
-import { toldInRounds } from "../../model-check/explorer/story-order.ts"
+import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
 import { traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../model-check/report/space-time.ts"
-import { tellingOf } from "../../model-check/report/telling.ts"
+import { narrationOf } from "../../model-check/report/telling.ts"
 import { codeMarkup } from "./markup.ts"
 import type { Page } from "./site-page.ts"
 import { pageOf, type Subject } from "./subject.ts"
@@ -22,7 +22,7 @@ const diagram = (subjects: ReadonlyArray<Subject>): string => {
   if (model === undefined || trace === undefined || suite?.page === undefined) {
     throw new Error(`the home page needs the counterexample of ${SHOWN.suite}/${SHOWN.configuration}`)
   }
-  return traceMarkup(spaceTimeOf(model, toldInRounds(model, trace, false), tellingOf(suite.page, model.processes)))
+  return traceMarkup(spaceTimeOf(model, orderedInRounds(model, trace, false), narrationOf(suite.page, model.processes)))
 }
 
 /** The README's installation commands, its first model and that model's output. Tests run these, so they stay true. */

@@ -14,7 +14,7 @@ import { inBrowser } from "../../test/browser.ts"
 process.chdir(new URL("../site", import.meta.url).pathname)
 
 /** The greatest height of a specification page on a large screen, before anything is expanded. */
-const LONGEST = 8_000
+const MAX_HEIGHT = 8_000
 const [LARGE, PHONE] = [1_440, 320]
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
@@ -48,8 +48,8 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     await open(pathToFileURL(resolve(page)).href)
     if (page === "explore.html") await until(`document.title.includes("step")`)
     const height = await value("document.documentElement.scrollHeight")
-    if (/^specifications\/(?!index|.*-source)/.test(page) && height > LONGEST) {
-      problems.push(`${page} is ${height} pixels high; the limit is ${LONGEST}`)
+    if (/^specifications\/(?!index|.*-source)/.test(page) && height > MAX_HEIGHT) {
+      problems.push(`${page} is ${height} pixels high; the limit is ${MAX_HEIGHT}`)
     }
     if (KINDS.includes(page)) {
       await value(`${axe}; 0`)

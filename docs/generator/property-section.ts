@@ -14,7 +14,7 @@ import { counted, folded, inline } from "./markup.ts"
 import { linked, type Links, modelOf, type Subject } from "./subject.ts"
 
 /** Further properties are collapsed. */
-const MOST_OPEN = 10
+const MAX_EXPANDED = 10
 
 const KINDS: { readonly [about in Property["about"]]: string } = {
   states: "invariant",
@@ -161,7 +161,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
   const names = [...new Set([...proved.keys(), ...Object.keys(page?.claims ?? {}), ...claimed.keys()])]
     .filter((name) => claimed.has(name) || proved.has(name))
   if (names.length === 0) return ""
-  const open = names.length <= MOST_OPEN + 1 ? names.length : MOST_OPEN
+  const open = names.length <= MAX_EXPANDED + 1 ? names.length : MAX_EXPANDED
   const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
   return [
     `<h2 id="properties">Properties</h2>`,

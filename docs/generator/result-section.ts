@@ -13,7 +13,7 @@ import { changeOf } from "./story.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
-const MOST_ROWS = 8
+const MAX_ROWS = 8
 
 const complaint = (outcome: Outcome): string =>
   isAsExpected(outcome)
@@ -54,7 +54,7 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
       }${Object.keys(largest.constants).length === 0 ? "" : ` (${escaped(showConstants(largest.constants))})`}${
         largest.isPinned ? "; it was not rerun for this build of the site" : ""
       }.</p>`,
-    rows.length <= MOST_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table),
+    rows.length <= MAX_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table),
   ]
 }
 

@@ -67,7 +67,7 @@ const MANY_STORIES = 100
  * Tutorials and public specifications come last.
  */
 const symptomsOf = (subjects: ReadonlyArray<Subject>) => {
-  const told = subjects.flatMap((subject) => {
+  const ranked = subjects.flatMap((subject) => {
     const page = subject.suite?.page
     const behind = ["tutorials", "specifications"].includes(groupOf(subject)) ? MANY_STORIES : 0
     return Object.entries(page?.configurations ?? {})
@@ -80,7 +80,7 @@ const symptomsOf = (subjects: ReadonlyArray<Subject>) => {
     id: heading.toLowerCase().replaceAll(/[^a-z]+/g, "-"),
     heading,
     keywords,
-    stories: told.filter((story) => story.trouble === trouble),
+    stories: ranked.filter((story) => story.trouble === trouble),
   })).filter(({ stories }) => stories.length > 0)
 }
 

@@ -41,7 +41,7 @@ ${users.length === 0 ? "" : `<p><b>Used by:</b> ${users.join(", ")}.</p>`}`
 const opening = (subject: Subject, links: Links): string => {
   const { page, source = "" } = subject.suite ?? {}
   if (page === undefined) return plainOpening(subject, links)
-  const said = (words: string): string => inline(linked(words, links))
+  const render = (words: string): string => inline(linked(words, links))
   const title = titleOf(subject)
   const keywords = (page.keywords ?? []).filter((keyword) => keyword.toLowerCase() !== title.toLowerCase())
   const list = [
@@ -49,15 +49,15 @@ const opening = (subject: Subject, links: Links): string => {
     ["Assumptions", page.assumes],
     ["Not guaranteed", page.doesNotPromise],
     ["Cost", page.costs],
-  ].flatMap(([term = "", words]) => words === undefined ? [] : [`<dt>${term}</dt><dd>${said(words)}</dd>`])
+  ].flatMap(([term = "", words]) => words === undefined ? [] : [`<dt>${term}</dt><dd>${render(words)}</dd>`])
   const evidence = evidenceLine(subject)
   const good = goodCase(subject)
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
-<p class="lead">${said(page.purpose)}</p>
-<p>${said(page.idea)}</p>
+<p class="lead">${render(page.purpose)}</p>
+<p>${render(page.idea)}</p>
 <p class="quiet">Based on ${escaped(source)}.${
-    page.usedIn === undefined ? "" : ` <b>Used in:</b> ${said(page.usedIn)}`
+    page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}
 <dl>${list.join("\n")}${
@@ -71,7 +71,7 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
 }
 
 /** The configurations that have a story, in the page's order. */
-const toldBy = ({ checked, suite }: Subject): ReadonlyArray<Checked> =>
+const withStories = ({ checked, suite }: Subject): ReadonlyArray<Checked> =>
   Object.entries(suite?.page?.configurations ?? {}).flatMap(([name, { story }]) =>
     story === undefined ? [] : checked.filter(({ outcome }) => outcome.configuration === name)
   )
@@ -80,13 +80,13 @@ const toldBy = ({ checked, suite }: Subject): ReadonlyArray<Checked> =>
 const GENERIC_STORIES = 3
 
 const stories = (subject: Subject, links: Links): string => {
-  const told = subject.suite?.page === undefined
+  const shown = subject.suite?.page === undefined
     ? subject.checked.filter(({ outcome }) => outcome.report.verdict === "violated").slice(0, GENERIC_STORIES)
-    : toldBy(subject)
-  if (told.length === 0) return ""
+    : withStories(subject)
+  if (shown.length === 0) return ""
   return `<h2 id="stories">Failure scenarios</h2>
 <p class="quiet">Each is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>
-${told.map((checked, index) => storyMarkup(subject, checked, links, index === 0)).join("\n")}`
+${shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)).join("\n")}`
 }
 
 const inCamelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())

@@ -6,15 +6,15 @@
 import { Effect } from "effect"
 import { check } from "../../model-check/check/check.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
-import { toldInRounds } from "../../model-check/explorer/story-order.ts"
+import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
 import { type Outcome, showArguments, type Suite, withShown } from "../../model-check/index.ts"
-import { fairnessLines, loopWords } from "../../model-check/report/forever.ts"
+import { fairnessLines, loopText } from "../../model-check/report/forever.ts"
 import { escaped } from "../../model-check/report/markup.ts"
 import { reasonOf } from "../../model-check/report/reason.ts"
 import { playerMarkup, traceMarkup } from "../../model-check/report/space-time-drawing.ts"
 import { type SpaceTime, spaceTimeOf } from "../../model-check/report/space-time.ts"
-import { tellingOf } from "../../model-check/report/telling.ts"
-import { wayText } from "../../model-check/report/way.ts"
+import { narrationOf } from "../../model-check/report/telling.ts"
+import { pathText } from "../../model-check/report/way.ts"
 import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
@@ -36,7 +36,7 @@ const tracedOf = ({ configuration, report, suite }: Outcome, property?: string):
 }
 
 /** The trace of a page's normal case, and its model. A configuration's report has it already if it is a named property. */
-const wayTo = (
+const normalCaseTrace = (
   { configurations, name, page }: Suite,
   checked: ReadonlyArray<Checked>,
 ): readonly [Model<any>, Traced] => {
@@ -58,7 +58,7 @@ const wayTo = (
 
 /** A result's trace in the order in which the page shows it. */
 const ordered = (model: Model<any>, { name, trace }: Traced): Trace =>
-  toldInRounds(model, trace, ["steps", "behaviours"].includes(model.properties[name]?.about ?? ""))
+  orderedInRounds(model, trace, ["steps", "behaviours"].includes(model.properties[name]?.about ?? ""))
 
 /** A trace with the page's sentences; without a page, in generic terms and with the suite's `show` expressions. */
 const diagramOf = (
@@ -69,7 +69,7 @@ const diagramOf = (
 ): SpaceTime =>
   suite?.page === undefined
     ? spaceTimeOf(model, withShown(model, trace, suite?.show ?? {}))
-    : spaceTimeOf(model, trace, tellingOf({ ...suite.page, ...telling }, model.processes))
+    : spaceTimeOf(model, trace, narrationOf({ ...suite.page, ...telling }, model.processes))
 
 /**
  * The URL fragment at which the explorer shows this trace. It is empty if a view has renumbered the trace's arguments:
@@ -77,7 +77,7 @@ const diagramOf = (
  */
 const fragmentOf = (model: Model<any>, trace: Trace): string => {
   try {
-    return `#/${wayText(new Explorer({ ...model, properties: {} }).wayOf(trace))}`
+    return `#/${pathText(new Explorer({ ...model, properties: {} }).pathOf(trace))}`
   } catch (error) {
     if (error instanceof InvalidDefinition) return ""
     throw error
@@ -93,8 +93,8 @@ export const goodCase = (subject: Subject): string => {
     `<li><svg aria-hidden="true"><line class="${kind}" x1="0" x2="${
       kind.startsWith("message") ? 80 : 100
     }%" y1="50%" y2="50%"/></svg>${escaped(words)}</li>`
-  const [model, way] = wayTo(suite, subject.checked)
-  const diagram = diagramOf(subject, model, ordered(model, way))
+  const [model, traced] = normalCaseTrace(suite, subject.checked)
+  const diagram = diagramOf(subject, model, ordered(model, traced))
   return `<figure><figcaption>${escaped(good.title)}</figcaption>
 ${traceMarkup(diagram)}
 <ul class="key trace">${
@@ -117,12 +117,12 @@ export const changeOf = ({ suiteFile }: Subject, { model, outcome }: Checked) =>
 /** A generic story, for a suite without a page. The comment at the configuration's row is its headline. */
 const general = (subject: Subject, checked: Checked): Story => {
   const { configuration } = checked.outcome
-  const said = changeOf(subject, checked)?.prose.split(/(?<=\.)\s/)[0] ?? ""
+  const headline = changeOf(subject, checked)?.prose.split(/(?<=\.)\s/)[0] ?? ""
   return {
     id: configuration,
-    title: said === ""
+    title: headline === ""
       ? inWords(configuration.replace(/^sabotage-|(-F?\d+)+$/g, ""))
-      : said.replaceAll(/[.`]/g, "").replaceAll("\n", " "),
+      : headline.replaceAll(/[.`]/g, "").replaceAll("\n", " "),
     why: `\`${tracedOf(checked.outcome).name}\` is violated.`,
     end: "",
   }
@@ -135,12 +135,12 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
   const own = subject.suite?.page?.configurations[configuration]?.story
   const story = own ?? general(subject, checked)
   const result = tracedOf(outcome, story.property)
-  const why = (result.fairness ?? []).map(({ parameters, ...kept }) => ({
-    ...kept,
+  const why = (result.fairness ?? []).map(({ parameters, ...witness }) => ({
+    ...witness,
     parameters: showArguments(parameters),
   }))
-  const forever = loopWords(result.trace)
-  const said = (words: string): string => inline(linked(words, links))
+  const forever = loopText(result.trace)
+  const render = (words: string): string => inline(linked(words, links))
   const kind = kindOf(subject.suite?.page, configuration)
   const change = kind === "seeded" ? changeOf(subject, checked) : undefined
   const trace = ordered(model, result)
@@ -149,14 +149,14 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
     ...forever === undefined
       ? []
       : [`<p>${escaped(forever.replace(/^then (.)/, (_, first: string) => first.toUpperCase()))}.</p>`],
-    ...story.rule === undefined ? [] : [`<p><b>Broken rule:</b> ${said(story.rule)}</p>`],
-    ...story.helps === undefined ? [] : [`<p><b>Mitigation:</b> ${said(story.helps)}</p>`],
+    ...story.rule === undefined ? [] : [`<p><b>Broken rule:</b> ${render(story.rule)}</p>`],
+    ...story.helps === undefined ? [] : [`<p><b>Mitigation:</b> ${render(story.helps)}</p>`],
     `<p class="quiet">${FAILURE_KINDS[kind].label}. ${FAILURE_KINDS[kind].about}</p>`,
   ]
   const explorer = `../explore.html?${suite}/${configuration}${fragmentOf(model, trace)}`
   return folded(
     `${escaped(story.title)} ${kindBadge(kind)}`,
-    said(story.why),
+    render(story.why),
     [
       playerMarkup(diagramOf(subject, model, trace, story), story.end, below.join("\n")),
       ...why.length === 0 ? [] : [

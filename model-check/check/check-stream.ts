@@ -6,7 +6,7 @@
 import { Effect, Option, Stream } from "effect"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import type { Progress, Report } from "../engine/report.ts"
-import { begin, type CheckFailed, type CheckOptions } from "./check.ts"
+import { type CheckFailed, type CheckOptions, startCheck } from "./check.ts"
 
 /**
  * Checks a model as {@link check} does, and emits the progress after each time slice. The last element is the report,
@@ -31,7 +31,7 @@ export const checkStream = <M extends Model<any>>(
   options: Omit<CheckOptions, "onProgress"> = {},
 ): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>
   Stream.unwrap(
-    Effect.map(begin(model, options), ({ end, next, search }) =>
+    Effect.map(startCheck(model, options), ({ end, next, search }) =>
       Stream.paginate(undefined, () =>
         Effect.map(next, (report) =>
           [

@@ -9,7 +9,7 @@ import { InvalidDefinition, isModelError, type ModelError } from "../../src/mode
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/runtime-support.ts"
 import { show } from "../../src/model/show.ts"
-import { firstThrown, isThrownByUser } from "../../src/model/user-code.ts"
+import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
 import type { Search } from "../engine/explore/search.ts"
@@ -119,12 +119,12 @@ export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
 /** The default time slice, in milliseconds. A model function that runs longer is not interrupted. */
 const SLICE = 100
 /** The minimum memory that a search needs, in bytes. */
-const LEAST = 16 * 2 ** 20
+const MIN_MEMORY = 16 * 2 ** 20
 /** The fraction of the free memory, and of the JavaScript heap limit, that a search may use. */
-const MOST = 0.9
+const MAX_MEMORY_FRACTION = 0.9
 
 /** The empty report of a check that failed to start or finish. */
-export const nothingFound = (model: Model<any>): Report => ({
+export const emptyReport = (model: Model<any>): Report => ({
   model: model.name,
   verdict: "incomplete",
   stopped: "error",
@@ -165,21 +165,24 @@ const failure = (model: Model<any>, error: unknown, report: () => Report): Effec
     return new CheckFailed({ reason: error, report: report() })
   }
   if (!isThrownByUser(error)) return Effect.die(error)
-  const first = firstThrown(error)
-  const said = first instanceof Error ? first.message : show(first)
-  const reason = new InvalidDefinition({ reason: `the model ${model.name} cannot be explored: ${said}` })
+  const first = originalError(error)
+  const message = first instanceof Error ? first.message : show(first)
+  const reason = new InvalidDefinition({ reason: `the model ${model.name} cannot be explored: ${message}` })
   return new CheckFailed({ reason, report: report() })
 }
 
 /** Runs a search for one time slice, and returns whether it has finished. */
-const worked = (model: Model<any>, search: Search, slice: number): Effect.Effect<boolean, CheckFailed> =>
-  Effect.flatMap(attempt(model, () => search.run(slice), () => search.report()), (over) =>
-    typeof over === "boolean"
-      ? Effect.succeed(over)
-      : Effect.catch(Effect.tryPromise(() => over), ({ cause }) => failure(model, cause, () => search.report())))
+const runSlice = (model: Model<any>, search: Search, slice: number): Effect.Effect<boolean, CheckFailed> =>
+  Effect.flatMap(
+    attempt(model, () => search.run(slice), () => search.report()),
+    (finished) =>
+      typeof finished === "boolean"
+        ? Effect.succeed(finished)
+        : Effect.catch(Effect.tryPromise(() => finished), ({ cause }) => failure(model, cause, () => search.report())),
+  )
 
 /** Stop reasons after which the follow-up searches (fewest faults, obligations) are skipped. */
-const HURRIED: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
+const ABORT_REASONS: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
 
 /** Stop reasons that may indicate an infinite state space. */
 const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
@@ -204,24 +207,27 @@ const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
 }
 
 /** Audits the view of a model in slices. If the view is unsound, nothing that was found under it is reported. */
-const audited = Effect.fnUntraced(function*(model: Model<any>, { generated }: Report, options: CheckOptions) {
-  const report = () => nothingFound(model)
+const runViewAudit = Effect.fnUntraced(function*(model: Model<any>, { generated }: Report, options: CheckOptions) {
+  const report = () => emptyReport(model)
   const audit = yield* attempt(model, () => auditView(model, generated), report)
-  const isOver = (): boolean => {
+  const runAuditSlice = (): boolean => {
     const end = performance.now() + sliceOf(options)
     while (audit.next().done !== true) if (performance.now() > end) return false
     return true
   }
-  while (options.signal?.aborted !== true && !(yield* attempt(model, isOver, report))) yield* Effect.yieldNow
+  while (options.signal?.aborted !== true && !(yield* attempt(model, runAuditSlice, report))) yield* Effect.yieldNow
 })
 
 /** Returns a function that runs follow-up searches: the same strategy, on another model and with other limits. */
-const exploredAgain = (options: CheckOptions) => {
+const followUpSearch = (options: CheckOptions) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
-  const how: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
+  const searchOptions: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
   return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
-    Effect.catch(explored(model, { ...how, ...limits, profile: false }, false), ({ report }) => Effect.succeed(report))
+    Effect.catch(
+      runCheck(model, { ...searchOptions, ...limits, profile: false }, false),
+      ({ report }) => Effect.succeed(report),
+    )
 }
 
 /**
@@ -230,41 +236,41 @@ const exploredAgain = (options: CheckOptions) => {
  * @param isFirst - whether to search for counterexamples with fewer faults afterwards.
  * @internal
  */
-export const begin = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
-  yield* attempt(model, requireSupportedRuntime, () => nothingFound(model))
-  yield* attempt(model, () => withKnownKeys("the options of check", options, OPTIONS), () => nothingFound(model))
+export const startCheck = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
+  yield* attempt(model, requireSupportedRuntime, () => emptyReport(model))
+  yield* attempt(model, () => withKnownKeys("the options of check", options, OPTIONS), () => emptyReport(model))
   const used = usedMemory()
-  const { memory = used + MOST * availableMemory(), onProgress: _, signal, slice: __, ...rest } = options
-  if (memory < used + LEAST) {
-    const reason = new MemoryTooSmall({ memory, needed: used + LEAST, isGuessed: options.memory === undefined })
-    return yield* new CheckFailed({ reason, report: nothingFound(model) })
+  const { memory = used + MAX_MEMORY_FRACTION * availableMemory(), onProgress: _, signal, slice: __, ...rest } = options
+  if (memory < used + MIN_MEMORY) {
+    const reason = new MemoryTooSmall({ memory, needed: used + MIN_MEMORY, isGuessed: options.memory === undefined })
+    return yield* new CheckFailed({ reason, report: emptyReport(model) })
   }
   const [search, slice] = yield* attempt(
     model,
     () =>
       [
-        profiledSearch(model, { ...rest, memory: memory - used }, (how) => searchOf(model, how)),
+        profiledSearch(model, { ...rest, memory: memory - used }, (searchOptions) => searchOf(model, searchOptions)),
         sliceOf(options),
       ] as const,
-    () => nothingFound(model),
+    () => emptyReport(model),
   )
   const next = Effect.gen(function*() {
     if (signal?.aborted === true) search.stop("interrupted")
-    if (usedMemory() > memory || isHeapFull(MOST)) search.stop("memory")
-    const over = yield* worked(model, search, slice)
-    if (!over) return yield* Effect.as(Effect.yieldNow, undefined)
+    if (usedMemory() > memory || isHeapFull(MAX_MEMORY_FRACTION)) search.stop("memory")
+    const finished = yield* runSlice(model, search, slice)
+    if (!finished) return yield* Effect.as(Effect.yieldNow, undefined)
     if (!isFirst) return search.report()
     const report = withGrowth(model, search)
     // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
     const isExplored = report.stopped !== undefined && report.vacuous !== undefined
-    const isHurried = HURRIED.has(report.stopped)
-    if (model.numbers !== undefined && (isExplored || !isHurried)) {
-      yield* audited(model, report, isExplored ? { slice } : options)
+    const isAborted = ABORT_REASONS.has(report.stopped)
+    if (model.numbers !== undefined && (isExplored || !isAborted)) {
+      yield* runViewAudit(model, report, isExplored ? { slice } : options)
     }
-    if (isHurried) return report
+    if (isAborted) return report
     const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
-    const again = exploredAgain(options)
+    const again = followUpSearch(options)
     const shortest = yield* withFewestFaults(model, { report, faults, maxSeconds, again })
     return yield* withObligations(model, shortest, again, maxSeconds)
   })
@@ -272,12 +278,12 @@ export const begin = Effect.fnUntraced(function*(model: Model<any>, options: Che
 })
 
 /** Explores a model, and calls `onProgress`: see {@link check}. */
-const explored = Effect.fnUntraced(function*(
+const runCheck = Effect.fnUntraced(function*(
   model: Model<any>,
   options: CheckOptions,
   isFirst: boolean,
 ): Effect.fn.Return<Report, CheckFailed> {
-  const { end, next, search } = yield* begin(model, options, isFirst)
+  const { end, next, search } = yield* startCheck(model, options, isFirst)
   const all = Effect.gen(function*() {
     for (;;) {
       const report = yield* next
@@ -331,7 +337,7 @@ export const check = <M extends Model<any>>(
   model: M,
   options: CheckOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, CheckFailed> =>
-  explored(model, options, true).pipe(
+  runCheck(model, options, true).pipe(
     Effect.tap(({ distinct, verdict }) => Effect.annotateCurrentSpan({ verdict, states: distinct })),
     Effect.map((report) => report as Report<PlainStateOf<M>>),
     Effect.withSpan("touchstone.check", { attributes: { model: model.name } }),
@@ -361,12 +367,12 @@ export const graph = <M extends Model<any>>(
   options: Pick<CheckOptions, "memory" | "slice"> = {},
 ): Effect.Effect<StateGraph<PlainStateOf<M>>, CheckFailed | GraphTooLarge> =>
   Effect.gen(function*() {
-    const report = () => nothingFound(model)
+    const report = () => emptyReport(model)
     yield* attempt(model, requireSupportedRuntime, report)
     const used = usedMemory()
-    const most = options.memory ?? used + MOST * availableMemory()
+    const maxMemory = options.memory ?? used + MAX_MEMORY_FRACTION * availableMemory()
     const memory = new Memory()
-    memory.limit = most - used
+    memory.limit = maxMemory - used
     const within = <A>(engine: () => A): A | "states" | "memory" => {
       try {
         return engine()
@@ -380,10 +386,10 @@ export const graph = <M extends Model<any>>(
     const search = yield* attempt(model, () => within(() => new GraphSearch(model, limit, memory)), report)
     if (typeof search === "string") return yield* new GraphTooLarge({ limit, reached: search })
     for (;;) {
-      const over = yield* attempt(model, () => within(() => search.run(slice)), report)
-      if (typeof over === "string") return yield* new GraphTooLarge({ limit, reached: over })
-      if (over) return search.graph as StateGraph<PlainStateOf<M>>
-      if (usedMemory() > most || isHeapFull(MOST)) {
+      const finished = yield* attempt(model, () => within(() => search.run(slice)), report)
+      if (typeof finished === "string") return yield* new GraphTooLarge({ limit, reached: finished })
+      if (finished) return search.graph as StateGraph<PlainStateOf<M>>
+      if (usedMemory() > maxMemory || isHeapFull(MAX_MEMORY_FRACTION)) {
         return yield* new GraphTooLarge({ limit, reached: "memory" })
       }
       yield* Effect.yieldNow

@@ -20,9 +20,9 @@ import type { Progress, Report } from "../engine/report.ts"
 import { SymbolicSearch } from "../engine/symbolic/symbolic-search.ts"
 import { LIVENESS_FORMAT, openFolder, safetyFolderIn } from "../engine/threads/checkpoint-folder.ts"
 import { storedIdentityOf } from "../engine/threads/identity.ts"
-import { onlyAlone, ParallelSearch } from "../engine/threads/parallel-search.ts"
+import { parallelismObstacle, ParallelSearch } from "../engine/threads/parallel-search.ts"
 import { ResumableSearch } from "../engine/threads/resumable-search.ts"
-import { MOST_THREADS } from "../engine/threads/shared-memory.ts"
+import { MAX_THREADS } from "../engine/threads/shared-memory.ts"
 import { Threads } from "../engine/threads/threads.ts"
 import { type WalkOptions, WalkSearch } from "../engine/walk/walk-search.ts"
 
@@ -179,8 +179,8 @@ export const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
 ]
 
 /** The options that only random walks accept, and those that random walks reject. */
-const OF_WALKS = ["walks", "depth", "replay", "scheduler"] as const
-const NOT_OF_WALKS = ["maxDepth", "maxStates", "exact"] as const
+const WALK_OPTIONS = ["walks", "depth", "replay", "scheduler"] as const
+const NON_WALK_OPTIONS = ["maxDepth", "maxStates", "exact"] as const
 
 /** A search that uses several threads, checkpoints, or both. */
 const parallelSearch = (
@@ -196,7 +196,7 @@ const parallelSearch = (
     ...(checkpoint && { folder: openFolder(checkpoint.folder, storedIdentityOf(model, options, checkpoint.given)) }),
   })
 
-const ALONE: ThreadOptions = { count: 1, module: "" }
+const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
 
 /** A breadth-first or depth-first search of a model without liveness properties. */
 const explicitSearch = (
@@ -205,17 +205,18 @@ const explicitSearch = (
   threads: ThreadOptions | undefined,
   checkpoint: CheckpointOptions | undefined,
 ): ExplicitSearch | ParallelSearch => {
-  const together = isShared(model, options, threads) ? threads : ALONE
-  return together === ALONE && checkpoint === undefined
+  const usedThreads = isParallel(model, options, threads) ? threads : SINGLE_THREAD
+  return usedThreads === SINGLE_THREAD && checkpoint === undefined
     ? new ExplicitSearch(model, options)
-    : parallelSearch(model, options, together, checkpoint)
+    : parallelSearch(model, options, usedThreads, checkpoint)
 }
 
-const isShared = (
+const isParallel = (
   model: Model<any>,
   options: SearchOptions,
   threads: ThreadOptions | undefined,
-): threads is ThreadOptions => threads !== undefined && threads.count > 1 && onlyAlone(model, options) === undefined
+): threads is ThreadOptions =>
+  threads !== undefined && threads.count > 1 && parallelismObstacle(model, options) === undefined
 
 /**
  * A search of a model with liveness properties. Safety properties get a separate search only if a reduction applies.
@@ -233,7 +234,7 @@ const livenessSearch = (
   const safety = safetyModel(model)
   const { maxSeconds, ...untimed } = options
   const isSymmetric = symmetricNamesOf(safety, { ...options, isByState: needsStates(options) }).names !== undefined
-  const isReduced = Object.keys(safety.properties).length > 0 && (isSymmetric || isShared(safety, options, threads))
+  const isReduced = Object.keys(safety.properties).length > 0 && (isSymmetric || isParallel(safety, options, threads))
   // A checkpoint may hold the results of a safety search, even if this process has only one thread.
   if (!isReduced && checkpoint === undefined) return liveness
   const nested = checkpoint && { ...checkpoint, folder: safetyFolderIn(checkpoint.folder) }
@@ -246,7 +247,7 @@ const livenessSearch = (
 }
 
 /** Validates the `threads` option: its type, for JavaScript callers, and the range of `count`. */
-const refuseWrong = (threads: unknown): void => {
+const validateThreads = (threads: unknown): void => {
   if (typeof threads !== "object" || threads === null) {
     const count = Number.isInteger(threads) ? threads : 2
     const reason = `the threads option is ${show(threads)}, but worker threads must load the model from a module; ` +
@@ -254,8 +255,8 @@ const refuseWrong = (threads: unknown): void => {
     throw new InvalidDefinition({ reason })
   }
   const { count, module } = threads as { readonly count?: unknown; readonly module?: unknown }
-  if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MOST_THREADS) {
-    const reason = `threads.count must be an integer from 1 to ${MOST_THREADS}, but is ${show(count)}`
+  if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MAX_THREADS) {
+    const reason = `threads.count must be an integer from 1 to ${MAX_THREADS}, but is ${show(count)}`
     throw new InvalidDefinition({ reason })
   }
   if (typeof module !== "string" && !(module instanceof URL)) {
@@ -266,7 +267,7 @@ const refuseWrong = (threads: unknown): void => {
 }
 
 /** Rejects an invalid checkpoint folder, and a search that cannot be resumed from its visited states. */
-const refuseUnkept = (
+const validateCheckpoint = (
   model: Model<any>,
   options: Omit<SearchOptions, "search"> & { readonly search: string },
   { folder }: { readonly folder?: unknown },
@@ -274,17 +275,19 @@ const refuseUnkept = (
   if (typeof folder !== "string" || folder === "") {
     throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, but is ${show(folder)}` })
   }
-  const reason = onlyAlone(withoutLiveness(model), options)
+  const reason = parallelismObstacle(withoutLiveness(model), options)
   if (reason !== undefined) {
     throw new InvalidDefinition({ reason: `this search does not support checkpoints: ${reason}` })
   }
 }
 
 /** The options that select and limit a search. */
-type Chosen = Omit<CheckOptions, "signal" | "onProgress" | "slice" | "profile"> & { readonly memory: number }
+type StrategyOptions = Omit<CheckOptions, "signal" | "onProgress" | "slice" | "profile"> & { readonly memory: number }
 
 /** Why these options rule out the reduction of obsolete messages, if they do. */
-export const keepsObsolete = ({ checkpoint, cluster, obsolete, search = "bfs" }: CheckOptions): string | undefined => {
+export const obsoleteReductionObstacle = (
+  { checkpoint, cluster, obsolete, search = "bfs" }: CheckOptions,
+): string | undefined => {
   if (obsolete === false) return "the reduction was turned off"
   if (search !== "bfs" && search !== "dfs") return `search is "${search}"`
   if (cluster !== undefined) return "no runner of a cluster sees all steps of a receiver"
@@ -292,45 +295,45 @@ export const keepsObsolete = ({ checkpoint, cluster, obsolete, search = "bfs" }:
 }
 
 /** Validates the options and creates the search that they select. */
-export const searchOf = (model: Model<any>, chosen: Chosen): Search => {
+export const searchOf = (model: Model<any>, chosen: StrategyOptions): Search => {
   const { obsolete = true, ...options } = chosen
   if (typeof obsolete !== "boolean") {
     throw new InvalidDefinition({ reason: `obsolete must be true or false, but is ${show(obsolete)}` })
   }
-  refuseMismatched(options)
+  validateSearchOptions(options)
   if (model.obsolete === undefined || options.search === "walk") return unreducedSearch(model, options)
   const { search, threads, ...others } = options
   return new ObsoleteSearch(model, model.obsolete, {
     options: { ...others, search: search === "dfs" ? search : "bfs" },
     unreduced: (limits) => unreducedSearch(model, { ...options, ...limits }),
-    obstacle: keepsObsolete(chosen),
+    obstacle: obsoleteReductionObstacle(chosen),
     wantsThreads: (threads?.count ?? 1) > 1,
   })
 }
 
 /** Rejects the options that do not belong to the chosen search, and invalid threads. */
-const refuseMismatched = (options: Omit<Chosen, "obsolete">): void => {
+const validateSearchOptions = (options: Omit<StrategyOptions, "obsolete">): void => {
   const { search, threads } = options
   const given: { readonly [option: string]: unknown } = options
-  const refused = (search === "walk" ? NOT_OF_WALKS : OF_WALKS).find((option) =>
+  const rejected = (search === "walk" ? NON_WALK_OPTIONS : WALK_OPTIONS).find((option) =>
     ![undefined, false].includes(given[option] as undefined)
   )
-  if (refused !== undefined) {
+  if (rejected !== undefined) {
     const reason = search === "walk"
-      ? `${refused} does not apply to search: "walk"; ${refused === "maxDepth" ? "use depth instead" : "remove it"}`
-      : `${refused} requires search: "walk"`
+      ? `${rejected} does not apply to search: "walk"; ${rejected === "maxDepth" ? "use depth instead" : "remove it"}`
+      : `${rejected} requires search: "walk"`
     throw new InvalidDefinition({ reason })
   }
-  if (threads !== undefined) refuseWrong(threads)
+  if (threads !== undefined) validateThreads(threads)
 }
 
-const unreducedSearch = (model: Model<any>, chosen: Omit<Chosen, "obsolete">): Search => {
+const unreducedSearch = (model: Model<any>, chosen: Omit<StrategyOptions, "obsolete">): Search => {
   const { checkpoint, cluster, depth, replay, scheduler, search = "bfs", threads, walks, ...options } = chosen
-  if (checkpoint !== undefined) refuseUnkept(model, { ...options, search }, checkpoint)
+  if (checkpoint !== undefined) validateCheckpoint(model, { ...options, search }, checkpoint)
   if (cluster !== undefined) {
     const reason = (threads?.count ?? 1) > 1
       ? "a runner is single-threaded; start one runner per core"
-      : onlyAlone(model, { ...options, search })
+      : parallelismObstacle(model, { ...options, search })
     if (reason === undefined) return new ClusterSearch(model, options, { runners: cluster, checkpoint })
     throw new InvalidDefinition({ reason: `this search cannot run on a cluster: ${reason}` })
   }

@@ -5,16 +5,16 @@
  */
 import { Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
-import { type Faults, fewer, withFaults, withoutCounter } from "../engine/explore/minimal-faults.ts"
+import { type Faults, smallerBudgets, withFaults, withoutCounter } from "../engine/explore/minimal-faults.ts"
 import { withoutLiveness } from "../engine/explore/safety-model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
 
 /** The total state budget of the searches for traces with fewer faults. */
-const MOST_AGAIN = 1_000_000
+const MAX_EXTRA_STATES = 1_000_000
 
 /** A finished search, and the means to repeat it. */
-interface Searched {
+interface FinishedSearch {
   readonly report: Report
   /** The faults in the trace that decided a property. */
   readonly faults: (property: string) => Faults
@@ -27,10 +27,10 @@ interface Searched {
 /** Replaces each trace in a report with one of the same length and the fewest faults, as far as the budget allows. */
 export const withFewestFaults = Effect.fnUntraced(function*(
   model: Model<any>,
-  { again, faults, maxSeconds = Infinity, report }: Searched,
+  { again, faults, maxSeconds = Infinity, report }: FinishedSearch,
 ) {
   let { seconds, userCalls } = report
-  let states = MOST_AGAIN
+  let states = MAX_EXTRA_STATES
   const properties = yield* Effect.forEach(
     report.properties,
     Effect.fnUntraced(function*(property: PropertyResult) {
@@ -40,7 +40,7 @@ export const withFewestFaults = Effect.fnUntraced(function*(
       if (trace === undefined || about === "graph" || about === "cycles") return property
       // A deadlock is detected only when the state is expanded, which takes one more level.
       const maxDepth = trace.steps.length + (about === "ends" ? 1 : 0)
-      for (const fewerFaults of fewer(faults(name))) {
+      for (const fewerFaults of smallerBudgets(faults(name))) {
         const limits = { keepGoing: false, maxDepth, maxStates: states, maxSeconds: Math.max(0, maxSeconds - seconds) }
         // A refinement that a step refutes must not get a lasso of the restricted model instead.
         const restricted = withoutLiveness(withFaults(model, name, fewerFaults))

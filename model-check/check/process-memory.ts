@@ -8,10 +8,10 @@
 const node = globalThis.process?.getBuiltinModule === undefined ? undefined : globalThis.process
 
 /** The bytes of V8's heap that are reserved for the young generation. */
-const YOUNG = 192 * 2 ** 20
+const YOUNG_GENERATION_BYTES = 192 * 2 ** 20
 
 /** The free memory that is assumed if it cannot be measured, in bytes. */
-const UNKNOWN = 2 ** 30
+const DEFAULT_AVAILABLE_BYTES = 2 ** 30
 
 /** The largest result of {@link usedMemory} in this thread. Its reader may reset it. */
 export const observed = { peak: 0 }
@@ -41,7 +41,7 @@ export const cachedFiles = (read: (path: string) => string | undefined): number 
 
 /** The free memory of the machine or its container, in bytes. */
 export const availableMemory = (): number => {
-  if (node === undefined) return UNKNOWN
+  if (node === undefined) return DEFAULT_AVAILABLE_BYTES
   const { freemem, totalmem } = node.getBuiltinModule("node:os")
   const limit = node.constrainedMemory()
   if (limit === 0 || limit > totalmem()) return freemem()
@@ -64,5 +64,5 @@ export const isHeapFull = (part: number): boolean => {
   // Bun has no such limit: it reports a nominal one, and counts typed arrays as heap.
   if (node === undefined || node.versions["bun"] !== undefined) return false
   const { heap_size_limit, used_heap_size } = node.getBuiltinModule("node:v8").getHeapStatistics()
-  return used_heap_size > part * (heap_size_limit - YOUNG)
+  return used_heap_size > part * (heap_size_limit - YOUNG_GENERATION_BYTES)
 }

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Asked, InvalidDefinition } from "../../src/model/errors.ts"
+import { InvalidDefinition, type ModelCall } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
 import { show } from "../../src/model/show.ts"
 import { Profiler } from "../engine/ask/profiler.ts"
-import type { Questions } from "../engine/ask/question.ts"
+import type { CallCache } from "../engine/ask/question.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { FunctionProfile } from "../engine/report.ts"
 import { handlerOf } from "../report/handler-names.ts"
@@ -33,18 +33,18 @@ export const profiledSearch = <Options extends Pick<CheckOptions, "onCall" | "pr
   const newProfiler = () => new Profiler(model.processes === undefined ? undefined : handlerOf)
   let profiler = profile ? newProfiler() : undefined
   const { onCall: given, threads } = options
-  const onCall = (asked: Asked, caller?: Questions): unknown => {
-    const over: unknown = given?.(asked)
-    if (profiler === undefined) return over
-    const exit = profiler.enter(asked, caller)
-    return typeof over === "function" ? () => (exit(), over() as unknown) : exit
+  const onCall = (call: ModelCall, caller?: CallCache): unknown => {
+    const onReturn: unknown = given?.(call)
+    if (profiler === undefined) return onReturn
+    const exit = profiler.enter(call, caller)
+    return typeof onReturn === "function" ? () => (exit(), onReturn() as unknown) : exit
   }
   // Worker threads are not profiled, so a profiled search does without them.
   const isParallel = profile && typeof threads === "object" && threads?.count > 1
-  const began = performance.now()
+  const startedAt = performance.now()
   const search = searchOf({ ...options, onCall, ...(isParallel && { threads: { ...threads, count: 1 } }) })
   /** Some searches call functions while they are constructed, and do not count that time. */
-  const setUp = (performance.now() - began) / 1_000
+  const setUp = (performance.now() - startedAt) / 1_000
 
   let windowAt = FIRST_WINDOW
   let bottleneck: FunctionProfile | undefined
@@ -63,7 +63,7 @@ export const profiledSearch = <Options extends Pick<CheckOptions, "onCall" | "pr
   }
   return {
     run: (milliseconds) => {
-      if (!profile && bottleneck === undefined && performance.now() - began >= 1_000 * windowAt) watch()
+      if (!profile && bottleneck === undefined && performance.now() - startedAt >= 1_000 * windowAt) watch()
       return search.run(milliseconds)
     },
     report: () => {

@@ -19,19 +19,19 @@ import { allSuites, suitesFor } from "./load/loaded-suites.ts"
 import { suitesNamed } from "./load/selection.ts"
 import { acceptedNames } from "./load/suite-names.ts"
 import { proveCommand } from "./prove/prove.ts"
-import { Refused } from "./refusal.ts"
+import { UsageError } from "./refusal.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
 
 /**
  * Rejects an argument that looks like combined short flags, so that the parser does not extract `-h` or `-v` from it.
  * These are the only short flags.
  */
-const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, Refused> => {
+const noShortFlags = (args: ReadonlyArray<string>): Effect.Effect<void, UsageError> => {
   const flags = args.includes("--") ? args.slice(0, args.indexOf("--")) : args
   const argument = flags.find((arg) => /^-[^-\d]./.test(arg))
   return argument === undefined
     ? Effect.void
-    : new Refused(`unknown flag ${argument}; for a file of that name, write ./${argument}`)
+    : new UsageError(`unknown flag ${argument}; for a file of that name, write ./${argument}`)
 }
 
 /** `styleText` checks whether standard output supports colours, and respects NO_COLOR and FORCE_COLOR. */
@@ -47,7 +47,7 @@ const initCommand = Command.make(
   },
   ({ folder }) =>
     Effect.promise(() => import("./init/new-project.ts")).pipe(
-      Effect.flatMap(({ beginProject }) => beginProject(folder)),
+      Effect.flatMap(({ createProject }) => createProject(folder)),
     ),
 ).pipe(
   Command.withDescription("Creates a project with a package.json, a tsconfig.json, an example model and its test"),
@@ -77,7 +77,7 @@ const resumeCommand = Command.make(
   resumeFlags,
   (flags) =>
     Effect.promise(() => Promise.all([import("./check/checking.ts"), import("./resume/kept-command.ts")])).pipe(
-      Effect.flatMap(([{ checkAll }, { keptCommand }]) => Effect.flatMap(keptCommand(flags), checkAll)),
+      Effect.flatMap(([{ checkAll }, { storedCommand }]) => Effect.flatMap(storedCommand(flags), checkAll)),
     ),
 ).pipe(
   Command.withDescription("Resumes a check from a checkpoint written by `touchstone check … --checkpoint folder`"),
@@ -149,11 +149,11 @@ export const touchstoneFor = Effect.fnUntraced(function*(args: ReadonlyArray<str
 })
 
 /** Formats a usage error on one line. */
-const wordsOf = (error: CliError.CliError): string => {
+const usageErrorText = (error: CliError.CliError): string => {
   if (error._tag !== "UnrecognizedOption" && error._tag !== "UnknownSubcommand") return error.message
   const [kind, name] = error._tag === "UnrecognizedOption" ? ["flag", error.option] : ["command", error.subcommand]
-  const instead = error.suggestions.length === 0 ? "" : `; did you mean ${error.suggestions.join(" or ")}?`
-  return `unknown ${kind} ${name}${instead}`
+  const suggestion = error.suggestions.length === 0 ? "" : `; did you mean ${error.suggestions.join(" or ")}?`
+  return `unknown ${kind} ${name}${suggestion}`
 }
 
 /** Prints usage errors to standard error, keeping standard output for results. */
@@ -161,7 +161,7 @@ export const presenter: CliOutput.Presenter = {
   present: (event) =>
     event._tag === "InvalidInvocation"
       ? Console.error([
-        ...event.errors.map((error) => `touchstone: ${wordsOf(error)}`),
+        ...event.errors.map((error) => `touchstone: ${usageErrorText(error)}`),
         `See ${event.commandPath.join(" ")} --help`,
       ].join("\n"))
       : CliOutput.defaultPresenter.present(event),

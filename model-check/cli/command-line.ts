@@ -9,7 +9,7 @@ import { legible } from "../report/string.ts"
 import { plainCheck } from "./check/plain-check.ts"
 
 /** A check without flags skips the argument parser, whose loading takes a tenth of the time of a small check. */
-const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
+const execute = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   const [command, ...words] = args
   if (command !== "check" || words.some((word) => word.startsWith("-"))) {
     return yield* (yield* Effect.promise(() => import("./cli.ts"))).parseAndRun(args)
@@ -26,6 +26,6 @@ const carriedOut = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
  */
 export const run = (args: ReadonlyArray<string>): Effect.Effect<number> =>
   Effect.catch(
-    carriedOut(args),
+    execute(args),
     (error) => Effect.as(Console.error(`touchstone: ${legible(error.message)}`), ExitStatus.notCarriedOut),
   )

@@ -9,11 +9,11 @@ import { endWhenOutputCloses } from "./closed-output.ts"
 endWhenOutputCloses()
 
 /** Only `check`, `resume` and `cluster` need a supervisor, and not for help, version or completions. */
-const isAboutUs = (words: ReadonlyArray<string>): boolean =>
+const runsUnsupervised = (words: ReadonlyArray<string>): boolean =>
   !words.some((word) => ["check", "resume", "cluster"].includes(word)) ||
   words.some((word) => ["--help", "-h", "--version", "--completions"].includes(word))
 
-if (!isMainThread || isAboutUs(process.argv.slice(2))) await import("./program.ts")
+if (!isMainThread || runsUnsupervised(process.argv.slice(2))) await import("./program.ts")
 else {
   const { supervise } = await import("./check/supervisor.ts")
   process.exitCode = await supervise()

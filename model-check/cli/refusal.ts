@@ -6,7 +6,7 @@
 import { Data } from "effect"
 
 /** The command cannot be carried out. The message says what is wrong and how to fix it. */
-export class Refused extends Data.TaggedError("Refused")<{ readonly message: string }> {
+export class UsageError extends Data.TaggedError("Refused")<{ readonly message: string }> {
   constructor(message: string) {
     super({ message })
   }

@@ -7,14 +7,14 @@ import { Effect } from "effect"
 import { writeFile } from "node:fs/promises"
 import { dirname } from "node:path"
 import { getSystemErrorMessage } from "node:util"
-import { Refused } from "./refusal.ts"
+import { UsageError } from "./refusal.ts"
 
-/** Writes a file, or fails with {@link Refused}. */
-export const write = (path: string, text: string): Effect.Effect<void, Refused> =>
+/** Writes a file, or fails with {@link UsageError}. */
+export const write = (path: string, text: string): Effect.Effect<void, UsageError> =>
   Effect.tryPromise({
     try: () => writeFile(path, text),
     catch: (error) => {
-      const unwritable = (reason: string) => new Refused(`${path} cannot be written: ${reason}`)
+      const unwritable = (reason: string) => new UsageError(`${path} cannot be written: ${reason}`)
       const { code, errno, message } = error as NodeJS.ErrnoException
       if (code === "ENOENT") return unwritable(`its folder ${dirname(path)} does not exist`)
       // Use the operating system's message, such as "permission denied".

@@ -31,13 +31,13 @@ export interface Transport {
 }
 
 /** The maximum message size, in bytes. */
-export const LARGEST = 2 ** 28
+export const MAX_MESSAGE_BYTES = 2 ** 28
 
 /** The idle time before TCP keep-alive probes, and the connect timeout, in milliseconds. */
 export const [KEEP_ALIVE, CONNECT_TIMEOUT] = [5_000, 5_000]
 
 /** How long shutdown waits for in-flight responses, in milliseconds. */
-const LAST_ANSWERS = 2_000
+const DRAIN_TIMEOUT = 2_000
 
 const SOCKETS = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE }
 
@@ -79,36 +79,39 @@ const rejectBlockedPort = async (url: string): Promise<void> => {
 export const serve = Effect.fnUntraced(
   function*(transport: Transport, handler: (request: Request) => Promise<Response>) {
     const { listen: { host, name, port }, tls, warn } = transport
-    const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       // Browsers send an `Origin` header and runners do not, so this also rejects requests from web pages.
-      if (!(Number(request.headers["content-length"]) <= LARGEST) || request.headers.origin !== undefined) {
+      if (!(Number(request.headers["content-length"]) <= MAX_MESSAGE_BYTES) || request.headers.origin !== undefined) {
         return void response.writeHead(400, { connection: "close" }).end("this is a Touchstone cluster runner\n")
       }
-      const answered = await handler(new Request("http://runner/", { method: "POST", body: await buffer(request) }))
-      const body = new Uint8Array(await answered.arrayBuffer())
-      response.writeHead(answered.status).end(body)
+      const result = await handler(new Request("http://runner/", { method: "POST", body: await buffer(request) }))
+      const body = new Uint8Array(await result.arrayBuffer())
+      response.writeHead(result.status).end(body)
     }
-    const refused = (cause: unknown) => {
+    const listenError = (cause: unknown) => {
       const { message } = Object(Object(cause).cause ?? cause)
       return new ClusterFailed(
         `this runner cannot listen on ${name}: ${message}; use an address of this machine and a different port`,
       )
     }
     const server = serverFor(transport, (request, response) => {
-      answer(request, response).catch(() => response.destroy())
+      respond(request, response).catch(() => response.destroy())
     })
     const closed = Effect.promise(() => once(server.close(), "close")).pipe(
       Effect.interruptible,
-      Effect.timeoutOption(LAST_ANSWERS),
+      Effect.timeoutOption(DRAIN_TIMEOUT),
       Effect.andThen(Effect.sync(() => server.closeAllConnections())),
     )
     yield* Effect.acquireRelease(
-      Effect.tryPromise({ try: () => once(server.listen(port, host), "listening"), catch: refused }),
+      Effect.tryPromise({ try: () => once(server.listen(port, host), "listening"), catch: listenError }),
       () => closed,
     )
     const bound = server.address() as AddressInfo
     if (tls === undefined) {
-      yield* Effect.tryPromise({ try: () => rejectBlockedPort(`http://${ownHost(bound)}:${port}/`), catch: refused })
+      yield* Effect.tryPromise({
+        try: () => rejectBlockedPort(`http://${ownHost(bound)}:${port}/`),
+        catch: listenError,
+      })
     }
     for (const warning of addressWarnings(transport, bound.address)) warn(warning)
   },

@@ -14,9 +14,9 @@ import { deserialize, serialize } from "node:v8"
 import { withKnownKeys } from "../../src/model/definition.ts"
 import { show } from "../../src/model/show.ts"
 import { SECURITY_OPTIONS, type SecurityOptions, tlsSettings } from "../../src/runtime/tls.ts"
-import { ClusterFailed, Regrouped, type Runners } from "../engine/cluster/runners.ts"
-import { type Address, LARGEST, type Transport } from "./http-server.ts"
-import { type Letter, openMailbox } from "./mailbox.ts"
+import { ClusterFailed, type Runners, ViewChanged } from "../engine/cluster/runners.ts"
+import { type Address, MAX_MESSAGE_BYTES, type Transport } from "./http-server.ts"
+import { type ExchangeMessage, openMailbox } from "./mailbox.ts"
 
 /**
  * The options of {@link joinCluster}.
@@ -46,18 +46,18 @@ export interface ClusterOptions extends SecurityOptions {
 }
 
 /** The interval and the timeout of the heartbeats that poll the other runners' incarnations, in milliseconds. */
-const [ASK_EVERY, PATIENCE] = [500, 5_000]
+const [HEARTBEAT_INTERVAL, HEARTBEAT_TIMEOUT] = [500, 5_000]
 
 /** Milliseconds after which an unacknowledged message is resent: its connection may lead to a dead machine. */
-const SEND_AGAIN = 60_000
+const RESEND_TIMEOUT = 60_000
 
 /** How long a runner that has its result waits for unresponsive runners, in milliseconds. */
 const LINGER = 10_000
 
 /** Warnings are remembered, so that each is emitted once. Beyond this number, new ones are dropped. */
-const MOST_WARNINGS = 1_000
+const MAX_WARNINGS = 1_000
 
-const MOST_RUNNERS = 1_024
+const MAX_RUNNERS = 1_024
 
 const addressOf = (name: string): Address => {
   const [, host, port] = /^(?:\[?((?<=\[)[\d:a-f.]+(?=\])|(?<!\[)[\w.-]+)\]?):(\d{1,5})$/i.exec(name) ?? []
@@ -66,13 +66,13 @@ const addressOf = (name: string): Address => {
 }
 
 const addressesOf = ({ runners, self }: ClusterOptions): ReadonlyArray<Address> => {
-  if (!Array.isArray(runners) || runners.length > MOST_RUNNERS) {
-    throw new ClusterFailed(`runners must be a list of at most ${MOST_RUNNERS} addresses`)
+  if (!Array.isArray(runners) || runners.length > MAX_RUNNERS) {
+    throw new ClusterFailed(`runners must be a list of at most ${MAX_RUNNERS} addresses`)
   }
   const addresses = runners.map(addressOf)
-  const twice = runners.find((name, at) => runners.indexOf(name) !== at)
-  if (twice !== undefined) {
-    throw new ClusterFailed(`${twice} is listed twice in the runners; each runner needs its own port`)
+  const duplicate = runners.find((name, at) => runners.indexOf(name) !== at)
+  if (duplicate !== undefined) {
+    throw new ClusterFailed(`${duplicate} is listed twice in the runners; each runner needs its own port`)
   }
   if (runners.includes(self)) return addresses
   throw new ClusterFailed(`this runner, ${self}, is not one of ${runners.join(", ")}; spell it exactly as in that list`)
@@ -96,7 +96,7 @@ const transportOf = (options: ClusterOptions): Transport => {
   // A rejected peer tries again twice a second.
   const given = new Set<string>()
   const warn = (sentence: string): void => {
-    if (given.has(sentence) || given.size >= MOST_WARNINGS) return
+    if (given.has(sentence) || given.size >= MAX_WARNINGS) return
     given.add(sentence)
     onNotice(sentence)
   }
@@ -105,27 +105,27 @@ const transportOf = (options: ClusterOptions): Transport => {
 
 /** Buffers received messages until they are read. */
 class Inbox {
-  readonly #letters = new Map<string, Map<string, PromiseWithResolvers<Uint8Array>>>()
+  readonly #messages = new Map<string, Map<string, PromiseWithResolvers<Uint8Array>>>()
 
-  #at({ exchange, from, view }: Omit<typeof Letter.Type, "bytes">): PromiseWithResolvers<Uint8Array> {
-    const letters = this.#letters.get(view) ?? new Map()
-    const letter = letters.get(`${exchange} ${from}`) ?? Promise.withResolvers()
-    this.#letters.set(view, letters.set(`${exchange} ${from}`, letter))
-    return letter
+  #at({ exchange, from, view }: Omit<typeof ExchangeMessage.Type, "bytes">): PromiseWithResolvers<Uint8Array> {
+    const ofView = this.#messages.get(view) ?? new Map()
+    const message = ofView.get(`${exchange} ${from}`) ?? Promise.withResolvers()
+    this.#messages.set(view, ofView.set(`${exchange} ${from}`, message))
+    return message
   }
 
-  receive(letter: typeof Letter.Type): void {
-    this.#at(letter).resolve(letter.bytes)
+  receive(message: typeof ExchangeMessage.Type): void {
+    this.#at(message).resolve(message.bytes)
   }
 
-  async read(which: Omit<typeof Letter.Type, "bytes">): Promise<Uint8Array> {
+  async read(which: Omit<typeof ExchangeMessage.Type, "bytes">): Promise<Uint8Array> {
     const bytes = await this.#at(which).promise
-    this.#letters.get(which.view)?.delete(`${which.exchange} ${which.from}`)
+    this.#messages.get(which.view)?.delete(`${which.exchange} ${which.from}`)
     return bytes
   }
 
   forget(view: string): void {
-    this.#letters.delete(view)
+    this.#messages.delete(view)
   }
 }
 
@@ -175,35 +175,35 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     addresses[self] as Address,
     transport,
     () => ({ ...identity }),
-    (letter) => inbox.receive(letter),
+    (message) => inbox.receive(message),
   )
   const run = yield* FiberSet.makeRuntimePromise()
-  const together = { concurrency: "unbounded" } as const
+  const concurrently = { concurrency: "unbounded" } as const
 
   /** Retries a request until it succeeds, with a timeout for each attempt. */
-  const insisting = <A, E>(asked: Effect.Effect<A, E>, milliseconds: number, onSilence = () => {}) =>
-    Effect.timeout(asked, milliseconds).pipe(
+  const retrying = <A, E>(request: Effect.Effect<A, E>, milliseconds: number, onFailure = () => {}) =>
+    Effect.timeout(request, milliseconds).pipe(
       Effect.sandbox,
-      Effect.tapError(() => Effect.andThen(Effect.sync(onSilence), Effect.sleep(ASK_EVERY))),
+      Effect.tapError(() => Effect.andThen(Effect.sync(onFailure), Effect.sleep(HEARTBEAT_INTERVAL))),
       Effect.eventually,
     )
 
-  const away = new Set<string>()
+  const unreachable = new Set<string>()
   /** How many times each runner has become reachable again. */
-  const returns = new Map<string, number>()
-  const notePresence = (name: string, isThere: boolean): void => {
-    if (!isThere) {
-      if (!away.has(name)) onNotice(`waiting for ${name}, which is not responding`)
-      away.add(name)
-    } else if (away.delete(name)) {
+  const reconnections = new Map<string, number>()
+  const notePresence = (name: string, isReachable: boolean): void => {
+    if (!isReachable) {
+      if (!unreachable.has(name)) onNotice(`waiting for ${name}, which is not responding`)
+      unreachable.add(name)
+    } else if (unreachable.delete(name)) {
       onNotice(`${name} is reachable`)
-      returns.set(name, (returns.get(name) ?? 0) + 1)
+      reconnections.set(name, (reconnections.get(name) ?? 0) + 1)
     }
   }
   const incarnationOf = Effect.fnUntraced(function*(name: string) {
     const { incarnation, runners } = name === options.self ?
       identity :
-      yield* insisting(mailboxOf(name).Who(), PATIENCE, () => notePresence(name, false))
+      yield* retrying(mailboxOf(name).Who(), HEARTBEAT_TIMEOUT, () => notePresence(name, false))
     notePresence(name, true)
     return runners.join() === names.join() ? incarnation : yield* Effect.fail(
       new ClusterFailed(
@@ -211,7 +211,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       ),
     )
   })
-  const currentView = Effect.map(Effect.forEach(names, incarnationOf, together), (all) => all.join())
+  const currentView = Effect.map(Effect.forEach(names, incarnationOf, concurrently), (all) => all.join())
 
   let known: { readonly view: string; exchanges: number } | undefined
 
@@ -220,39 +220,39 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       inbox.forget(view)
       known = undefined
       onNotice("a runner was replaced; all runners restart from their last checkpoint, or from the beginning")
-      return Effect.fail(new Regrouped())
+      return Effect.fail(new ViewChanged())
     })
 
   /** Polls the membership, and fails when the view changes. */
-  const watched = Effect.fnUntraced(function*(view: string) {
-    do yield* Effect.sleep(ASK_EVERY)
+  const watchView = Effect.fnUntraced(function*(view: string) {
+    do yield* Effect.sleep(HEARTBEAT_INTERVAL)
     while ((yield* currentView) === view)
     return yield* regroup(view)
   })
 
   /** Fails a while after a runner becomes reachable again: a message still unacknowledged is on a dead connection. */
   const reconnected = Effect.fnUntraced(function*(name: string) {
-    const before = returns.get(name)
-    do yield* Effect.sleep(ASK_EVERY)
-    while (returns.get(name) === before)
-    yield* Effect.sleep(PATIENCE)
+    const before = reconnections.get(name)
+    do yield* Effect.sleep(HEARTBEAT_INTERVAL)
+    while (reconnections.get(name) === before)
+    yield* Effect.sleep(HEARTBEAT_TIMEOUT)
     return yield* Effect.fail("reconnected")
   })
 
-  const deliver = (name: string, letter: typeof Letter.Type) =>
-    insisting(Effect.raceFirst(mailboxOf(name).Leave(letter), reconnected(name)), SEND_AGAIN)
+  const deliver = (name: string, message: typeof ExchangeMessage.Type) =>
+    retrying(Effect.raceFirst(mailboxOf(name).Leave(message), reconnected(name)), RESEND_TIMEOUT)
 
   const nextExchange = Effect.gen(function*() {
     known ??= { view: yield* currentView, exchanges: 0 }
     return { view: known.view, exchange: known.exchanges++ }
   })
 
-  const exchanged = Effect.fnUntraced(function*<A>(messages: ReadonlyArray<A>) {
+  const runExchange = Effect.fnUntraced(function*<A>(messages: ReadonlyArray<A>) {
     const { exchange, view } = yield* nextExchange
     const swap = Effect.fnUntraced(function*(name: string, runner: number) {
       if (runner === self) return messages[runner] as A
       const sent = serialize(messages[runner])
-      if (sent.length > LARGEST / 2) {
+      if (sent.length > MAX_MESSAGE_BYTES / 2) {
         return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send to ${name}`))
       }
       yield* deliver(name, { view, exchange, from: self, bytes: sent })
@@ -263,7 +263,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
           new ClusterFailed(`cannot decode a message from ${name}; all runners must use the same version of Node`),
       })
     })
-    return yield* Effect.raceFirst(Effect.forEach(names, swap, together), watched(view))
+    return yield* Effect.raceFirst(Effect.forEach(names, swap, concurrently), watchView(view))
   })
 
   /**
@@ -279,10 +279,10 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       Effect.all([
         deliver(name, { view, exchange, from: self, bytes: new Uint8Array() }),
         Effect.promise(() => inbox.read({ view, exchange, from: runner }).then(() => haveResult.add(runner))),
-      ], together)
-    const ask = ([runner, name]: readonly [number, string]) =>
+      ], concurrently)
+    const poll = ([runner, name]: readonly [number, string]) =>
       mailboxOf(name).Who().pipe(
-        Effect.timeout(PATIENCE),
+        Effect.timeout(HEARTBEAT_TIMEOUT),
         Effect.sandbox,
         Effect.option,
         Effect.map(Option.getOrUndefined),
@@ -290,8 +290,8 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
       )
     const watch = Effect.gen(function*() {
       for (let neededAt = performance.now(); performance.now() - neededAt < LINGER;) {
-        yield* Effect.sleep(ASK_EVERY)
-        const all = yield* Effect.forEach(others, ask, together)
+        yield* Effect.sleep(HEARTBEAT_INTERVAL)
+        const all = yield* Effect.forEach(others, poll, concurrently)
         // A runner that has finished will not roll back, so no other runner can.
         if (all.some(({ answer }) => answer?.finished === closing)) return
         if (all.every(({ answer }) => answer) && all.some(({ isSame }) => !isSame)) return yield* regroup(view)
@@ -301,7 +301,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
         if (all.some(({ isSame, runner }) => isSame && !haveResult.has(runner))) neededAt = performance.now()
       }
     })
-    yield* Effect.raceFirst(Effect.forEach(others, swap, together), watch)
+    yield* Effect.raceFirst(Effect.forEach(others, swap, concurrently), watch)
     identity.finished = closing
   })
 
@@ -309,7 +309,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     names,
     self,
     given,
-    exchange: (messages) => run(exchanged(messages)),
+    exchange: (messages) => run(runExchange(messages)),
     finish: () => run(finished),
   }
   return runners

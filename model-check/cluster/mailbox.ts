@@ -22,7 +22,7 @@ import {
 import { FetchHttpClient, HttpEffect } from "effect/http"
 import { Rpc, RpcSerialization } from "effect/rpc"
 import { fetchFor } from "./http-client.ts"
-import { type Address, LARGEST, serve, type Transport } from "./http-server.ts"
+import { type Address, MAX_MESSAGE_BYTES, serve, type Transport } from "./http-server.ts"
 
 /** The identity of a runner. A process that replaces another has a new incarnation. */
 export const Identity = Schema.Struct({
@@ -33,7 +33,7 @@ export const Identity = Schema.Struct({
 })
 
 /** A message from one runner to another in an exchange. The view identifies the participating incarnations. */
-export const Letter = Schema.Struct({
+export const ExchangeMessage = Schema.Struct({
   view: Schema.String,
   exchange: Schema.Int,
   from: Schema.Int,
@@ -42,12 +42,15 @@ export const Letter = Schema.Struct({
 
 const groupOf = (name: string): string => encodeURIComponent(name)
 
-const Mailbox = Entity.make("Mailbox", [Rpc.make("Who", { success: Identity }), Rpc.make("Leave", { payload: Letter })])
+const Mailbox = Entity.make("Mailbox", [
+  Rpc.make("Who", { success: Identity }),
+  Rpc.make("Leave", { payload: ExchangeMessage }),
+])
   .annotate(ClusterSchema.ShardGroup, groupOf)
   .annotateRpcs(ClusterSchema.ClientTracingEnabled, false)
 
 /** Static membership: every runner is always listed as healthy, and owns the shard of its own group. */
-const givenRunners = (runners: ReadonlyArray<Address>, self: Address) =>
+const staticRunners = (runners: ReadonlyArray<Address>, self: Address) =>
   Layer.succeed(RunnerStorage.RunnerStorage, {
     getRunners: Effect.succeed(runners.map(({ host, name, port }) =>
       [Runner.make({ address: RunnerAddress.make(host, port), groups: [groupOf(name)], weight: 1 }), true] as const
@@ -72,7 +75,7 @@ export const openMailbox = Effect.fnUntraced(function*(
   self: Address,
   transport: Transport,
   identity: () => typeof Identity.Type,
-  receive: (letter: typeof Letter.Type) => void,
+  receive: (message: typeof ExchangeMessage.Type) => void,
 ) {
   const own = Mailbox.toLayer({
     Who: () => Effect.sync(identity),
@@ -81,9 +84,9 @@ export const openMailbox = Effect.fnUntraced(function*(
   const fetch = yield* fetchFor(transport)
   const services = yield* Layer.build(own.pipe(
     Layer.provideMerge(HttpRunner.layerClient),
-    Layer.provide([HttpRunner.layerClientProtocolHttpDefault, givenRunners(runners, self), RunnerHealth.layerNoop]),
+    Layer.provide([HttpRunner.layerClientProtocolHttpDefault, staticRunners(runners, self), RunnerHealth.layerNoop]),
     Layer.provideMerge(
-      Layer.mergeAll(MessageStorage.layerNoop, RpcSerialization.layerSchemaBinary({ maxFrameSize: LARGEST })),
+      Layer.mergeAll(MessageStorage.layerNoop, RpcSerialization.layerSchemaBinary({ maxFrameSize: MAX_MESSAGE_BYTES })),
     ),
     Layer.provide([
       Layer.provide(FetchHttpClient.layer, Layer.succeed(FetchHttpClient.Fetch, fetch)),
@@ -96,7 +99,7 @@ export const openMailbox = Effect.fnUntraced(function*(
       }),
     ]),
   ))
-  const answer = yield* Effect.provideContext(HttpRunner.toHttpEffect, services)
-  yield* serve(transport, HttpEffect.toWebHandler(answer))
+  const handler = yield* Effect.provideContext(HttpRunner.toHttpEffect, services)
+  yield* serve(transport, HttpEffect.toWebHandler(handler))
   return yield* Effect.provideContext(Mailbox.client, services)
 })

@@ -22,7 +22,7 @@ export const NONE: Address = 0
 const RESERVED = 64
 
 /** The array types that a heap can hold. */
-export type Numbers = Int32Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uint8Array<ArrayBuffer>
+export type HeapArray = Int32Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uint8Array<ArrayBuffer>
 
 /** A bump allocator over WebAssembly memory. It never grows, because that would detach the arrays in it. */
 export class Heap {
@@ -49,7 +49,7 @@ export class Heap {
   }
 
   /** Moves an array into the heap. The caller must use the returned array, whose address is its `byteOffset`. */
-  house<Array extends Numbers>(array: Array): Array {
+  house<Array extends HeapArray>(array: Array): Array {
     const { buffer } = this.words
     if (array.buffer === buffer) return array
     const Kind = array.constructor as new(buffer: ArrayBuffer, at: number, length: number) => Array
@@ -86,7 +86,7 @@ export class Heap {
 }
 
 /** Provides a heap image for each outcome. */
-export interface KnownByOutcome {
+export interface OutcomeImageSource {
   /** Increases whenever the images become stale. */
   readonly version: number
   imageOf(heap: Heap, outcome: number): Address

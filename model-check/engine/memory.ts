@@ -12,18 +12,18 @@
 export class LimitReached extends Error {}
 
 /** The maximum size of a JavaScript `Map` or `Set`. */
-const MOST_ENTRIES = 2 ** 24
+const MAX_ENTRIES = 2 ** 24
 /** Array indices are 32-bit integers. */
-const LONGEST = 2 ** 31 - 1
+const MAX_LENGTH = 2 ** 31 - 1
 
 /** The bytes of a `Map` entry, including the header of its string key. */
-const ENTRY = 100
+const ENTRY_BYTES = 100
 
 /** An exploration checks the {@link MemoryPool} whenever it has grown by this many bytes. */
-const STEP = 4 * 2 ** 20
+const POOL_CHECK_BYTES = 4 * 2 ** 20
 
 /** The memory shared with explorations in other threads. */
-export interface Neighbours {
+export interface MemoryPool {
   /** The bytes that this thread may allocate now. */
   readonly room: () => number
   /** Called when an exploration of this thread reaches a memory limit. */
@@ -33,7 +33,7 @@ export interface Neighbours {
 /** The memory of one exploration. */
 export class Memory {
   /** The memory pool of all explorations in this thread, if it belongs to a thread pool. */
-  static neighbours: Neighbours | undefined
+  static neighbours: MemoryPool | undefined
 
   /** The limit, in bytes. */
   limit = Infinity
@@ -48,16 +48,16 @@ export class Memory {
 
   /** The usage allowed before the pool must be checked again. */
   #granted = 0
-  readonly #mostEntries: number
-  readonly #longest: number
+  readonly #maxEntries: number
+  readonly #maxLength: number
 
   /**
    * @param maxEntries - the maximum size of a `Map`.
    * @param maxLength - the maximum length of an array.
    */
-  constructor(mostEntries = MOST_ENTRIES, longest = LONGEST) {
-    this.#mostEntries = mostEntries
-    this.#longest = longest
+  constructor(maxEntries = MAX_ENTRIES, maxLength = MAX_LENGTH) {
+    this.#maxEntries = maxEntries
+    this.#maxLength = maxLength
   }
 
   /** Whether `bytes` more fit within the limit. */
@@ -74,8 +74,8 @@ export class Memory {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
     // `fits` ignores the pool, so that other threads can end a search, but never change its course.
-    if (bytes + STEP > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
-    this.#granted = this.held + bytes + STEP
+    if (bytes + POOL_CHECK_BYTES > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
+    this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
 
   /**
@@ -91,8 +91,8 @@ export class Memory {
 
   /** Accounts for a new map entry, given the bytes of its key and value. */
   entry(map: { readonly size: number }, bytes: number): void {
-    if (map.size >= this.#mostEntries) throw this.#exceed()
-    this.take(ENTRY + bytes)
+    if (map.size >= this.#maxEntries) throw this.#exceed()
+    this.take(ENTRY_BYTES + bytes)
   }
 
   /** Accounts for freed memory. */
@@ -108,7 +108,7 @@ export class Memory {
 
   /** Allocates and accounts for an `Int32Array`. */
   words(length: number): Int32Array<ArrayBuffer> {
-    if (length > this.#longest) throw this.#exceed()
+    if (length > this.#maxLength) throw this.#exceed()
     this.take(4 * length)
     try {
       return new Int32Array(length)
@@ -132,7 +132,7 @@ export class Memory {
   /** Grows an array to at least `length` words, preserving its contents. If it is reallocated, the old one is freed. */
   grown(array: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
     if (length <= array.length) return array
-    const twice = Math.min(2 * array.length, this.#longest)
+    const twice = Math.min(2 * array.length, this.#maxLength)
     const larger = this.words(Math.max(length, this.fits(4 * twice) ? twice : length + (length >> 3)))
     larger.set(array)
     this.free(array)

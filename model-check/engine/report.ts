@@ -4,7 +4,7 @@
  * @module
  */
 import type { Fairness } from "../../src/model/action.ts"
-import type { Asked } from "../../src/model/errors.ts"
+import type { ModelCall } from "../../src/model/errors.ts"
 import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
@@ -24,7 +24,7 @@ export type Verdict = "holds" | "violated" | "incomplete"
  *
  * @category Reports
  */
-export interface KeptFairness {
+export interface FairnessWitness {
   /** The name of the action, or of the fair group. */
   readonly action: string
   /** For a group: its actions. */
@@ -60,7 +60,7 @@ export interface PropertyResult<S = PlainState> {
    * For an infinite counterexample: how it satisfies each fairness assumption. Empty if no action is declared `fair`.
    * Random walks list only the assumptions whose actions are enabled in the cycle, and none under a view.
    */
-  readonly fairness?: ReadonlyArray<KeptFairness>
+  readonly fairness?: ReadonlyArray<FairnessWitness>
   /** For random walks: the choices that reproduce the trace, as in `walks(model)(replay)`. */
   readonly replay?: ReadonlyArray<number>
   /** For random walks and a `reachable` property: the number of walks that reached it. */
@@ -126,7 +126,7 @@ export interface Growing {
  */
 export interface FunctionProfile {
   /** A `mapping` and an `abstract action` belong to a refinement. */
-  readonly kind: Asked["kind"] | "abstract action"
+  readonly kind: ModelCall["kind"] | "abstract action"
   readonly name: string
   /** For a system's deliveries and timeouts: the type of the message, or the name of the timer. */
   readonly handler?: string

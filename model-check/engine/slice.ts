@@ -33,7 +33,7 @@ export class Slice {
   #done = 0
   #work = 0
   /** The last clock reading before a call, the streak of quick readings, and the calls left until the next reading. */
-  #lookedAt = 0
+  #checkedAt = 0
   #streak = 0
   #unwatched = 0
 
@@ -78,8 +78,8 @@ export class Slice {
   beforeCall(): void {
     if (this.#done++ === 0 || this.#deadline === Infinity || this.#unwatched-- > 0) return
     const now = performance.now()
-    this.#streak = now - this.#lookedAt < QUICK ? this.#streak + 1 : 0
-    this.#lookedAt = now
+    this.#streak = now - this.#checkedAt < QUICK ? this.#streak + 1 : 0
+    this.#checkedAt = now
     this.#unwatched = this.#streak >= QUICK_STREAK ? UNWATCHED : 0
     if (now > this.#deadline) throw PAUSED
   }
@@ -95,11 +95,11 @@ export class Slice {
     this.#work += work
     if (this.#work > SLICE_WORK) {
       this.#work = 0
-      this.#look()
+      this.#checkDeadline()
     }
   }
 
-  #look(): void {
+  #checkDeadline(): void {
     if (this.#deadline !== Infinity && performance.now() > this.#deadline) throw PAUSED
   }
 }

@@ -20,15 +20,15 @@ export const COUNT_BITS = 2
 /**
  * The maximum number of inline children of a tree node that reads a sparse field. The rest overflow to a hash table.
  */
-export const MOST_CHILDREN = 16
+export const MAX_INLINE_CHILDREN = 16
 /** A tree is abandoned when more than this fraction of the states added a path to it … */
-export const WORTHWHILE = 3 / 4
+export const MAX_MISS_RATE = 3 / 4
 /**
  * … but not while it has fewer bytes than this, unless its paths are long or all trees together exceed their budget.
  */
 export const FEW_BYTES = 2 ** 20
 /** A tree of any size may be abandoned when more than this many of its paths read the whole state. */
-export const FEW_WHOLES = 1_024
+export const FEW_FULL_PATHS = 1_024
 /**
  * A path of more reads than this is long, and a tree with long paths may be abandoned once it has `LONG_PATHS` paths.
  */
@@ -62,8 +62,8 @@ export const CLUSTER_BITS = 12
 /** … and, if they share no field, on no more than this. */
 export const SMALL_BITS = 8
 /** Tables are built when the trees have kept their shape for a quarter of the states expanded, within these bounds. */
-export const STABLE_LEAST = 64
-export const STABLE_MOST = 4_096
+export const STABLE_MIN = 64
+export const STABLE_MAX = 4_096
 /** Tables count their visits in 32 bits, so they are rebuilt after at most this many states. */
 export const MAX_VISITS = 2 ** 30
 /**

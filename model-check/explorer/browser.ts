@@ -6,16 +6,16 @@
  *
  * @module
  */
-import type { Beginning, ClaimInWords, Scene, StepInWords, Wanted } from "./explorer.ts"
+import type { PropertyStatus, Scene, SearchGoal, StartingPoint, StepDescription } from "./explorer.ts"
 import type { Neighbourhood } from "./neighbourhood.ts"
-import type { Ask } from "./question.ts"
+import type { SendRequest } from "./question.ts"
 import type { Cell, Field, StateTable } from "./state-tables.ts"
 
 /** DOM globals are untyped here, since the project uses only Node's types. */
 const { addEventListener, document, history, location } = globalThis as any
 type Element = any
 
-type Way = ReadonlyArray<string>
+type Path = ReadonlyArray<string>
 
 /** Sets the attributes, listeners and children of an element. */
 const filled = (made: Element, attributes: object, inside: ReadonlyArray<Element | string>): Element => {
@@ -31,13 +31,13 @@ const element = (tag: string, attributes: object = {}, ...inside: ReadonlyArray<
   filled(document.createElement(tag), attributes, inside)
 
 /** Creates an SVG element. */
-const drawn = (tag: string, attributes: object = {}, ...inside: ReadonlyArray<Element | string>): Element =>
+const svgElement = (tag: string, attributes: object = {}, ...inside: ReadonlyArray<Element | string>): Element =>
   filled(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, inside)
 
-const wayInAddress = (): Way => location.hash.slice(1).split("/").filter((name: string) => name !== "")
+const pathInUrl = (): Path => location.hash.slice(1).split("/").filter((name: string) => name !== "")
 
 /** Assigns keyboard shortcuts: a digit to each step, and to each fault the first unused letter of its name. */
-const keysOf = (next: ReadonlyArray<StepInWords>): ReadonlyArray<string> => {
+const keysOf = (next: ReadonlyArray<StepDescription>): ReadonlyArray<string> => {
   const free = new Set("abcdefghijklmnopqrstuvwxyz")
   let digit = 0
   return next.map(({ isFault, name }) => {
@@ -51,10 +51,10 @@ const keysOf = (next: ReadonlyArray<StepInWords>): ReadonlyArray<string> => {
 const lines = (texts: ReadonlyArray<string>): ReadonlyArray<Element> => texts.map((text) => element("div", {}, text))
 
 /** Milliseconds without a response before a notice is shown. */
-const PATIENCE = 5_000
+const SLOW_RESPONSE_MILLISECONDS = 5_000
 
 /** The details of a step: its event or its changes, and the properties that it would newly violate. */
-const below = ({ changes, says, sentence, violates }: StepInWords, violated: ReadonlySet<string>): Element =>
+const stepDetails = ({ changes, says, sentence, violates }: StepDescription, violated: ReadonlySet<string>): Element =>
   element(
     "small",
     {},
@@ -65,24 +65,24 @@ const below = ({ changes, says, sentence, violates }: StepInWords, violated: Rea
   )
 
 /** A notice above the panels, its CSS class, and a line of detail. */
-type News = readonly [text: string, look?: string, detail?: string | undefined]
+type Notice = readonly [text: string, look?: string, detail?: string | undefined]
 
-const newsOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): ReadonlyArray<News> => {
-  const news: Array<News> = []
+const noticesOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): ReadonlyArray<Notice> => {
+  const notices: Array<Notice> = []
   if (lost !== undefined) {
-    news.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The path ends here.`, "bad"])
+    notices.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The path ends here.`, "bad"])
   }
   for (const { meaning, name, reason, verdict } of claims) {
-    if (verdict === "false") news.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])
+    if (verdict === "false") notices.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])
   }
-  if (forever !== undefined) news.push([`${forever[0]?.toUpperCase()}${forever.slice(1)}.`, "bad"])
+  if (forever !== undefined) notices.push([`${forever[0]?.toUpperCase()}${forever.slice(1)}.`, "bad"])
   if (again !== undefined) {
-    news.push([`The path has returned to the ${again === 0 ? "initial state" : `state after step ${again}`}.`])
+    notices.push([`The path has returned to the ${again === 0 ? "initial state" : `state after step ${again}`}.`])
   }
   if (isOutside) {
-    news.push(["This state is outside the model's constraint, so a check does not explore its successors."])
+    notices.push(["This state is outside the model's constraint, so a check does not explore its successors."])
   }
-  return news
+  return notices
 }
 
 const changed = ({ isChanged }: Pick<Cell, "isChanged">): object => isChanged ? { class: "changed" } : {}
@@ -118,20 +118,20 @@ const example = (state: ReadonlyArray<string>): string => {
 /**
  * The layout of the neighbourhood graph: row height, width, column positions, and label size in pixels and characters.
  */
-const [HEIGHT, WIDTH, COLUMNS, WORDS, LETTERS] = [22, 460, [14, 90, 446], 225, 38] as const
+const [HEIGHT, WIDTH, COLUMNS, LABEL_WIDTH, LABEL_LENGTH] = [22, 460, [14, 90, 446], 225, 38] as const
 
 /** Draws the neighbourhood of the current state, with one column per step of distance. */
 const picture = (
   { links, more, states }: Neighbourhood,
   says: (name: string) => string,
-  go: (way: Way) => void,
+  go: (way: Path) => void,
 ): Element => {
   const columns = COLUMNS.map((_, steps) => states.flatMap(({ way }, place) => way.length === steps ? [place] : []))
-  const most = Math.max(...columns.map(({ length }) => length))
+  const rowCount = Math.max(...columns.map(({ length }) => length))
   const at = new Map(
     columns.flatMap((places, column) =>
       places.map((place, row) =>
-        [place, [COLUMNS[column] as number, HEIGHT * (0.5 + (row + 0.5) * most / places.length)]] as const
+        [place, [COLUMNS[column] as number, HEIGHT * (0.5 + (row + 0.5) * rowCount / places.length)]] as const
       )
     ),
   )
@@ -139,9 +139,9 @@ const picture = (
   const line = ({ from, isFault, to }: Neighbourhood["links"][number]): Element => {
     const [[x, y], [toX, toY]] = [place(from), place(to)]
     // Leave room for the step's label between its state and the successors.
-    const start = x === COLUMNS[1] && toX > x ? x + WORDS : x
+    const start = x === COLUMNS[1] && toX > x ? x + LABEL_WIDTH : x
     const middle = x === toX ? x - 40 : (start + toX) / 2
-    return drawn("path", {
+    return svgElement("path", {
       class: isFault ? "fault" : "",
       d: `M${start} ${y}C${middle} ${y} ${middle} ${toY} ${toX} ${toY}`,
     })
@@ -149,24 +149,26 @@ const picture = (
   const state = ({ isEnd, isWrong, way }: Neighbourhood["states"][number], index: number): Element => {
     const [x, y] = place(index)
     const words = way.map(says)
-    const looks = [...(index === 0 ? ["here"] : []), ...(isWrong ? ["wrong"] : []), ...(isEnd ? ["last"] : [])]
+    const classes = [...(index === 0 ? ["here"] : []), ...(isWrong ? ["wrong"] : []), ...(isEnd ? ["last"] : [])]
     const title = [
       ...words,
       ...(isWrong ? ["violates a property"] : []),
       ...(isEnd ? ["terminal state"] : []),
     ]
-    return drawn(
+    return svgElement(
       "g",
       { click: () => go(way) },
-      drawn("title", {}, title.join("\n")),
-      drawn("circle", { class: looks.join(" "), cx: x, cy: y, r: 6 }),
-      ...(way.length === 1 ? [drawn("text", { x: x + 11, y: y + 4 }, (words[0] ?? "").slice(0, LETTERS))] : []),
+      svgElement("title", {}, title.join("\n")),
+      svgElement("circle", { class: classes.join(" "), cx: x, cy: y, r: 6 }),
+      ...(way.length === 1
+        ? [svgElement("text", { x: x + 11, y: y + 4 }, (words[0] ?? "").slice(0, LABEL_LENGTH))]
+        : []),
     )
   }
-  return drawn(
+  return svgElement(
     "svg",
     {
-      viewBox: `0 0 ${WIDTH} ${HEIGHT * (most + 1)}`,
+      viewBox: `0 0 ${WIDTH} ${HEIGHT * (rowCount + 1)}`,
       role: "img",
       "aria-label": `${states.length + more - 1} states are reachable in two steps`,
     },
@@ -182,15 +184,15 @@ const picture = (
  * @param begins - the starting point if the URL has no path.
  * @returns a function that refreshes the page after the model has changed.
  */
-export const explore = (ask: Ask, begins: Beginning): () => void => {
+export const explore = (ask: SendRequest, begins: StartingPoint): () => void => {
   const part = (name: string): Element => document.getElementById(name)
   /** The current path, and the undone steps that can be redone. */
-  let [way, undone]: [Way, Way] = [[], []]
-  let asked = 0
+  let [way, undone]: [Path, Path] = [[], []]
+  let latestRequest = 0
   /** The properties that are violated in the current state. */
   let violated: ReadonlySet<string> = new Set()
 
-  const go = (to: Way, later: Way = [], forever?: string): void => {
+  const go = (to: Path, later: Path = [], forever?: string): void => {
     history.pushState(null, "", `#/${to.join("/")}`)
     void look(to, later, forever)
   }
@@ -201,43 +203,46 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     const [next, ...later] = undone
     if (next !== undefined) go([...way, next], later)
   }
-  const say = (...said: ReadonlyArray<News>): void =>
+  const showNotices = (...notices: ReadonlyArray<Notice>): void =>
     part("news").replaceChildren(
-      ...said.map(([text, look = "", detail]) =>
+      ...notices.map(([text, look = "", detail]) =>
         element("p", { class: look }, text, ...(detail === undefined ? [] : [element("small", {}, detail)]))
       ),
     )
 
   /** Handles a response, unless a newer request has superseded it. */
-  const answered = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
-    const number = ++asked
+  const handleLatest = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
+    const number = ++latestRequest
     try {
       const answer = await question
-      if (number === asked) use(answer)
+      if (number === latestRequest) use(answer)
     } catch (error) {
-      if (number === asked) say([error instanceof Error ? error.message : String(error), "bad"])
+      if (number === latestRequest) showNotices([error instanceof Error ? error.message : String(error), "bad"])
     }
   }
-  const look = async (to: Way, later: Way = [], forever?: string): Promise<void> => {
-    const late = setTimeout(
+  const look = async (to: Path, later: Path = [], forever?: string): Promise<void> => {
+    const slowTimer = setTimeout(
       () =>
-        say(["The model has not responded yet. It may be large, or one of its functions may not terminate.", "bad"]),
-      PATIENCE,
+        showNotices([
+          "The model has not responded yet. It may be large, or one of its functions may not terminate.",
+          "bad",
+        ]),
+      SLOW_RESPONSE_MILLISECONDS,
     )
-    await answered(ask({ way: to }), (scene) => show(scene, later, forever))
-    clearTimeout(late)
+    await handleLatest(ask({ way: to }), (scene) => show(scene, later, forever))
+    clearTimeout(slowTimer)
   }
-  const find = (wanted: Wanted): void => {
-    say(["Searching for up to 20 seconds. Any other action cancels the search."])
-    void answered(ask({ way, wanted }), (found) => {
-      if ("none" in found) say([found.none])
+  const find = (wanted: SearchGoal): void => {
+    showNotices(["Searching for up to 20 seconds. Any other action cancels the search."])
+    void handleLatest(ask({ way, wanted }), (found) => {
+      if ("none" in found) showNotices([found.none])
       else if (found.forever === undefined && found.way.join("/") === way.join("/")) {
-        say(["The current state already matches."])
+        showNotices(["The current state already matches."])
       } else go(found.way, [], found.forever)
     })
   }
 
-  const choice = (step: StepInWords, key = ""): Element =>
+  const choice = (step: StepDescription, key = ""): Element =>
     element(
       "li",
       {},
@@ -251,7 +256,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
         },
         ...(key === "" ? [] : [element("kbd", {}, key)]),
         step.sentence ?? step.says,
-        below(step, violated),
+        stepDetails(step, violated),
       ),
     )
 
@@ -277,7 +282,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     )
   }
 
-  const showWay = ({ steps, trace }: Scene): void => {
+  const showPath = ({ steps, trace }: Scene): void => {
     part("way").innerHTML = trace
     // A path has an extra leading entry if it does not start in the first initial state.
     const first = way.length - steps
@@ -295,8 +300,8 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     part("way").scrollTop = part("way").scrollHeight
   }
 
-  const showClaims = ({ claims }: Scene): void => {
-    const row = ({ kind, meaning, name, verdict }: ClaimInWords): Element => {
+  const showProperties = ({ claims }: Scene): void => {
+    const row = ({ kind, meaning, name, verdict }: PropertyStatus): Element => {
       const isGoal = kind === "reachable"
       const word = verdict === "open" ? isGoal ? "not here" : "undecided" : verdict
       const look = { true: "good", false: "bad", open: "quiet" }[verdict]
@@ -314,7 +319,7 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     part("claims").replaceChildren(...claims.map(row))
   }
 
-  const show = (scene: Scene, later: Way, forever?: string): void => {
+  const show = (scene: Scene, later: Path, forever?: string): void => {
     const { claims, lost, model, near, next, reached, state, steps, story, tables, test } = scene
     const hadFocus = part("next").contains(document.activeElement)
     way = reached
@@ -323,10 +328,10 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
     violated = new Set(claims.flatMap(({ name, verdict }) => verdict === "false" ? [name] : []))
     part("model").textContent = story?.title ?? model
     part("story").textContent = story?.why.replaceAll(/`|\[|\]\([^)]*\)/g, "") ?? ""
-    say(...newsOf(scene, forever))
+    showNotices(...noticesOf(scene, forever))
     showNext(scene)
-    showWay(scene)
-    showClaims(scene)
+    showPath(scene)
+    showProperties(scene)
     part("state").replaceChildren(...tables.map(stateTable))
     part("wanted").placeholder = example(state)
     const says = new Map(next.map(({ name, says, sentence }) => [name, sentence ?? says]))
@@ -378,8 +383,8 @@ export const explore = (ask: Ask, begins: Beginning): () => void => {
   // Put the starting path in the URL, so that it survives a reload.
   const isBeginning = location.hash === ""
   if (isBeginning) history.replaceState(null, "", `#/${begins.way.join("/")}`)
-  const again = (): void => void look(wayInAddress())
+  const again = (): void => void look(pathInUrl())
   addEventListener("popstate", again)
-  void look(wayInAddress(), [], isBeginning ? begins.forever : undefined)
+  void look(pathInUrl(), [], isBeginning ? begins.forever : undefined)
   return again
 }

@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type { Beginning } from "./explorer.ts"
-import type { Ask } from "./question.ts"
-import type { Asked, Chosen, Told, WantedModel } from "./worker.ts"
+import type { StartingPoint } from "./explorer.ts"
+import type { SendRequest } from "./question.ts"
+import type { Chosen, ModelChoice, WorkerRequest, WorkerResponse } from "./worker.ts"
 
 const { Blob, document, location, URL, Worker } = globalThis as any
 
@@ -15,12 +15,12 @@ const { Blob, document, location, URL, Worker } = globalThis as any
  * Starts the worker and returns a function that sends it requests. Its source is embedded, so the page also works from
  * disk.
  */
-const asking = (text: string) => {
+const connectWorker = (text: string) => {
   const worker = new Worker(URL.createObjectURL(new Blob([text], { type: "text/javascript" })))
-  const waiting = new Map<number, (told: Told) => void>()
+  const waiting = new Map<number, (response: WorkerResponse) => void>()
   let number = 0
-  worker.addEventListener("message", ({ data }: { readonly data: Told }) => waiting.get(data.number)?.(data))
-  return (asked: object, onProgress: (said: string) => void = () => {}): Promise<any> =>
+  worker.addEventListener("message", ({ data }: { readonly data: WorkerResponse }) => waiting.get(data.number)?.(data))
+  return (request: object, onProgress: (status: string) => void = () => {}): Promise<any> =>
     new Promise((resolve, reject) => {
       const mine = ++number
       waiting.set(mine, ({ answer, error, progress }) => {
@@ -29,12 +29,12 @@ const asking = (text: string) => {
         if (error === undefined) resolve(answer)
         else reject(new Error(error))
       })
-      worker.postMessage({ ...asked, number: mine } as Asked)
+      worker.postMessage({ ...request, number: mine } as WorkerRequest)
     })
 }
 
 /** Parses the URL's query, such as `?commit/two-phase-commit/blocked-2&participants=3`. */
-const chosenInAddress = (): WantedModel => {
+const choiceInUrl = (): ModelChoice => {
   const [name = "", ...set] = location.search.slice(1).split("&").map((part: string) => decodeURIComponent(part)) as [
     string,
     ...Array<string>,
@@ -49,12 +49,12 @@ const chosenInAddress = (): WantedModel => {
  * @param first - the default configuration.
  */
 export const chooseAndExplore = async (
-  explore: (ask: Ask, begins: Beginning) => () => void,
+  explore: (ask: SendRequest, begins: StartingPoint) => () => void,
   first: string,
 ): Promise<void> => {
   const part = (name: string): any => document.getElementById(name)
-  const ask = asking(part("worker").textContent)
-  const choice = chosenInAddress()
+  const ask = connectWorker(part("worker").textContent)
+  const choice = choiceInUrl()
   const option = (chosen: string) => (name: string): any => {
     const made = document.createElement("option")
     made.textContent = name
@@ -62,11 +62,11 @@ export const chooseAndExplore = async (
     return made
   }
   /** Navigates to a configuration. If only constants change, the path is passed on and replayed as far as possible. */
-  const go = (name: string, set: ReadonlyArray<string> = [], way = ""): void => {
-    location.href = `${location.pathname}?${[name, ...set.map(encodeURIComponent)].join("&")}${way}`
+  const go = (name: string, set: ReadonlyArray<string> = [], fragment = ""): void => {
+    location.href = `${location.pathname}?${[name, ...set.map(encodeURIComponent)].join("&")}${fragment}`
   }
   /** Returns the first candidate that loads, and shows the error if the preferred one fails. */
-  const choose = async ([wanted, ...others]: ReadonlyArray<WantedModel>): Promise<Chosen> => {
+  const choose = async ([wanted, ...others]: ReadonlyArray<ModelChoice>): Promise<Chosen> => {
     try {
       return await ask({ choice: wanted })
     } catch (error) {
@@ -100,13 +100,13 @@ export const chooseAndExplore = async (
     go(`${suite}/${configuration}`, set.map(({ name, value }) => `${name}=${value}`), location.hash)
   })
   part("check").addEventListener("click", () => {
-    const say = (said: string): void => {
-      part("verdict").textContent = said
+    const showStatus = (status: string): void => {
+      part("verdict").textContent = status
     }
-    say("Checking …")
-    void ask({ check: true }, (progress) => say(`Checking: ${progress} …`)).then(
-      say,
-      ({ message }: Error) => say(message),
+    showStatus("Checking …")
+    void ask({ check: true }, (progress) => showStatus(`Checking: ${progress} …`)).then(
+      showStatus,
+      ({ message }: Error) => showStatus(message),
     )
   })
   explore((question: object) => ask({ question }), begins)

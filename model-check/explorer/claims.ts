@@ -10,11 +10,11 @@ import { underView } from "../../src/model/numbers.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { type Predicate, Predicates } from "../engine/check/predicates.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
-import { seenThrough } from "../engine/step/evaluator.ts"
+import { abstractionOf } from "../engine/step/evaluator.ts"
 import { kindOf } from "../engine/step/step-kind.ts"
 
 /** A state with its predecessor and enabled steps. */
-export interface Moment {
+export interface StateContext {
   readonly state: CompiledState
   /** The previous state; absent for an initial state. */
   readonly before?: CompiledState | undefined
@@ -29,10 +29,10 @@ export interface Decided {
 }
 
 /** Whether the abstract model of a refinement allows this initial state or step. */
-type Follows = (compiled: CompiledModel, moment: Moment) => boolean
+type RefinementCheck = (compiled: CompiledModel, context: StateContext) => boolean
 
-const following = (model: CompiledModel["model"], refines: Refines): Follows => {
-  const seen = seenThrough(model, refines)
+const refinementCheck = (model: CompiledModel["model"], refines: Refines): RefinementCheck => {
+  const seen = abstractionOf(model, refines)
   const abstract = new CompiledModel(refines.abstract)
   const fingerprint = (state: PlainState) => abstract.fingerprint(abstract.state(state))
   const initial = new Set(refines.abstract.initial.map((_, index) => abstract.fingerprint(abstract.initial(index))))
@@ -46,10 +46,10 @@ const following = (model: CompiledModel["model"], refines: Refines): Follows => 
 }
 
 /** Evaluates the properties of one model. */
-export class Claims {
+export class PropertyEvaluator {
   readonly #compiled: CompiledModel
   readonly #predicates: Predicates
-  readonly #refinements: ReadonlyArray<readonly [property: string, follows: Follows]>
+  readonly #refinements: ReadonlyArray<readonly [property: string, follows: RefinementCheck]>
 
   /** @throws a ModelError. */
   constructor(compiled: CompiledModel) {
@@ -57,7 +57,7 @@ export class Claims {
     const { model, transitions } = compiled
     this.#predicates = new Predicates(transitions, underView(model))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
-      property.about === "behaviours" ? [[name, following(model, property)] as const] : []
+      property.about === "behaviours" ? [[name, refinementCheck(model, property)] as const] : []
     )
   }
 
@@ -71,8 +71,8 @@ export class Claims {
    *
    * @throws a ModelError.
    */
-  decided(moment: Moment): ReadonlyArray<Decided> {
-    const { before, next, state } = moment
+  decided(context: StateContext): ReadonlyArray<Decided> {
+    const { before, next, state } = context
     const { transitions: { questions } } = this.#compiled
     // Packing a new value may change the layout. Pack `state` first, so that both vectors below share one layout.
     this.#compiled.pack(state)
@@ -91,11 +91,11 @@ export class Claims {
       ...this.#predicates.steps.filter(({ decisive, question }) =>
         was !== undefined && isStep && questions.answerStep(question, was, 0, is, 0) === decisive
       ),
-      ...this.#predicates.ends.filter((end) => (kinds & end.waysOut) === 0 && isDecided(end)),
+      ...this.#predicates.ends.filter((end) => (kinds & end.progressKinds) === 0 && isDecided(end)),
     ]
     const found = [
       ...predicates.map(({ parameters, property }): Decided => ({ property, parameters })),
-      ...this.#refinements.filter(([, follows]) => !follows(this.#compiled, moment))
+      ...this.#refinements.filter(([, follows]) => !follows(this.#compiled, context))
         .map(([property]): Decided => ({ property, parameters: {} })),
     ]
     return found.filter(({ property }, index) => found.findIndex((other) => other.property === property) === index)

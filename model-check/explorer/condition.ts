@@ -5,20 +5,20 @@
  */
 import type { AnyState } from "../../src/model/action.ts"
 import type { Model } from "../../src/model/model.ts"
-import { meant } from "../../src/model/nearest.ts"
+import { typoCandidates } from "../../src/model/nearest.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
 import type { Expressions } from "../report/expression.ts"
 import { showValue } from "../report/value.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
-export class NoCondition extends Error {}
+export class InvalidCondition extends Error {}
 
 /** Matches identifiers, including property names. A false match only costs an unnecessary read. */
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
 /** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
-const known = (model: Model<any>, show: Expressions): Expressions => ({
+const namesInScope = (model: Model<any>, show: Expressions): Expressions => ({
   ...Object.fromEntries((model.processes ?? []).map((name) => [name, (s: AnyState) => s["state"][name]])),
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
   ...show,
@@ -27,7 +27,7 @@ const known = (model: Model<any>, show: Expressions): Expressions => ({
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error)
 
 /** Whether a name is a valid JavaScript parameter name, unlike `new`, for example. */
-const isFree = (name: string): boolean => {
+const isParameterName = (name: string): boolean => {
   try {
     return typeof new Function(name, "\"use strict\"") === "function"
   } catch {
@@ -47,14 +47,14 @@ export const condition = (
   text: string,
   here: PlainState,
 ): (s: AnyState) => boolean => {
-  const names = known(model, show)
+  const names = namesInScope(model, show)
   const words = new Set(text.match(NAMES))
-  const used = Object.entries(names).filter(([name]) => words.has(name) && isFree(name))
+  const used = Object.entries(names).filter(([name]) => words.has(name) && isParameterName(name))
   const compiled = ((): Function => {
     try {
       return new Function(...used.map(([name]) => name), "s", `"use strict"; return (${text}\n)`)
     } catch (error) {
-      throw new NoCondition(`not a JavaScript expression: ${messageOf(error)}`)
+      throw new InvalidCondition(`not a JavaScript expression: ${messageOf(error)}`)
     }
   })()
   const of = (s: AnyState): unknown => compiled(...used.map(([, read]) => read(s)), s)
@@ -66,16 +66,16 @@ export const condition = (
     })
   } catch (error) {
     const [, unknown] = /(\S+) is not defined/.exec(messageOf(error)) ?? []
-    if (unknown === undefined) throw new NoCondition(messageOf(error))
-    const [slip] = meant(unknown, Object.keys(names))
-    throw new NoCondition(
+    if (unknown === undefined) throw new InvalidCondition(messageOf(error))
+    const [suggestion] = typoCandidates(unknown, Object.keys(names))
+    throw new InvalidCondition(
       `unknown name ${unknown}; ${
-        slip === undefined ? `expected one of: ${Object.keys(names).join(", ")}` : `did you mean ${slip}?`
+        suggestion === undefined ? `expected one of: ${Object.keys(names).join(", ")}` : `did you mean ${suggestion}?`
       }`,
     )
   }
   if (typeof tried === "boolean") return of as (s: AnyState) => boolean
-  throw new NoCondition(
+  throw new InvalidCondition(
     `the expression evaluates to ${String(tried)}, not to a boolean; compare it, as in ${text.trim()} === …`,
   )
 }

@@ -18,22 +18,31 @@ import { check } from "../check/check.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { isDecidedByWalks } from "../engine/walk/walk.ts"
 import type { Expressions } from "../report/expression.ts"
-import { loopWords } from "../report/forever.ts"
+import { loopText } from "../report/forever.ts"
 import { reasonOf } from "../report/reason.ts"
 import { traceMarkup } from "../report/space-time-drawing.ts"
-import { spaceTimeOf, type Telling } from "../report/space-time.ts"
-import { stepWords } from "../report/step-words.ts"
+import { type Narration, spaceTimeOf } from "../report/space-time.ts"
+import { stepSentence } from "../report/step-words.ts"
 import { changes, stateLines } from "../report/trace.ts"
-import { asWritten, beginning, follow, type Gone, stepsBy, type Taken, type Way, wayText } from "../report/way.ts"
-import { Claims } from "./claims.ts"
+import {
+  type ExplorerPath,
+  follow,
+  type FollowedPath,
+  initialMarker,
+  normalisePath,
+  pathText,
+  stepsBy,
+  type TakenStep,
+} from "../report/way.ts"
+import { PropertyEvaluator } from "./claims.ts"
 import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
 import { type StateTable, stateTables } from "./state-tables.ts"
-import { toldInRounds } from "./story-order.ts"
+import { orderedInRounds } from "./story-order.ts"
 
 /** The description of a step. */
-export interface StepInWords {
+export interface StepDescription {
   /** The step's name in a path. */
   readonly name: string
   /** The step in generic terms: its action, message or timer. */
@@ -49,7 +58,7 @@ export interface StepInWords {
 }
 
 /** The status of a property at the end of a path. */
-export interface ClaimInWords {
+export interface PropertyStatus {
   readonly name: string
   readonly kind: Property["kind"]
   /** `open` if this state does not decide the property, as for liveness or a goal that is not reached here. */
@@ -64,12 +73,12 @@ export interface ClaimInWords {
 export interface Scene {
   readonly model: string
   /** The prefix of the path that could be replayed. */
-  readonly reached: Way
+  readonly reached: ExplorerPath
   /** The number of steps, and the trace as escaped HTML. */
   readonly steps: number
   readonly trace: string
   /** The reason why the rest of the path could not be replayed. */
-  readonly lost?: Gone["lost"]
+  readonly lost?: FollowedPath["lost"]
   /** The state, a line for each variable. */
   readonly state: ReadonlyArray<string>
   /** The state, a table for each process. */
@@ -80,13 +89,13 @@ export interface Scene {
   readonly again?: number
   /** Whether the state is outside the model's constraint, so that a check would not expand it. */
   readonly isOutside: boolean
-  readonly claims: ReadonlyArray<ClaimInWords>
+  readonly claims: ReadonlyArray<PropertyStatus>
   /** The enabled steps, with faults last. */
-  readonly next: ReadonlyArray<StepInWords>
+  readonly next: ReadonlyArray<StepDescription>
   /** The states around this one. */
   readonly near: Neighbourhood
   /** The other initial states; empty once a step has been taken. */
-  readonly beginnings: ReadonlyArray<StepInWords>
+  readonly beginnings: ReadonlyArray<StepDescription>
   /** The model error that prevented computing the enabled steps, if any. */
   readonly error?: string
   /** The source of a test that replays the path. */
@@ -94,16 +103,16 @@ export interface Scene {
 }
 
 /** A search goal: a state that satisfies an expression, or a property's counterexample or witness. */
-export type Wanted = { readonly expression: string } | { readonly property: string }
+export type SearchGoal = { readonly expression: string } | { readonly property: string }
 
 /** The path at which exploration starts. For a lasso, `forever` describes the cycle. */
-export interface Beginning {
-  readonly way: Way
+export interface StartingPoint {
+  readonly way: ExplorerPath
   readonly forever?: string
 }
 
 /** The shortest path to the goal, or a sentence that explains why none was found. */
-export type Found = Beginning | { readonly none: string }
+export type PathSearchResult = StartingPoint | { readonly none: string }
 
 /** The code with which a generated test obtains the model. */
 export interface Source {
@@ -131,14 +140,14 @@ export const sourceOf = (
 })
 
 /** Up to this number of processes, each gets a lane even if it takes no step. */
-const MOST_LANES = 8
+const MAX_LANES = 8
 /** The maximum number of other initial states shown. */
-const MOST_BEGINNINGS = 20
+const MAX_INITIAL_STATES = 20
 /** The maximum number of states whose enabled steps are cached. */
-const MOST_REMEMBERED = 10_000
+const MAX_CACHED_STATES = 10_000
 
 /** The time limit of a search. */
-const PATIENCE = 20
+const MAX_SEARCH_SECONDS = 20
 
 /** The invariant that negates a predicate, so that the search stops at the first matching state. */
 const never = (
@@ -158,9 +167,9 @@ export class Explorer {
   readonly #show: Expressions
   readonly #source: Source
   readonly #compiled: CompiledModel
-  readonly #claims: Claims
+  readonly #properties: PropertyEvaluator
   /** Fixes the lanes, so that they keep their places from step to step, unless there are too many to show all. */
-  readonly #telling: Telling
+  readonly #narration: Narration
   readonly #narrated: Narrated | undefined
   /** The cached enabled steps, by state fingerprint. */
   readonly #steps = new Map<string, ReadonlyMap<string, CompiledStep>>()
@@ -181,17 +190,17 @@ export class Explorer {
     this.#source = source
     const { processes = [] } = this.#model
     this.#narrated = narrated
-    this.#telling = {
-      ...processes.length > 0 && processes.length <= MOST_LANES && { lanes: processes },
+    this.#narration = {
+      ...processes.length > 0 && processes.length <= MAX_LANES && { lanes: processes },
       ...narrated !== undefined && narration(narrated, this.#model),
     }
     this.#compiled = new CompiledModel(this.#model)
-    this.#claims = new Claims(this.#compiled)
+    this.#properties = new PropertyEvaluator(this.#compiled)
   }
 
   /** Describes the state at the end of a path. A model error is returned in the scene's `error`. */
-  look(given: Way): Scene {
-    const way = asWritten(given)
+  sceneAt(given: ExplorerPath): Scene {
+    const way = normalisePath(given)
     const { initial, lost, state, taken } = this.#follow(way)
     const here = this.#compiled.fingerprint(state)
     const again = taken.findIndex(({ before }) => this.#compiled.fingerprint(before) === here)
@@ -202,27 +211,27 @@ export class Explorer {
       model: this.#model.name,
       reached,
       steps: taken.length,
-      trace: traceMarkup(spaceTimeOf(this.#model, trace, this.#telling)),
+      trace: traceMarkup(spaceTimeOf(this.#model, trace, this.#narration)),
       ...(lost !== undefined && { lost }),
       state: stateLines(this.#model, plain),
       tables: stateTables(this.#model, plain, trace.steps.at(-2)?.state),
       ...(story !== undefined && { story: { title: story.title, why: story.why } }),
       ...(again >= 0 && { again }),
-      isOutside: !this.#claims.isWithin(state),
+      isOutside: !this.#properties.isWithin(state),
       test: this.#test(reached, taken, state),
     }
     try {
-      const next = Array.from(this.#stepsOf(state), ([name, step]) => this.#inWords({ name, step, before: state }))
+      const next = Array.from(this.#stepsOf(state), ([name, step]) => this.#describe({ name, step, before: state }))
       return {
         ...known,
-        claims: this.#claimsAt(state, taken.at(-1)?.before),
+        claims: this.#propertiesAt(state, taken.at(-1)?.before),
         next: [...next.filter(({ isFault }) => !isFault), ...next.filter(({ isFault }) => isFault)],
         near: neighbourhood(state, {
-          steps: (state) => this.#known(() => this.#stepsOf(state)),
+          steps: (state) => this.#lookAhead(() => this.#stepsOf(state)),
           fingerprint: (state) => this.#compiled.fingerprint(state),
           isWrong: (state, before) => this.#violatedBy(state, before).length > 0,
         }),
-        beginnings: taken.length > 0 ? [] : this.#beginnings(initial, state),
+        beginnings: taken.length > 0 ? [] : this.#otherInitialStates(initial, state),
       }
     } catch (error) {
       if (!isModelError(error)) throw error
@@ -243,22 +252,22 @@ export class Explorer {
    *
    * @param signal - cancels the search.
    */
-  find(way: Way, wanted: Wanted, signal?: AbortSignal): Effect.Effect<Found> {
+  find(way: ExplorerPath, goal: SearchGoal, signal?: AbortSignal): Effect.Effect<PathSearchResult> {
     return Effect.try({
-      try: () => this.#searched(way, wanted),
+      try: () => this.#searchModel(way, goal),
       catch: (error) => error instanceof Error ? error : new Error(String(error)),
     }).pipe(
       Effect.flatMap(({ from, model }) =>
         Effect.map(
-          check(model, { maxSeconds: PATIENCE, ...signal !== undefined && { signal } }),
-          ({ distinct, properties: [result], stopped }): Found => {
+          check(model, { maxSeconds: MAX_SEARCH_SECONDS, ...signal !== undefined && { signal } }),
+          ({ distinct, properties: [result], stopped }): PathSearchResult => {
             if (result?.trace !== undefined) {
-              const forever = loopWords(result.trace)
+              const forever = loopText(result.trace)
               const isAboutSteps = ["steps", "behaviours"].includes(model.properties[result.name]?.about ?? "")
               const trace = this.#narrated === undefined || from?.length
                 ? result.trace
-                : toldInRounds(this.#model, result.trace, isAboutSteps)
-              return { way: this.wayOf(trace, from), ...forever !== undefined && { forever } }
+                : orderedInRounds(this.#model, result.trace, isAboutSteps)
+              return { way: this.pathOf(trace, from), ...forever !== undefined && { forever } }
             }
             const looked = `${distinct.toLocaleString("en")} states`
             return {
@@ -276,11 +285,14 @@ export class Explorer {
   /**
    * The model to search for a goal, and the path to its initial state (`undefined` for the original initial states).
    */
-  #searched(way: Way, wanted: Wanted): { readonly model: Model<any>; readonly from: Way | undefined } {
+  #searchModel(
+    way: ExplorerPath,
+    goal: SearchGoal,
+  ): { readonly model: Model<any>; readonly from: ExplorerPath | undefined } {
     const { state } = this.#follow(way)
     const here = this.#compiled.plain(state)
-    const name = "property" in wanted ? wanted.property : wanted.expression
-    const claimed = "property" in wanted
+    const name = "property" in goal ? goal.property : goal.expression
+    const claimed = "property" in goal
       ? this.#model.properties[name]
       : never(condition(this.#model, this.#show, name, here))
     if (claimed === undefined) throw new InvalidDefinition({ reason: `unknown property ${name}` })
@@ -293,7 +305,7 @@ export class Explorer {
       return { model: { ...this.#model, properties }, from: undefined }
     }
     const { constraint, ...unbounded } = this.#model
-    const bounded = constraint !== undefined && this.#claims.isWithin(state) ? this.#model : unbounded
+    const bounded = constraint !== undefined && this.#properties.isWithin(state) ? this.#model : unbounded
     return { model: { ...bounded, initial: [here], properties }, from: way }
   }
 
@@ -303,9 +315,9 @@ export class Explorer {
    * @param from - the path to the trace's first state, unless that is an initial state.
    * @throws InvalidDefinition if the trace does not belong to this model.
    */
-  wayOf({ steps: [first, ...steps] }: Trace, from?: Way): Way {
+  pathOf({ steps: [first, ...steps] }: Trace, from?: ExplorerPath): ExplorerPath {
     const initial = this.#initialOf(first?.state ?? {})
-    const start = from ?? (initial === 0 ? [] : [beginning(initial)])
+    const start = from ?? (initial === 0 ? [] : [initialMarker(initial)])
     let { state } = this.#follow(start)
     const names = steps.map(({ action, parameters }) => {
       const taken = encode([action, parameters])
@@ -319,12 +331,12 @@ export class Explorer {
 
   /** The index of an initial state. */
   #initialOf(state: PlainState): number {
-    const wanted = this.#compiled.fingerprint(this.#compiled.state(state))
-    const isIt = (index: number) => this.#compiled.fingerprint(this.#compiled.initial(index)) === wanted
+    const goal = this.#compiled.fingerprint(this.#compiled.state(state))
+    const isIt = (index: number) => this.#compiled.fingerprint(this.#compiled.initial(index)) === goal
     return Math.max(0, [...this.#model.initial.keys()].findIndex(isIt))
   }
 
-  #follow(way: Way): Gone {
+  #follow(way: ExplorerPath): FollowedPath {
     return follow(this.#compiled, way, (state) => this.#stepsOf(state))
   }
 
@@ -332,17 +344,17 @@ export class Explorer {
   #stepsOf(state: CompiledState): ReadonlyMap<string, CompiledStep> {
     const key = this.#compiled.fingerprint(state)
     const steps = this.#steps.get(key) ?? stepsBy(this.#compiled.enabled(state))
-    if (this.#steps.size >= MOST_REMEMBERED) this.#steps.clear()
+    if (this.#steps.size >= MAX_CACHED_STATES) this.#steps.clear()
     this.#steps.set(key, steps)
     return steps
   }
 
-  #inWords({ before, name, step }: Taken): StepInWords {
+  #describe({ before, name, step }: TakenStep): StepDescription {
     const [plain, after] = [this.#compiled.plain(before), this.#compiled.plain(step.state)]
-    const sentence = this.#telling.says?.({ action: step.action, parameters: step.parameters, state: after }, plain)
+    const sentence = this.#narration.says?.({ action: step.action, parameters: step.parameters, state: after }, plain)
     return {
       name,
-      says: stepWords(this.#model, plain, step),
+      says: stepSentence(this.#model, plain, step),
       ...(sentence !== undefined && { sentence }),
       changes: changes(this.#model, plain, after),
       isFault: step.isFault === true,
@@ -353,7 +365,7 @@ export class Explorer {
   /**
    * Evaluates a look-ahead, returning `undefined` on a model error. The error is shown if the user enters that state.
    */
-  #known<A>(ask: () => A): A | undefined {
+  #lookAhead<A>(ask: () => A): A | undefined {
     try {
       return ask()
     } catch (error) {
@@ -364,21 +376,23 @@ export class Explorer {
 
   /** The properties violated by a step or by its target state. */
   #violatedBy(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<string> {
-    const decided = this.#known(() => this.#claims.decided({ before, state, next: [...this.#stepsOf(state).values()] }))
+    const decided = this.#lookAhead(() =>
+      this.#properties.decided({ before, state, next: [...this.#stepsOf(state).values()] })
+    )
     return (decided ?? []).map(({ property }) => property)
       .filter((name) => this.#model.properties[name]?.sought === "counterexample")
   }
 
   /** The status of each property in a state. */
-  #claimsAt(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<ClaimInWords> {
+  #propertiesAt(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<PropertyStatus> {
     const decided = new Map(
-      this.#claims.decided({ before, state, next: [...this.#stepsOf(state).values()] }).map((
+      this.#properties.decided({ before, state, next: [...this.#stepsOf(state).values()] }).map((
         one,
       ) => [one.property, one]),
     )
     const steps = [before, state].filter((state) => state !== undefined)
       .map((state) => ({ action: null, parameters: {}, state: this.#compiled.plain(state) }))
-    return Object.entries(this.#model.properties).map(([name, property]): ClaimInWords => {
+    return Object.entries(this.#model.properties).map(([name, property]): PropertyStatus => {
       const { kind, sought } = property
       const found = decided.get(name)
       const meaning = this.#narrated?.page.claims?.[name]
@@ -392,11 +406,11 @@ export class Explorer {
   }
 
   /** The initial states other than the path's own. */
-  #beginnings(initial: number, state: CompiledState): ReadonlyArray<StepInWords> {
+  #otherInitialStates(initial: number, state: CompiledState): ReadonlyArray<StepDescription> {
     const here = this.#compiled.plain(state)
     const others = [...this.#model.initial.keys()].filter((index) => index !== initial)
-    return others.slice(0, MOST_BEGINNINGS).map((index) => ({
-      name: beginning(index),
+    return others.slice(0, MAX_INITIAL_STATES).map((index) => ({
+      name: initialMarker(index),
       says: `initial state ${index + 1}`,
       changes: changes(this.#model, here, this.#compiled.plain(this.#compiled.initial(index))),
       isFault: false,
@@ -405,7 +419,7 @@ export class Explorer {
   }
 
   /** Generates a test that replays a path and expects its first violation, or none. */
-  #test(way: Way, taken: Gone["taken"], state: CompiledState): string {
+  #test(way: ExplorerPath, taken: FollowedPath["taken"], state: CompiledState): string {
     const states = [...taken.map(({ before }) => before), state]
     const [violated] = states.flatMap((state, index) => this.#violatedBy(state, states[index - 1]))
     const { lines, model } = this.#source
@@ -417,7 +431,7 @@ export class Explorer {
       `test(${
         JSON.stringify(violated === undefined ? "this path violates no property" : `this path violates ${violated}`)
       }, () => {`,
-      `  const { difference, violation } = replay(${model}, ${JSON.stringify(wayText(way))})`,
+      `  const { difference, violation } = replay(${model}, ${JSON.stringify(pathText(way))})`,
       "  expect(difference).toBeUndefined()",
       `  expect(violation?.property).${
         violated === undefined ? "toBeUndefined()" : `toBe(${JSON.stringify(violated)})`

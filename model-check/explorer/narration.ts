@@ -4,8 +4,8 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import type { Telling } from "../report/space-time.ts"
-import { tellingOf } from "../report/telling.ts"
+import type { Narration } from "../report/space-time.ts"
+import { narrationOf } from "../report/telling.ts"
 import type { ProtocolPage, Story } from "../suite-definition/protocol-page.ts"
 
 /** A configuration of a suite that has a specification page. */
@@ -19,18 +19,18 @@ export const storyOf = ({ configuration, page }: Narrated): Story | undefined =>
   page.configurations[configuration]?.story
 
 /** Pages are written for their own traces and constants; on another path their functions may throw. */
-const orElse = <A extends ReadonlyArray<unknown>, R>(tell: (...given: A) => R, fallback: R) => (...given: A): R => {
+const orElse = <A extends ReadonlyArray<unknown>, R>(narrate: (...given: A) => R, fallback: R) => (...given: A): R => {
   try {
-    return tell(...given)
+    return narrate(...given)
   } catch {
     return fallback
   }
 }
 
 /** The page's sentences, labels and lanes. A step for which the page has no sentence is described generically. */
-export const narration = (narrated: Narrated, { processes }: Model<any>): Telling => {
-  const told = { ...narrated.page, ...storyOf(narrated)?.telling }
-  const { label, lanes, look, parties, says } = orElse(tellingOf, {})(told, processes)
+export const narration = (narrated: Narrated, { processes }: Model<any>): Narration => {
+  const merged = { ...narrated.page, ...storyOf(narrated)?.telling }
+  const { label, lanes, look, parties, says } = orElse(narrationOf, {})(merged, processes)
   return {
     ...says !== undefined && { says: orElse(says, undefined) },
     ...label !== undefined && { label },

@@ -4,12 +4,12 @@
  * @module
  */
 import type { CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
-import type { Way } from "../report/way.ts"
+import type { ExplorerPath } from "../report/way.ts"
 
 /** A state near another one. */
 export interface Neighbour {
   /** The path from the central state. */
-  readonly way: Way
+  readonly way: ExplorerPath
   /** Whether a property is false there, or was violated by the step that led there. */
   readonly isWrong: boolean
   /** Whether the state is terminal: no step changes it. */
@@ -32,7 +32,7 @@ export interface Neighbourhood {
 }
 
 /** The model operations needed to compute a neighbourhood. */
-export interface Surroundings {
+export interface StateSpace {
   /** The enabled steps of a state, or `undefined` if they cannot be computed. */
   readonly steps: (state: CompiledState) => ReadonlyMap<string, CompiledStep> | undefined
   readonly fingerprint: (state: CompiledState) => string
@@ -40,27 +40,27 @@ export interface Surroundings {
 }
 
 /** The radius in steps, and the maximum number of states that can be drawn legibly. */
-const [FAR, MOST] = [2, 80]
+const [RADIUS, MAX_STATES] = [2, 80]
 
 /** @throws a ModelError. */
-export const neighbourhood = (middle: CompiledState, { fingerprint, isWrong, steps }: Surroundings): Neighbourhood => {
-  const places = new Map([[fingerprint(middle), 0]])
-  const found: Array<{ readonly state: CompiledState; readonly way: Way; readonly isWrong: boolean }> = [
-    { state: middle, way: [], isWrong: false },
+export const neighbourhood = (centre: CompiledState, { fingerprint, isWrong, steps }: StateSpace): Neighbourhood => {
+  const indices = new Map([[fingerprint(centre), 0]])
+  const found: Array<{ readonly state: CompiledState; readonly way: ExplorerPath; readonly isWrong: boolean }> = [
+    { state: centre, way: [], isWrong: false },
   ]
   const links = new Map<string, Link>()
   const leftOut = new Set<string>()
   // Breadth-first search: the iterator also visits entries appended during the loop.
   for (const [from, { state, way }] of found.entries()) {
-    if (way.length === FAR) break
+    if (way.length === RADIUS) break
     for (const [name, step] of steps(state) ?? []) {
       const key = fingerprint(step.state)
-      if (!places.has(key) && found.length >= MOST) leftOut.add(key)
-      else if (!places.has(key)) {
-        places.set(key, found.length)
+      if (!indices.has(key) && found.length >= MAX_STATES) leftOut.add(key)
+      else if (!indices.has(key)) {
+        indices.set(key, found.length)
         found.push({ state: step.state, way: [...way, name], isWrong: isWrong(step.state, state) })
       }
-      const to = places.get(key)
+      const to = indices.get(key)
       if (to === undefined || to === from) continue
       const isFault = step.isFault === true && links.get(`${from} ${to}`)?.isFault !== false
       links.set(`${from} ${to}`, { from, to, isFault })

@@ -4,26 +4,26 @@
  * @module
  */
 import { Effect, Schema } from "effect"
-import type { Explorer, Found, Scene } from "./explorer.ts"
+import type { Explorer, PathSearchResult, Scene } from "./explorer.ts"
 
 /** A request for the scene at the end of a path or, with `wanted`, for the shortest path to a goal. */
-export const Question = Schema.Struct({
+export const ExplorerRequest = Schema.Struct({
   way: Schema.Array(Schema.String),
   wanted: Schema.optionalKey(
     Schema.Union([Schema.Struct({ expression: Schema.String }), Schema.Struct({ property: Schema.String })]),
   ),
 })
 
-/** The type of {@link Question}. */
-export type Question = typeof Question.Type
+/** The type of {@link ExplorerRequest}. */
+export type ExplorerRequest = typeof ExplorerRequest.Type
 
 /** Sends a request. The response type depends on the kind of request. */
-export interface Ask {
-  (question: { readonly way: Question["way"] }): Promise<Scene>
-  (question: Required<Question>): Promise<Found>
+export interface SendRequest {
+  (request: { readonly way: ExplorerRequest["way"] }): Promise<Scene>
+  (question: Required<ExplorerRequest>): Promise<PathSearchResult>
 }
 
-const decode = Schema.decodeUnknownEffect(Question)
+const decode = Schema.decodeUnknownEffect(ExplorerRequest)
 
 /**
  * Handles a request.
@@ -31,13 +31,13 @@ const decode = Schema.decodeUnknownEffect(Question)
  * @param signal - cancels the request.
  * @returns the response. Fails if the request is malformed.
  */
-export const answer = (
+export const handleRequest = (
   explorer: Explorer,
-  question: unknown,
+  request: unknown,
   signal: AbortSignal,
-): Effect.Effect<Scene | Found, Schema.SchemaError> =>
+): Effect.Effect<Scene | PathSearchResult, Schema.SchemaError> =>
   Effect.flatMap(
-    decode(question),
-    ({ wanted, way }): Effect.Effect<Scene | Found> =>
-      wanted === undefined ? Effect.sync(() => explorer.look(way)) : explorer.find(way, wanted, signal),
+    decode(request),
+    ({ wanted, way }): Effect.Effect<Scene | PathSearchResult> =>
+      wanted === undefined ? Effect.sync(() => explorer.sceneAt(way)) : explorer.find(way, wanted, signal),
   )

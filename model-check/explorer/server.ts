@@ -11,14 +11,14 @@ import { randomBytes } from "node:crypto"
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http"
 import type { AddressInfo } from "node:net"
 import { text } from "node:stream/consumers"
-import type { Beginning } from "./explorer.ts"
+import type { StartingPoint } from "./explorer.ts"
 import { explorerPage } from "./page.ts"
 
 /** The server accepts only local connections. */
 const LOOPBACK = "127.0.0.1"
 
 /** The client script that connects the page to this server. */
-const asking = (begins: Beginning): string => `
+const clientScript = (begins: StartingPoint): string => `
 const asked = async (question) => {
   const response = await fetch("ask", { method: "POST", body: JSON.stringify(question) })
     .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
@@ -29,13 +29,13 @@ const asked = async (question) => {
 new EventSource("changes").addEventListener("message", explore(asked, ${JSON.stringify(begins)}))`
 
 /** A running server. */
-export interface Running {
+export interface RunningServer {
   /** The URL to open. A path may be appended as its fragment. */
   readonly address: string
   /** A single-use URL that redirects to `address`. It is passed to the browser, whose arguments other users can see. */
   readonly ticket: string
   /** Notifies open pages that the model has changed. */
-  readonly tellOfChange: () => void
+  readonly notifyChange: () => void
   readonly close: () => void
 }
 
@@ -53,15 +53,15 @@ export const serve = async (
   title: string,
   port: number,
   browser: string,
-  begins: Beginning,
+  begins: StartingPoint,
   answer: (question: unknown) => Promise<unknown>,
-): Promise<Running> => {
+): Promise<RunningServer> => {
   const [secret, ticket] = [randomBytes(24).toString("base64url"), randomBytes(24).toString("base64url")]
   let isOpened = false
-  const script = `${browser}${asking(begins)}`
+  const script = `${browser}${clientScript(begins)}`
   /** The pages that wait for a change. */
   const waiting = new Set<ServerResponse>()
-  const begin = (response: ServerResponse, status: number, type: string, policy = "default-src 'none'") =>
+  const writeHead = (response: ServerResponse, status: number, type: string, policy = "default-src 'none'") =>
     response.writeHead(status, {
       "content-type": `${type}; charset=utf-8`,
       "content-security-policy": `${policy}; frame-ancestors 'none'; base-uri 'none'; form-action 'none'`,
@@ -73,24 +73,24 @@ export const serve = async (
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { headers: { host }, method, url } = request
     if (!hosts.has(host ?? "")) {
-      begin(response, 403, "text/plain").end("Unexpected Host header.\n")
+      writeHead(response, 403, "text/plain").end("Unexpected Host header.\n")
     } else if (method === "GET" && url === `/${secret}/`) {
       const nonce = randomBytes(16).toString("base64url")
       const policy =
         `default-src 'none'; connect-src 'self'; script-src 'nonce-${nonce}'; style-src 'nonce-${nonce}'; style-src-attr 'unsafe-inline'`
-      begin(response, 200, "text/html", policy).end(explorerPage({ title, script, nonce }))
+      writeHead(response, 200, "text/html", policy).end(explorerPage({ title, script, nonce }))
     } else if (method === "GET" && url === `/${ticket}` && !isOpened) {
       isOpened = true
       response.writeHead(302, { location: `/${secret}/`, "cache-control": "no-store" }).end()
     } else if (method === "GET" && url === `/${secret}/changes`) {
-      waiting.add(begin(response, 200, "text/event-stream").on("close", () => waiting.delete(response)))
+      waiting.add(writeHead(response, 200, "text/event-stream").on("close", () => waiting.delete(response)))
       response.flushHeaders()
     } else if (method === "POST" && url === `/${secret}/ask`) {
-      const [status, said] = await text(request).then(async (question) => [200, await answer(JSON.parse(question))])
+      const [status, body] = await text(request).then(async (question) => [200, await answer(JSON.parse(question))])
         .catch((error: unknown) => [500, { error: error instanceof Error ? error.message : String(error) }])
-      begin(response, status as number, "application/json").end(JSON.stringify(said))
+      writeHead(response, status as number, "application/json").end(JSON.stringify(body))
     } else {
-      begin(response, 404, "text/plain").end("Not found. Open the URL that touchstone explore printed.\n")
+      writeHead(response, 404, "text/plain").end("Not found. Open the URL that touchstone explore printed.\n")
     }
   }
   const server: Server = createServer((request, response) => void handle(request, response))
@@ -101,7 +101,7 @@ export const serve = async (
   return {
     address: `${origin}/${secret}/`,
     ticket: `${origin}/${ticket}`,
-    tellOfChange: () => {
+    notifyChange: () => {
       for (const response of waiting) response.write("data: changed\n\n")
     },
     close: () => {

@@ -39,7 +39,7 @@ const isRecord = (value: unknown): value is { readonly [field: string]: unknown 
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
 /** A record is split into a row per field once its text is longer than this. */
-const LONGEST_RECORD = 40
+const MAX_RECORD_LENGTH = 40
 
 const itemsOf = (name: string, value: unknown): ReadonlyArray<string> | undefined =>
   Array.isArray(value) && value.length > 0 && (/(^|\.)log$/.test(name) || value.some(isRecord))
@@ -48,7 +48,7 @@ const itemsOf = (name: string, value: unknown): ReadonlyArray<string> | undefine
 
 const fieldEntries = (process: string, name: string, value: unknown): ReadonlyArray<Entry> => {
   const text = showValue(value)
-  if (!isRecord(value) || (name !== "" && text.length <= LONGEST_RECORD)) {
+  if (!isRecord(value) || (name !== "" && text.length <= MAX_RECORD_LENGTH)) {
     return [{ process, name: name || "state", text, items: itemsOf(name, value), isOrdered: true }]
   }
   return Object.entries(value).flatMap(([key, field]) =>

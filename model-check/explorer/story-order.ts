@@ -9,10 +9,10 @@ import type { Model } from "../../src/model/model.ts"
 import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { eventOf, flightsOf } from "../report/flight.ts"
-import { concerned } from "../report/space-time.ts"
+import { affectedProcesses } from "../report/space-time.ts"
 
 /** After this many attempts the original order is kept. */
-const MOST_TRIES = 20_000
+const MAX_ATTEMPTS = 20_000
 
 /** A step's round (one more than that of its latest causal predecessor), and the rank of its processes. */
 type Place = readonly [round: number, process: number]
@@ -23,7 +23,7 @@ const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
   const places: Array<Place> = []
   const latest = new Map<string, number>()
   trace.steps.forEach((_, at) => {
-    const to = concerned(processes, flights, trace, at)
+    const to = affectedProcesses(processes, flights, trace, at)
     const arrived = flights.filter(({ ends }) => ends.some((end) => end.at === at))
     const sent = arrived.map(({ sentAt }) => places[sentAt]?.[0] ?? 0)
     const round = at === 0 ? 0 : 1 + Math.max(0, ...sent, ...to.map((process) => latest.get(process) ?? 0))
@@ -35,7 +35,7 @@ const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
 }
 
 /** A step that has not been placed in the new order yet. */
-interface Untold {
+interface PendingStep {
   readonly step: TraceStep
   readonly text: string
   /** Ordinary steps come first, then timeouts, then faults. */
@@ -50,7 +50,7 @@ const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">
  *
  * @param keepsLast - whether the last step must stay last, because a step property is violated by it.
  */
-export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean): Trace => {
+export const orderedInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean): Trace => {
   const [first, ...steps] = trace.steps
   // A lasso keeps its order, unless it only stutters in its last state.
   const isCycle = trace.loop !== undefined && trace.loop < steps.length
@@ -62,7 +62,7 @@ export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean
     new Map(compiled.enabled(state).map((step) => [textOf(step), step]))
 
   let state = start
-  const untold = steps.map((step, index): Untold => {
+  const pending = steps.map((step, index): PendingStep => {
     const text = textOf(step)
     const taken = enabledOf(state).get(text)
     if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
@@ -71,31 +71,31 @@ export const toldInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean
     return { step, text, when: [urgency, ...places[index + 1] as Place] }
   })
   const end = encode(compiled.plain(state))
-  const wanted = untold.toSorted(({ when: one }, { when: other }) =>
+  const wanted = pending.toSorted(({ when: one }, { when: other }) =>
     one[0] - other[0] || one[1] - other[1] || one[2] - other[2]
   )
-  const last = untold.at(-1)
+  const last = pending.at(-1)
   const dead = new Set<string>()
   let tries = 0
-  const tell = (
+  const backtrack = (
     state: CompiledState,
-    told: ReadonlyArray<CompiledStep>,
-    left: ReadonlyArray<Untold>,
+    ordered: ReadonlyArray<CompiledStep>,
+    left: ReadonlyArray<PendingStep>,
   ): ReadonlyArray<CompiledStep> | undefined => {
-    if (left.length === 0) return encode(compiled.plain(state)) === end ? told : undefined
-    const place = `${left.map((one) => untold.indexOf(one)).join()} ${compiled.fingerprint(state)}`
-    if (dead.has(place) || ++tries > MOST_TRIES) return undefined
+    if (left.length === 0) return encode(compiled.plain(state)) === end ? ordered : undefined
+    const place = `${left.map((one) => pending.indexOf(one)).join()} ${compiled.fingerprint(state)}`
+    if (dead.has(place) || ++tries > MAX_ATTEMPTS) return undefined
     const enabled = enabledOf(state)
     for (const one of left) {
       const step = enabled.get(one.text)
       if (step === undefined || (keepsLast && one === last && left.length > 1)) continue
-      const found = tell(step.state, [...told, step], left.filter((other) => other !== one))
+      const found = backtrack(step.state, [...ordered, step], left.filter((other) => other !== one))
       if (found !== undefined) return found
     }
     dead.add(place)
     return undefined
   }
-  const told = tell(start, [], wanted)
+  const told = backtrack(start, [], wanted)
   if (told === undefined) return trace
   const reordered = told.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) }))
   return { ...trace, steps: [first, ...reordered] }

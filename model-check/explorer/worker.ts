@@ -7,17 +7,17 @@ import { Cause, Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
-import { inWords } from "../report/outcome-text.ts"
+import { textRenderer } from "../report/outcome-text.ts"
 import { renderOutcome } from "../report/rendered.ts"
 import { count, plain, renderedText } from "../report/text.ts"
 import type { ConstantsOf, ConstantValue } from "../suite-definition/constant.ts"
 import { type Expected, withoutCounts } from "../suite-definition/expected.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
-import { type Beginning, Explorer, sourceOf } from "./explorer.ts"
-import { answer } from "./question.ts"
+import { Explorer, sourceOf, type StartingPoint } from "./explorer.ts"
+import { handleRequest } from "./question.ts"
 
 /** The model to explore: `suite/configuration`, and constants as the user typed them. */
-export interface WantedModel {
+export interface ModelChoice {
   readonly name: string
   readonly set: { readonly [constant: string]: string }
   /** Whether the URL has a path, which makes the search for a counterexample to start at unnecessary. */
@@ -31,17 +31,17 @@ export interface Chosen {
   readonly configurations: ReadonlyArray<string>
   readonly configuration: string
   readonly constants: ReadonlyArray<{ readonly name: string; readonly description: string; readonly value: string }>
-  readonly begins: Beginning
+  readonly begins: StartingPoint
 }
 
 /** A request from the page: select a model, query it, or check it. */
-export type Asked =
-  | { readonly number: number; readonly choice: WantedModel }
+export type WorkerRequest =
+  | { readonly number: number; readonly choice: ModelChoice }
   | { readonly number: number; readonly question: unknown }
   | { readonly number: number; readonly check: true }
 
 /** A message to the page. Any number of `progress` messages precede the final response. */
-export interface Told {
+export interface WorkerResponse {
   readonly number: number
   readonly progress?: string
   readonly answer?: unknown
@@ -58,7 +58,7 @@ interface Selected {
 }
 
 /** @throws an Error that names the unknown configuration or invalid constant. */
-const selected = (suites: ReadonlyArray<Suite>, { name, set }: WantedModel): Selected => {
+const selected = (suites: ReadonlyArray<Suite>, { name, set }: ModelChoice): Selected => {
   const suite = suites.find((suite) => name === suite.name || name.startsWith(`${suite.name}/`))
   const wanted = name.slice((suite?.name.length ?? 0) + 1)
   const configuration = suite?.configurations.find((one) => wanted === "" || one.name === wanted)
@@ -77,14 +77,14 @@ const selected = (suites: ReadonlyArray<Suite>, { name, set }: WantedModel): Sel
 const checked = (
   { configuration: { name }, constants, expected, model, suite }: Selected,
   signal: AbortSignal,
-  tell: (progress: string) => void,
+  post: (progress: string) => void,
 ): Effect.Effect<string, unknown> => {
-  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => tell(`${count(distinct)} states`) }))
+  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => post(`${count(distinct)} states`) }))
     .pipe(
       Effect.map((report) => {
         const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
         // Omit traces, since the user steps through them in the explorer.
-        return renderedText(renderOutcome(outcome, inWords), plain, { untraced: true })
+        return renderedText(renderOutcome(outcome, textRenderer), plain, { untraced: true })
       }),
     )
 }
@@ -96,11 +96,11 @@ const checked = (
  */
 export const answerPage = (suites: ReadonlyArray<Suite>): void => {
   const scope = globalThis as any
-  const tell = (told: Told): void => scope.postMessage(told)
+  const post = (response: WorkerResponse): void => scope.postMessage(response)
   let current: { readonly selected: Selected; readonly explorer: Explorer } | undefined
   let waiting = new AbortController()
 
-  const choose = Effect.fnUntraced(function*(choice: WantedModel) {
+  const choose = Effect.fnUntraced(function*(choice: ModelChoice) {
     const chosen = selected(suites, choice)
     const { configuration, constants, model, suite } = chosen
     const source = sourceOf({ suite: suite.name, configuration: configuration.name, constants })
@@ -130,27 +130,30 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
     return answer
   })
 
-  scope.addEventListener("message", ({ data }: { readonly data: Asked }) => {
+  scope.addEventListener("message", ({ data }: { readonly data: WorkerRequest }) => {
     const { number } = data
     // A new request cancels the previous one.
     waiting.abort()
     waiting = new AbortController()
     const { signal } = waiting
-    const asked: Effect.Effect<unknown, unknown> = Effect.suspend((): Effect.Effect<unknown, unknown> => {
+    const handling: Effect.Effect<unknown, unknown> = Effect.suspend((): Effect.Effect<unknown, unknown> => {
       if ("choice" in data) return choose(data.choice)
       if (current === undefined) return Effect.fail(new Error("choose a model first"))
       return "check" in data
-        ? checked(current.selected, signal, (progress) => tell({ number, progress }))
-        : answer(current.explorer, data.question, signal)
+        ? checked(current.selected, signal, (progress) => post({ number, progress }))
+        : handleRequest(current.explorer, data.question, signal)
     })
     void Effect.runPromise(
-      asked.pipe(
-        Effect.map((answer): Told => ({ number, answer })),
+      handling.pipe(
+        Effect.map((answer): WorkerResponse => ({ number, answer })),
         Effect.catchCause((cause) => {
           const error = Cause.squash(cause)
-          return Effect.succeed<Told>({ number, error: error instanceof Error ? error.message : String(error) })
+          return Effect.succeed<WorkerResponse>({
+            number,
+            error: error instanceof Error ? error.message : String(error),
+          })
         }),
       ),
-    ).then(tell)
+    ).then(post)
   })
 }

@@ -5,7 +5,7 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { StateGraph } from "../engine/report.ts"
-import { graphInWords } from "./state-graph.ts"
+import { labelGraph } from "./state-graph.ts"
 import { legible } from "./string.ts"
 
 /** Escapes a quoted string, including `&`, since Graphviz decodes XML entities in it. */
@@ -48,7 +48,7 @@ const STYLE = [
  */
 export const dot = (model: Model<any>, graph: StateGraph): string => {
   const isInitial = new Set(graph.initial)
-  const { edges, states } = graphInWords(model, graph)
+  const { edges, states } = labelGraph(model, graph)
   return [
     `digraph "${escaped(model.name)}" {`,
     ...STYLE,

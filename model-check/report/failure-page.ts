@@ -20,7 +20,7 @@ const DAY = 24 * 60 * 60 * 1_000
  * @param message - the failure message, whose hash makes the file name unique.
  * @returns a line with the path of the page, or no line if there is no file system (in a browser) or the write fails.
  */
-export const drawnIn = (name: string, said: string, page: () => string): ReadonlyArray<string> => {
+export const writeFailurePage = (name: string, message: string, page: () => string): ReadonlyArray<string> => {
   // No static imports, so that the testing API can be bundled for a browser.
   const { getBuiltinModule } = globalThis.process ?? {}
   if (getBuiltinModule === undefined) return []
@@ -50,7 +50,7 @@ export const drawnIn = (name: string, said: string, page: () => string): Readonl
       const old = join(folder, name)
       if (statSync(old).mtimeMs < Date.now() - DAY) rmSync(old, { force: true })
     }
-    const file = join(folder, `${fileOf(name)}-${createHash("sha256").update(said).digest("hex").slice(0, 8)}.html`)
+    const file = join(folder, `${fileOf(name)}-${createHash("sha256").update(message).digest("hex").slice(0, 8)}.html`)
     writeFileSync(file, page())
     return [`  diagram: ${legible(packages === undefined ? file : relative(process.cwd(), file), true)}`]
   } catch {

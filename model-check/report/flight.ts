@@ -7,7 +7,7 @@ import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../src/model/trace.ts"
 import { type Aged, channelName, type Envelope } from "../../src/system/network.ts"
-import { aboutMessages, inEnvelope, partOf } from "../../src/system/part.ts"
+import { inEnvelope, partOf, withAffectedMessage } from "../../src/system/part.ts"
 import type { Tagged } from "../../src/system/process.ts"
 import { channelsOf } from "../../src/system/variables.ts"
 import { without } from "./trace.ts"
@@ -32,21 +32,21 @@ export const eventOf = ({ action }: Pick<TraceStep, "action">): string => String
 export interface Flight {
   readonly envelope: Envelope
   readonly sentAt: number
-  readonly life: number
+  readonly incarnation: number
   readonly ends: ReadonlyArray<End>
 }
 
 const DOWN: ReadonlySet<unknown> = new Set(["down", "stopped", "wiped"])
 
 /** Whether a process is up or paused in a state. */
-export const isThere = (state: PlainState, process: string): boolean =>
+export const isAlive = (state: PlainState, process: string): boolean =>
   !DOWN.has((state["status"] as { readonly [process: string]: unknown } | undefined)?.[process])
 
 /** The incarnation number of a process at a step of a trace, starting at 1. */
-export const lifeOf = ({ steps }: Trace, process: string, at: number): number =>
+export const incarnationOf = ({ steps }: Trace, process: string, at: number): number =>
   1 +
   steps.slice(1, at + 1).filter(({ state }, index) =>
-    isThere(state, process) && !isThere((steps[index] as Trace["steps"][number]).state, process)
+    isAlive(state, process) && !isAlive((steps[index] as Trace["steps"][number]).state, process)
   ).length
 
 /** The messages in flight in a state. */
@@ -84,7 +84,7 @@ export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight
   let open: typeof all = []
   trace.steps.forEach((step, at) => {
     const former = trace.steps[at - 1]?.state
-    const { channel, envelope: about = channel } = former === undefined ? {} : aboutMessages(former, step)
+    const { channel, envelope: about = channel } = former === undefined ? {} : withAffectedMessage(former, step)
     const envelope = partOf(about)
     const how = ENDS[eventOf(step)]
     if (how !== undefined && envelope?._tag === "Envelope") {
@@ -105,7 +105,7 @@ export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight
     for (const { ends } of gone) ends.push({ at, how: "gone" })
     open = open.filter((flight) => !gone.includes(flight))
     const sent = without(now, open.map(({ envelope }) => envelope))
-      .map((envelope) => ({ envelope, sentAt: at, life: lifeOf(trace, envelope.from, at), ends: [] }))
+      .map((envelope) => ({ envelope, sentAt: at, incarnation: incarnationOf(trace, envelope.from, at), ends: [] }))
     open.push(...sent)
     all.push(...sent)
   })

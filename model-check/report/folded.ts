@@ -6,16 +6,16 @@
 import { wrapAnsi } from "fast-wrap-ansi"
 
 /** The hanging indent, in columns. */
-const HANGING = 4
+const HANGING_INDENT = 4
 
-const foldedLine = (line: string, width: number): string => {
+const wrapLine = (line: string, width: number): string => {
   if (!wrapAnsi(line, width, { hard: true, trim: false }).includes("\n")) return line
-  const begins = line.length - line.trimStart().length
-  const indent = " ".repeat(Math.min(begins + HANGING, Math.floor(width / 2)))
+  const indentWidth = line.length - line.trimStart().length
+  const indent = " ".repeat(Math.min(indentWidth + HANGING_INDENT, Math.floor(width / 2)))
   const [first = "", ...rest] = wrapAnsi(line.trimStart(), width - indent.length, { hard: true }).split("\n")
-  return [" ".repeat(begins) + first, ...rest.map((part) => indent + part)].join("\n")
+  return [" ".repeat(indentWidth) + first, ...rest.map((part) => indent + part)].join("\n")
 }
 
 /** Wraps text, which may contain colour codes, to at most `width` columns. */
-export const folded = (text: string, width: number): string =>
-  text.split("\n").map((line) => foldedLine(line, width)).join("\n")
+export const wrapText = (text: string, width: number): string =>
+  text.split("\n").map((line) => wrapLine(line, width)).join("\n")

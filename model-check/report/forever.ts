@@ -4,10 +4,10 @@
  * @module
  */
 import type { Trace } from "../../src/model/trace.ts"
-import type { KeptFairness, PropertyResult } from "../engine/report.ts"
+import type { FairnessWitness, PropertyResult } from "../engine/report.ts"
 
 /** Describes the cycle at the end of a trace; `undefined` if the trace is finite. */
-export const loopWords = ({ loop, steps }: Trace): string | undefined => {
+export const loopText = ({ loop, steps }: Trace): string | undefined => {
   const last = steps.length - 1
   if (loop === undefined) return undefined
   if (loop === last) return "then the behaviour stutters forever"
@@ -19,24 +19,24 @@ export const loopWords = ({ loop, steps }: Trace): string | undefined => {
 const REMEDY = "must eventually be taken, wrap it in fair(…), or an input in due(…)"
 
 /** Describes the cycle of a counterexample, and suggests `fair` if the model has no fairness assumption. */
-export const foreverWords = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
-  const what = trace && loopWords(trace)
-  if (what === undefined) return undefined
-  if (fairness === undefined) return `${what}, which satisfies the fairness assumptions`
-  if (fairness.length > 0) return `${what}, which satisfies the fairness assumptions:`
+export const lassoText = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
+  const phrase = trace && loopText(trace)
+  if (phrase === undefined) return undefined
+  if (fairness === undefined) return `${phrase}, which satisfies the fairness assumptions`
+  if (fairness.length > 0) return `${phrase}, which satisfies the fairness assumptions:`
   // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
   return replay === undefined
-    ? `${what}: no action is fair; if one ${REMEDY}`
-    : `${what}: no fair action is enabled there; if another action ${REMEDY}`
+    ? `${phrase}: no action is fair; if one ${REMEDY}`
+    : `${phrase}: no fair action is enabled there; if another action ${REMEDY}`
 }
 
 /** Above this number, fair actions that are never enabled are counted instead of listed. */
-const MOST_NAMED = 8
+const MAX_LISTED = 8
 
 /** A fairness witness whose arguments are already formatted. */
-type KeptInWords = Omit<KeptFairness, "parameters"> & { readonly parameters: string }
+type FormattedWitness = Omit<FairnessWitness, "parameters"> & { readonly parameters: string }
 
-const whyKept = ({ action, actions, kept, parameters, step, strength }: KeptInWords): string => {
+const witnessText = ({ action, actions, kept, parameters, step, strength }: FormattedWitness): string => {
   const instance = parameters === "" ? action : `${action}(${parameters})`
   const name = actions === undefined ? instance : `the group ${instance}`
   switch (kept) {
@@ -60,12 +60,15 @@ const whyKept = ({ action, actions, kept, parameters, step, strength }: KeptInWo
  *
  * @param maxListed - if more actions than this are never enabled, they are counted instead of listed.
  */
-export const fairnessLines = (fairness: ReadonlyArray<KeptInWords>, most = MOST_NAMED): ReadonlyArray<string> => {
+export const fairnessLines = (
+  fairness: ReadonlyArray<FormattedWitness>,
+  maxListed = MAX_LISTED,
+): ReadonlyArray<string> => {
   const others = fairness.filter(({ kept }) => kept !== "never enabled")
   const never = fairness.filter(({ kept }) => kept === "never enabled")
-  const what = others.length === 0 ? "fair actions are" : "other fair actions are"
+  const phrase = others.length === 0 ? "fair actions are" : "other fair actions are"
   return [
-    ...others.map(whyKept),
-    ...(never.length > most ? [`${never.length} ${what} never enabled in the cycle`] : never.map(whyKept)),
+    ...others.map(witnessText),
+    ...(never.length > maxListed ? [`${never.length} ${phrase} never enabled in the cycle`] : never.map(witnessText)),
   ]
 }

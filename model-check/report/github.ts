@@ -5,14 +5,14 @@
  */
 import { resolve } from "node:path"
 import { isAsExpected } from "./judgement.ts"
-import { complaintOf, type Reported } from "./junit.ts"
+import { failureSummary, type Reported } from "./junit.ts"
 import { nameOf, plain, renderedText } from "./text.ts"
 
 /** The number of errors that GitHub shows per step. It silently drops the rest. */
-const SHOWN = 10
+const MAX_ANNOTATIONS = 10
 
 /** The maximum number of names in the annotation that summarises the rest. */
-const NAMED = 20
+const MAX_NAMES = 20
 
 /**
  * Neutralises workflow commands in log text. GitHub executes lines that start with `::` and any occurrence of `##[`, so
@@ -29,7 +29,7 @@ const property = (text: string): string => message(text).replaceAll(":", "%3A").
  * The location of an annotation: the throw site, or else the model's file. Paths are absolute, since GitHub resolves
  * relative ones against the repository root, which may differ from the working directory.
  */
-const placeOf = ({ error, suite }: Reported["outcome"]): { readonly [property: string]: string } => {
+const locationOf = ({ error, suite }: Reported["outcome"]): { readonly [property: string]: string } => {
   const [, file, line, col] = /^(.+):(\d+):(\d+)$/.exec(error?.at ?? "") ?? []
   if (file !== undefined && line !== undefined && col !== undefined) return { file, line, col }
   return /\.[cm]?[jt]sx?$/.test(suite) ? { file: resolve(suite) } : {}
@@ -41,7 +41,7 @@ const annotation = (properties: { readonly [name: string]: string }, text: strin
   }\n`
 
 /** Groups outcomes that have the same error at the same location. */
-const alike = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArray<Reported>> =>
+const groupedByError = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArray<Reported>> =>
   Map.groupBy(reported, (one) => {
     const { error } = one.outcome
     return error?.at === undefined ? one : `${error.at} ${error.message}`
@@ -55,17 +55,19 @@ const alike = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArray<Report
  */
 export const annotations = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): string => {
   const all = [
-    ...Array.from(alike(reported.filter(({ outcome }) => !isAsExpected(outcome))), ([one, ...others]) => {
+    ...Array.from(groupedByError(reported.filter(({ outcome }) => !isAsExpected(outcome))), ([one, ...others]) => {
       const { error, outcome } = one as Reported
       const name = `${nameOf(outcome)}${others.length === 0 ? "" : ` and ${others.length} more`}`
-      const title = `${name}: ${complaintOf(one as Reported)}`
-      return { name, text: annotation({ ...placeOf(outcome), title }, error ?? renderedText(outcome, plain)) }
+      const title = `${name}: ${failureSummary(one as Reported)}`
+      return { name, text: annotation({ ...locationOf(outcome), title }, error ?? renderedText(outcome, plain)) }
     }),
     ...untested.map((text) => ({ name: text, text: annotation({ title: "never exercised" }, text) })),
   ]
-  if (all.length <= SHOWN) return all.map(({ text }) => text).join("")
-  const left = all.slice(SHOWN - 1)
+  if (all.length <= MAX_ANNOTATIONS) return all.map(({ text }) => text).join("")
+  const left = all.slice(MAX_ANNOTATIONS - 1)
   const title = `${left.length} more unexpected results: see the log`
-  const names = [...left.slice(0, NAMED).map(({ name }) => name), ...(left.length > NAMED ? ["…"] : [])]
-  return [...all.slice(0, SHOWN - 1).map(({ text }) => text), annotation({ title }, names.join("\n"))].join("")
+  const names = [...left.slice(0, MAX_NAMES).map(({ name }) => name), ...(left.length > MAX_NAMES ? ["…"] : [])]
+  return [...all.slice(0, MAX_ANNOTATIONS - 1).map(({ text }) => text), annotation({ title }, names.join("\n"))].join(
+    "",
+  )
 }

@@ -15,9 +15,9 @@ import { at, shownSlots } from "./trace.ts"
 import { showValue } from "./value.ts"
 
 /** The maximum number of variables reported, fastest-growing first. */
-const MOST = 5
+const MAX_REPORTED = 5
 /** The maximum nesting depth to inspect, and the largest array or map whose entries are treated as fields. */
-const [DEEPEST, FIELDS] = [6, 8]
+const [MAX_DEPTH, MAX_FIELDS] = [6, 8]
 
 /**
  * The size of a value: a number itself, a string's length, or a collection's element count with a breakdown by kind.
@@ -37,7 +37,7 @@ const kindOf = (element: unknown): string => {
   return isTagged ? String(element._tag) : showValue(element)
 }
 
-const held = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
+const collectionSize = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
   const kinds = new Map<string, number>()
   for (const element of elements) kinds.set(kindOf(element), (kinds.get(kindOf(element)) ?? 0) + 1)
   return { how, size: elements.length, kinds }
@@ -54,10 +54,10 @@ function* sizesOf(
   if (typeof value === "number" || typeof value === "bigint") {
     yield [name, { how: "number", size: Number(value), kinds: new Map() }]
   } else if (typeof value === "string") yield [name, { how: "longer", size: value.length, kinds: new Map() }]
-  if (typeof value !== "object" || value === null || depth === DEEPEST) return
-  if (Array.isArray(value)) yield [name, held("more", value)]
-  else if (value instanceof Set) yield [name, held("more", [...value])]
-  else if (value instanceof Map) yield [name, held("more", [...value.keys()])]
+  if (typeof value !== "object" || value === null || depth === MAX_DEPTH) return
+  if (Array.isArray(value)) yield [name, collectionSize("more", value)]
+  else if (value instanceof Set) yield [name, collectionSize("more", [...value])]
+  else if (value instanceof Map) yield [name, collectionSize("more", [...value.keys()])]
   const isPlain = [Object.prototype, null].includes(Object.getPrototypeOf(value))
   const parts: ReadonlyArray<readonly [string, unknown]> = value instanceof Map
     ? Array.from(value, ([key, item]) => [showValue(key), item])
@@ -66,7 +66,7 @@ function* sizesOf(
     : value instanceof Set
     ? []
     : Object.entries(plainOf(value) ?? {})
-  if (!isPlain && parts.length > FIELDS) return
+  if (!isPlain && parts.length > MAX_FIELDS) return
   for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, domain.of(key), depth + 1)
 }
 
@@ -78,7 +78,7 @@ const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): Read
       if (kind !== "value") {
         return kind === "set" && values
           ? []
-          : [[name, held("more", value as ReadonlyArray<unknown>)]]
+          : [[name, collectionSize("more", value as ReadonlyArray<unknown>)]]
       }
       return [...sizesOf(name, value, path.reduce((whole, key) => whole.of(String(key)), domain))]
     }),
@@ -93,7 +93,7 @@ const average = (numbers: ReadonlyArray<number>): number =>
 const largest = (sizes: ReadonlyArray<Size>): number => Math.max(...sizes.map(({ size }) => size))
 
 /** The kind of element that accounts for more than half of the growth between two samples, if any. */
-const mostly = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string | undefined => {
+const dominantKind = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string | undefined => {
   const of = (sizes: ReadonlyArray<Size>, kind: string) => average(sizes.map(({ kinds }) => kinds.get(kind) ?? 0))
   const all = average(after.map(({ size }) => size)) - average(before.map(({ size }) => size))
   return [...new Set(after.flatMap(({ kinds }) => [...kinds.keys()]))]
@@ -179,9 +179,9 @@ export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): Re
     }
     // A part that only takes the larger of the same few sizes more often does not grow.
     if ((how === "longer" || isLevel(name)) && largest(after) <= largest(before)) return undefined
-    const most = mostly(before, after)
+    const most = dominantKind(before, after)
     const word = how !== "number" ? how : to > from ? "higher" : "lower"
     return { variable: name, how: word, from, to, ...(most !== undefined && { mostly: most }) } satisfies Growing
   }).filter((growing) => growing !== undefined)
-    .toSorted((one, other) => Math.abs(other.to / other.from) - Math.abs(one.to / one.from)).slice(0, MOST)
+    .toSorted((one, other) => Math.abs(other.to / other.from) - Math.abs(one.to / one.from)).slice(0, MAX_REPORTED)
 }

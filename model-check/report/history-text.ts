@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Answered, ClientHistory, Completed, History, Pending } from "../../src/history/history.ts"
+import type { ClientHistory, Completed, CompletedCounts, History, Pending } from "../../src/history/history.ts"
 import { showString } from "./string.ts"
 import { showValue } from "./value.ts"
 
@@ -20,7 +20,7 @@ export const isHistory = (value: unknown): value is History => {
 }
 
 /** Formats the real-time precedence of an operation: how many operations each other client had completed before it. */
-const showAfter = (after: Answered, client: string): string => {
+const showAfter = (after: CompletedCounts, client: string): string => {
   const others = Object.entries(after).filter(([other]) => other !== client)
   return others.length === 0 ? "" : ` (after ${others.map(([other, n]) => `${n} of ${showString(other)}`).join(", ")})`
 }
@@ -29,14 +29,14 @@ const showAfter = (after: Answered, client: string): string => {
 export const operationsOf = (history: History, client: string): ReadonlyArray<string> => {
   if (!Object.hasOwn(history, client)) return []
   const { abandoned = [], completed, pending } = history[client] as ClientHistory
-  const said = ({ after, operation }: Pending, answer: string) =>
-    `${showValue(operation)}${showAfter(after, client)} ${answer}`
-  const answered = (operation: Completed) => said(operation, `returned ${showValue(operation.result)}`)
-  const givenUpAt = (place: number) =>
-    abandoned.filter(({ after }) => (after[client] ?? 0) === place).map((operation) => said(operation, "abandoned"))
+  const format = ({ after, operation }: Pending, status: string) =>
+    `${showValue(operation)}${showAfter(after, client)} ${status}`
+  const formatCompleted = (operation: Completed) => format(operation, `returned ${showValue(operation.result)}`)
+  const abandonedAt = (place: number) =>
+    abandoned.filter(({ after }) => (after[client] ?? 0) === place).map((operation) => format(operation, "abandoned"))
   return [
-    ...completed.flatMap((operation, place) => [...givenUpAt(place), answered(operation)]),
-    ...givenUpAt(completed.length),
-    ...(pending === null ? [] : [said(pending, "pending")]),
+    ...completed.flatMap((operation, place) => [...abandonedAt(place), formatCompleted(operation)]),
+    ...abandonedAt(completed.length),
+    ...(pending === null ? [] : [format(pending, "pending")]),
   ]
 }

@@ -5,16 +5,16 @@
  */
 import { differences, incomplete, isAsExpected } from "./judgement.ts"
 import { escaped } from "./markup.ts"
-import { nameOf, type OutcomeInWords, plain, renderedText } from "./text.ts"
+import { nameOf, plain, renderedText, type TextOutcome } from "./text.ts"
 
 /** An outcome, with the error text if its check did not finish. */
 export interface Reported {
-  readonly outcome: OutcomeInWords
+  readonly outcome: TextOutcome
   readonly error?: string
 }
 
 /** Summarises an unexpected outcome in one line, without the name of the configuration. */
-export const complaintOf = ({ error, outcome }: Reported): string =>
+export const failureSummary = ({ error, outcome }: Reported): string =>
   error?.replace(`${nameOf(outcome)}: `, "").split("\n")[0] ??
     differences(outcome.report, outcome.expected).join("; ")
 
@@ -38,18 +38,18 @@ const testCase = (reported: Reported): string => {
   const note = undecided.length === 0 ? "" : element("system-out", {}, escaped(`undecided: ${undecided.join(", ")}`))
   const inside = isAsExpected(outcome)
     ? note
-    : element(error === undefined ? "failure" : "error", { message: complaintOf(reported) }, whole)
+    : element(error === undefined ? "failure" : "error", { message: failureSummary(reported) }, whole)
   return `    ${
     element("testcase", { classname: classOf(suite), name: configuration, time: report.seconds.toFixed(3) }, inside)
   }\n`
 }
 
 const counts = (reported: ReadonlyArray<Reported>, untested: number) => {
-  const wrong = reported.filter(({ outcome }) => !isAsExpected(outcome))
-  const errors = wrong.filter(({ error }) => error !== undefined).length
+  const unexpected = reported.filter(({ outcome }) => !isAsExpected(outcome))
+  const errors = unexpected.filter(({ error }) => error !== undefined).length
   return {
     tests: reported.length + untested,
-    failures: wrong.length - errors + untested,
+    failures: unexpected.length - errors + untested,
     errors,
     time: reported.reduce((time, { outcome }) => time + outcome.report.seconds, 0).toFixed(3),
   }

@@ -6,7 +6,7 @@
 import type { Model } from "../../src/model/model.ts"
 import type { StateGraph } from "../engine/report.ts"
 import { arrowText, stateText } from "./mermaid-text.ts"
-import { graphInWords } from "./state-graph.ts"
+import { labelGraph } from "./state-graph.ts"
 
 /**
  * Renders the state graph of a model as a Mermaid `stateDiagram-v2`. Initial states are shown in full; other states
@@ -33,7 +33,7 @@ import { graphInWords } from "./state-graph.ts"
  * @category Diagrams
  */
 export const mermaid = (model: Model<any>, graph: StateGraph): string => {
-  const { edges, states } = graphInWords(model, graph)
+  const { edges, states } = labelGraph(model, graph)
   return [
     "stateDiagram-v2",
     ...states.map((lines, index) => `  state "${stateText(lines)}" as s${index}`),

@@ -12,7 +12,7 @@ import { stepLines } from "./trace.ts"
 import { showArguments } from "./value.ts"
 
 /** Renders a model's values and traces as text. */
-export const inWords: Renderer<string, ReadonlyArray<string>> = {
+export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
   values: showArguments,
   trace: (model, trace) => ({
     steps: stepLines(model, trace),
@@ -49,7 +49,7 @@ export const inWords: Renderer<string, ReadonlyArray<string>> = {
  * @category Reports
  */
 export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): string =>
-  renderedText(renderOutcome(outcome, inWords), paint, { detailed })
+  renderedText(renderOutcome(outcome, textRenderer), paint, { detailed })
 
 /**
  * Explains why a check did not finish. If an error ended it, the text includes the trace that led to the error.
@@ -70,4 +70,4 @@ export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): s
  *
  * @category Reports
  */
-export const errorText = (outcome: Outcome): string => renderedErrorText(renderOutcome(outcome, inWords))
+export const errorText = (outcome: Outcome): string => renderedErrorText(renderOutcome(outcome, textRenderer))

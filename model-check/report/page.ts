@@ -4,7 +4,7 @@
  * @module
  */
 import { isAsExpected } from "./judgement.ts"
-import { complaintOf, type Reported } from "./junit.ts"
+import { failureSummary, type Reported } from "./junit.ts"
 import { escaped } from "./markup.ts"
 import type { Renderer } from "./rendered.ts"
 import { ARROWS, playerMarkup, TRACE_SCRIPT, TRACE_STYLE } from "./space-time-drawing.ts"
@@ -15,11 +15,11 @@ import {
   count,
   coverageTable,
   nameOf,
-  type OutcomeInWords,
   plain,
   renderedText,
   showConstants,
-  verdictWords,
+  type TextOutcome,
+  verdictText,
 } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
@@ -28,7 +28,7 @@ export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Re
   trace: (model, trace) => ({ ...renderer.trace(model, trace), diagram: spaceTimeOf(model, trace) }),
 })
 
-type PropertyInWords = OutcomeInWords["report"]["properties"][number]
+type TextProperty = TextOutcome["report"]["properties"][number]
 
 const STYLE = `${TRACE_STYLE}
 body { margin: 24px auto; padding: 0 16px; max-width: 1400px; font: 16px/1.5 system-ui, sans-serif; background: var(--ground); color: var(--ink) }
@@ -41,14 +41,14 @@ pre { font: 13px/1.5 ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospac
 .said { white-space: pre-wrap }`
 
 /** Renders a trace with its heading and explanation. */
-const drawnTrace = (heading: string, said: string, diagram: SpaceTime): string =>
+const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime): string =>
   [
     `<h3>${escaped(heading)}</h3>`,
-    ...said === "" ? [] : [`<p class="said">${escaped(said)}</p>`],
+    ...explanation === "" ? [] : [`<p class="said">${escaped(explanation)}</p>`],
     playerMarkup(diagram),
   ].join("\n")
 
-const traceOf = (property: PropertyInWords, { report }: OutcomeInWords): string => {
+const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
   const { kind, name, parameters = "", trace, verdict } = property
   if (trace?.diagram === undefined) return ""
   const of = parameters === "" ? "" : ` for ${parameters}`
@@ -64,37 +64,37 @@ const row = (cells: ReadonlyArray<string>, tag = "td"): string =>
     cells.map((cell, at) => `<${tag}${at === 0 ? "" : " class=\"number\""}>${escaped(cell)}</${tag}>`).join("")
   }</tr>`
 
-const coverageOf = ({ report }: OutcomeInWords): string => {
+const coverageOf = ({ report }: TextOutcome): string => {
   const rows = coverageTable(report).map((cells, at) => row(cells, at === 0 ? "th" : "td"))
   return rows.length === 0 ? "" : `<h3>coverage</h3><table class="coverage">${rows.join("")}</table>`
 }
 
 /** The text report without traces, which are drawn below it. */
-const wordsOf = ({ error, outcome }: Reported): string => {
-  const told = renderedText(outcome, plain, { untraced: true })
-  return `<pre>${escaped(`${told}${error === undefined ? "" : `\n${error}`}`.trim())}</pre>`
+const textReport = ({ error, outcome }: Reported): string => {
+  const text = renderedText(outcome, plain, { untraced: true })
+  return `<pre>${escaped(`${text}${error === undefined ? "" : `\n${error}`}`.trim())}</pre>`
 }
 
 const section = (reported: Reported, isOpen: boolean): string => {
   const { outcome } = reported
   const { error, report } = outcome
   const isGood = isAsExpected(outcome)
-  const led = error?.trace?.diagram
+  const errorDiagram = error?.trace?.diagram
   // Violations come first.
   const properties = report.properties.toSorted((one, other) =>
     Number(other.verdict === "violated") - Number(one.verdict === "violated")
   )
   const verdict = isGood
-    ? `<span class="right">${verdictWords(report)}, as expected</span>`
-    : `<span class="wrong">${escaped(complaintOf(reported))}</span>`
+    ? `<span class="right">${verdictText(report)}, as expected</span>`
+    : `<span class="wrong">${escaped(failureSummary(reported))}</span>`
   return [
     `<details${isOpen || !isGood ? " open" : ""}><summary><h2>${escaped(nameOf(outcome))}</h2> ${verdict} · ${
       count(report.distinct)
     } distinct, ${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
       escaped(showConstants(outcome.constants))
     }</summary>`,
-    wordsOf(reported),
-    ...led === undefined ? [] : [drawnTrace("trace to the error", "", led)],
+    textReport(reported),
+    ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
     ...properties.map((property) => traceOf(property, outcome)),
     coverageOf(outcome),
     "</details>",
@@ -107,7 +107,7 @@ function* sections(
   bad: ReadonlyArray<Reported>,
   untested: ReadonlyArray<string>,
 ): Generator<string> {
-  for (const said of untested) yield `<p class="wrong">${escaped(said)}</p>\n`
+  for (const explanation of untested) yield `<p class="wrong">${escaped(explanation)}</p>\n`
   for (const one of [...bad, ...reported.filter(({ outcome }) => isAsExpected(outcome))]) {
     yield `${section(one, reported.length === 1)}\n`
   }
@@ -147,10 +147,10 @@ export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<
  *
  * @param end - a description of the violation in the last state.
  */
-export const tracePage = (title: string, said: string, diagram: SpaceTime, end: string): string =>
+export const tracePage = (title: string, explanation: string, diagram: SpaceTime, end: string): string =>
   [
     ...framed(legible(title, true), [
       playerMarkup(legibleData(diagram), legible(end, true)),
-      `<pre>${escaped(legible(said))}</pre>`,
+      `<pre>${escaped(legible(explanation))}</pre>`,
     ]),
   ].join("")

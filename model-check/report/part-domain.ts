@@ -8,7 +8,7 @@ import { values } from "../../src/model/domain.ts"
 import type { Variable, Variables } from "../../src/model/variable.ts"
 
 /** Larger domains count as infinite: a counter in one of them can exhaust a search all the same. */
-const MOST_VALUES = 1_024
+const MAX_VALUES = 1_024
 
 /** A variable, a part of a Schema, or `undefined` where nothing is known. */
 type Declared = Variable | SchemaAST.AST | undefined
@@ -49,9 +49,9 @@ const partsOf = (declared: Declared, key: string): ReadonlyArray<Declared> => {
 }
 
 const isFinite = (declared: Declared): boolean => {
-  if (Array.isArray(declared)) return declared.length <= MOST_VALUES
+  if (Array.isArray(declared)) return declared.length <= MAX_VALUES
   const schema = SchemaAST.isAST(declared) ? Schema.make<Schema.Schema<unknown>>(declared) : declared
-  if (Schema.isSchema(schema)) return Result.isSuccess(values(schema as Schema.Schema<unknown>, { most: MOST_VALUES }))
+  if (Schema.isSchema(schema)) return Result.isSuccess(values(schema as Schema.Schema<unknown>, { most: MAX_VALUES }))
   const { items } = (declared ?? {}) as { readonly items?: Variable }
   return items !== undefined && isFinite(items)
 }

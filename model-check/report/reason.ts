@@ -7,9 +7,9 @@
 import type { Model, Refines } from "../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../src/model/trace.ts"
 import type { PropertyResult } from "../engine/report.ts"
-import { type Read, reads, seenThrough } from "../engine/step/evaluator.ts"
+import { abstractionOf, type Read, reads } from "../engine/step/evaluator.ts"
 import { FieldReads } from "./field-reads.ts"
-import { foreverWords } from "./forever.ts"
+import { lassoText } from "./forever.ts"
 import { isHistory, operationsOf } from "./history-text.ts"
 import { at, changes, stateLines } from "./trace.ts"
 import { showAction, showValue } from "./value.ts"
@@ -17,7 +17,7 @@ import { showAction, showValue } from "./value.ts"
 const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
 
 /** Formats the reads of one variable: `rmState.rm1 = aborted`, `messages has Commit`. */
-const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
+const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
   const { kind, name, path, place } = slot
   if (kind === "value") {
     const [value] = found
@@ -45,7 +45,7 @@ const readWords = (state: PlainState, { found, isSearched, missed, slot }: Read,
  * @throws a ModelError if the function throws or reads an undeclared variable.
  */
 export const readOf = (model: Model<any>, name: string, state: PlainState, of: (state: object) => unknown): string =>
-  reads(model, name, [state], of).map((read) => readWords(state, read)).join(", ")
+  reads(model, name, [state], of).map((read) => readText(state, read)).join(", ")
 
 /** The fields that a predicate reads; undefined if the proxies change its answer, as they do for `structuredClone`. */
 const fieldsRead = (
@@ -62,7 +62,7 @@ const fieldsRead = (
   }
 }
 
-const readsWords = (
+const readPhrases = (
   model: Model<any>,
   { name, parameters = {} }: PropertyResult,
   states: Parameters<typeof reads>[2],
@@ -83,7 +83,7 @@ const readsWords = (
   })
   const words = (isBefore: boolean) =>
     all.filter((read) => read.isBefore === isBefore)
-      .map((read) => readWords((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields)).join(", ")
+      .map((read) => readText((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields)).join(", ")
   const [before, after] = [words(true), words(false)]
   return [
     ...(before === "" ? [] : [`before the last step ${before}`]),
@@ -92,12 +92,12 @@ const readsWords = (
 }
 
 /** The last step under the refinement mapping, or the mapped initial state if the trace has no step. */
-const abstractWords = (
+const abstractLines = (
   model: Model<any>,
   refines: Refines,
   states: ReadonlyArray<PlainState>,
 ): ReadonlyArray<string> => {
-  const [before, after] = states.slice(-2).map(seenThrough(model, refines)) as [PlainState, PlainState | undefined]
+  const [before, after] = states.slice(-2).map(abstractionOf(model, refines)) as [PlainState, PlainState | undefined]
   return after === undefined ? stateLines(refines.abstract, before) : changes(refines.abstract, before, after)
 }
 
@@ -114,12 +114,12 @@ export const reasonOf = (model: Model<any>, result: PropertyResult): string | un
   if (verdict !== "violated" || last === undefined) return undefined
   const property = model.properties[name]
   try {
-    if (property?.about === "cycles" || trace?.loop !== undefined) return foreverWords(result)
+    if (property?.about === "cycles" || trace?.loop !== undefined) return lassoText(result)
     if (property?.about === "behaviours") {
-      return abstractWords(model, property, states).join(", ")
+      return abstractLines(model, property, states).join(", ")
     }
     if (property === undefined || property.about === "graph") return undefined
-    const read = readsWords(model, result, property.about === "steps" ? [states.at(-2) ?? last, last] : [last])
+    const read = readPhrases(model, result, property.about === "steps" ? [states.at(-2) ?? last, last] : [last])
     if (read.length === 0) return undefined
     const what = property.about === "ends"
       ? "it is not a valid final state"

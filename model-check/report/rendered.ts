@@ -6,7 +6,7 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { Trace } from "../../src/model/trace.ts"
-import type { KeptFairness, PropertyResult, Report } from "../engine/report.ts"
+import type { FairnessWitness, PropertyResult, Report } from "../engine/report.ts"
 import type { Outcome } from "./judgement.ts"
 import type { SpaceTime } from "./space-time.ts"
 
@@ -23,7 +23,7 @@ export interface RenderedTrace<Step> {
 export interface RenderedProperty<Values, Step> extends Omit<PropertyResult, "fairness" | "parameters" | "trace"> {
   readonly parameters?: Values
   readonly trace?: RenderedTrace<Step>
-  readonly fairness?: ReadonlyArray<Omit<KeptFairness, "parameters"> & { readonly parameters: Values }>
+  readonly fairness?: ReadonlyArray<Omit<FairnessWitness, "parameters"> & { readonly parameters: Values }>
   /** The explanation of a violation. */
   readonly reason?: string
 }
@@ -55,7 +55,7 @@ export interface Renderer<Values, Step> {
   readonly texts?: <A>(rendered: A) => A
 }
 
-const asTheyAre = <A>(rendered: A): A => rendered
+const identity = <A>(rendered: A): A => rendered
 
 /** Renders the result for a property. */
 export const renderProperty = <Values, Step>(
@@ -65,7 +65,7 @@ export const renderProperty = <Values, Step>(
 ): RenderedProperty<Values, Step> => {
   const { fairness, kind, name, parameters, reachedBy, replay, trace, verdict } = result
   const reason = renderer.reason?.(model, result)
-  const { texts = asTheyAre } = renderer
+  const { texts = identity } = renderer
   return texts({
     name,
     kind,
@@ -73,7 +73,7 @@ export const renderProperty = <Values, Step>(
     ...(parameters !== undefined && { parameters: renderer.values(parameters) }),
     ...(trace !== undefined && { trace: renderer.trace(model, trace) }),
     ...(fairness !== undefined && {
-      fairness: fairness.map((kept) => ({ ...kept, parameters: renderer.values(kept.parameters) })),
+      fairness: fairness.map((witness) => ({ ...witness, parameters: renderer.values(witness.parameters) })),
     }),
     ...(reason !== undefined && { reason }),
     ...(replay !== undefined && { replay }),
@@ -87,7 +87,7 @@ export const renderOutcome = <Values, Step>(
   renderer: Renderer<Values, Step>,
   property = (result: PropertyResult) => renderProperty(result, model, renderer),
 ): RenderedOutcome<Values, Step> => {
-  const { texts = asTheyAre } = renderer
+  const { texts = identity } = renderer
   const { properties, ...found } = report
   return {
     ...texts({

@@ -7,9 +7,9 @@ import { Data } from "effect"
 import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../src/model/trace.ts"
-import { aboutMessages, partOf } from "../../src/system/part.ts"
+import { partOf, withAffectedMessage } from "../../src/system/part.ts"
 import type { Reply } from "../../src/system/process.ts"
-import { crashesIn, type End, eventOf, type Flight, flightsOf, isThere, lifeOf } from "./flight.ts"
+import { crashesIn, type End, eventOf, type Flight, flightsOf, incarnationOf, isAlive } from "./flight.ts"
 import { sequenceText } from "./mermaid-text.ts"
 import { without } from "./trace.ts"
 import { showAction, showSet, showValue } from "./value.ts"
@@ -40,7 +40,7 @@ const HEADS = { arrives: "->>", leaves: "-)", lost: "--x" } as const
  * Whether a message is in flight at the start of a cycle and is delivered or lost in it. Later iterations consume the
  * copy that the cycle sends.
  */
-const comesAround = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
+const entersCycle = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
   sentAt <= loop && ends.some(({ at }) => at > loop)
 
 /**
@@ -103,7 +103,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
   /** Whether a message ends exactly once, in the step after it was sent, so that one arrow suffices. */
   const isDirect = (flight: Flight): boolean => {
     const { ends: [end, ...others], sentAt } = flight
-    return end?.at === sentAt + 1 && end.how !== "gone" && others.length === 0 && !comesAround(flight, loop)
+    return end?.at === sentAt + 1 && end.how !== "gone" && others.length === 0 && !entersCycle(flight, loop)
   }
   const passing = flights.filter((flight) => !isDirect(flight))
   const numbered = passing.filter(({ ends }) => ends.length > 0)
@@ -111,7 +111,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
   const nextRound = ({ ends, envelope, sentAt }: Flight): Flight | undefined =>
     ends.length > 0 || sentAt <= (loop ?? Infinity)
       ? undefined
-      : numbered.find((other) => comesAround(other, loop) && encode(other.envelope) === encode(envelope))
+      : numbered.find((other) => entersCycle(other, loop) && encode(other.envelope) === encode(envelope))
   const number = (flight: Flight): string => {
     const index = numbered.indexOf(nextRound(flight) ?? flight)
     return index < 0 ? "" : `(${index + 1}) `
@@ -129,26 +129,28 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     const head = ["lost", "never sent", "gone"].includes(how) ? "lost" : "arrives"
     const mark = how === "arrives" ? "" : ` (${how})`
     if (isDirect(flight)) return arrow(from, head, to, `${showValue(message)}${mark}`)
-    const life = lifeOf(trace, from, at) === flight.life ? "" : ` in incarnation ${flight.life}`
-    return arrow(NETWORK, head, to, `${number(flight)}from ${from}${life}: ${showValue(message)}${mark}`)
+    const incarnation = incarnationOf(trace, from, at) === flight.incarnation
+      ? ""
+      : ` in incarnation ${flight.incarnation}`
+    return arrow(NETWORK, head, to, `${number(flight)}from ${from}${incarnation}: ${showValue(message)}${mark}`)
   }
 
-  const someoneLeaves = steps.some(({ state }) => processes.some((process) => !isThere(state, process)))
+  const hasCrash = steps.some(({ state }) => processes.some((process) => !isAlive(state, process)))
   /** The activation bars that a step starts and ends, given the live processes before and after it. */
   const bars = (before: ReadonlyArray<string>, after: ReadonlyArray<string>): ReadonlyArray<string> =>
-    someoneLeaves
+    hasCrash
       ? [
         ...before.filter((process) => !after.includes(process)).map((process) => `deactivate ${line(process)}`),
         ...after.filter((process) => !before.includes(process)).map((process) => `activate ${line(process)}`),
       ]
       : []
-  const thoseIn = (state: PlainState | undefined): ReadonlyArray<string> =>
-    state === undefined ? [] : processes.filter((process) => isThere(state, process))
+  const liveProcesses = (state: PlainState | undefined): ReadonlyArray<string> =>
+    state === undefined ? [] : processes.filter((process) => isAlive(state, process))
 
-  const happened = (before: PlainState, step: TraceStep, at: number): ReadonlyArray<string> => {
+  const eventLines = (before: PlainState, step: TraceStep, at: number): ReadonlyArray<string> => {
     const { parameters } = step
-    const [name, what] = [String(step.action), eventOf(step)]
-    const { by, end: closed, process, side, timer, write } = aboutMessages(before, step)
+    const [name, event] = [String(step.action), eventOf(step)]
+    const { by, end: closed, process, side, timer, write } = withAffectedMessage(before, step)
     const crash = (of: string) => crashesIn(step) ? [over(of, "crash, before anything is sent")] : []
     const about = endsAt(at).find(({ end }) => end.how !== "gone")
     if (about !== undefined) return [ended(about), ...crash(about.flight.envelope.to)]
@@ -156,15 +158,15 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     if (part?._tag === "Timer") return [over(part.process, `timeout ${part.timer}`), ...crash(part.process)]
     if (part?._tag === "Channel") return [over(part.from, `connection to ${part.to} closed`), ...crash(part.from)]
     if (part?._tag === "Unforced") return [over(part.process, `disk still holds ${showValue(part.before)}`)]
-    if (what === "cut" && Array.isArray(side)) return [overAll(`partitioned: ${showSet(side)}`)]
+    if (event === "cut" && Array.isArray(side)) return [overAll(`partitioned: ${showSet(side)}`)]
     if (typeof process === "string" && processes.includes(process)) {
-      const begins = !isThere(before, process) && isThere(step.state, process)
-      const life = begins ? `, incarnation ${lifeOf(trace, process, at)}` : ""
-      return [over(process, `${by === undefined ? name : showAction(name, { by })}${life}`)]
+      const restarts = !isAlive(before, process) && isAlive(step.state, process)
+      const incarnation = restarts ? `, incarnation ${incarnationOf(trace, process, at)}` : ""
+      return [over(process, `${by === undefined ? name : showAction(name, { by })}${incarnation}`)]
     }
-    const owner = processes.findLast((process) => what.startsWith(`${process}.`))
+    const owner = processes.findLast((process) => event.startsWith(`${process}.`))
     if (owner !== undefined) {
-      return [over(owner, showAction(what.slice(owner.length + 1), parameters)), ...crash(owner)]
+      return [over(owner, showAction(event.slice(owner.length + 1), parameters)), ...crash(owner)]
     }
     return [overAll(showAction(name, parameters))]
   }
@@ -175,8 +177,8 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
     const before = steps[at - 1]?.state
     return [
       ...loop !== undefined && at === loop + 1 ? ["loop forever"] : [],
-      ...before === undefined ? [] : happened(before, step, at),
-      ...bars(thoseIn(before), thoseIn(step.state)),
+      ...before === undefined ? [] : eventLines(before, step, at),
+      ...bars(liveProcesses(before), liveProcesses(step.state)),
       ...endsAt(at).filter(({ end }) => end.how === "gone").map(ended),
       ...passing.filter(({ sentAt }) => sentAt === at).map(sent),
       ...repliesIn(before ?? { replies: [] }, step.state).map(({ from, value }) =>
@@ -186,7 +188,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
         ? []
         : [loop === end ? overAll("stutters forever") : "end"],
       // Mermaid draws a bar only once it is deactivated.
-      ...at === end ? bars(thoseIn(step.state), []) : [],
+      ...at === end ? bars(liveProcesses(step.state), []) : [],
     ]
   })
   const participants = [...processes.slice(0, half), ...passing.length === 0 ? [] : [NETWORK], ...processes.slice(half)]

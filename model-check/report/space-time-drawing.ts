@@ -6,7 +6,7 @@
  */
 import { maximum } from "../../src/model/extremes.ts"
 import { escaped } from "./markup.ts"
-import type { Message, Row, Since, SpaceTime } from "./space-time.ts"
+import type { CellValue, Message, Row, SpaceTime } from "./space-time.ts"
 import { THEME, withColours } from "./theme.ts"
 
 /** A position: horizontally in per cent, vertically in rows. */
@@ -27,7 +27,7 @@ const between = ([x, row]: Point, [toX, toRow]: Point, part: number): Point => [
 /**
  * The polyline of a message. An undelivered message ends between lanes, and a self-addressed one bends beside its lane.
  */
-const wayOf = (diagram: SpaceTime, { endsAt, from, how, sentAt, to }: Message): ReadonlyArray<Point> => {
+const polylineOf = (diagram: SpaceTime, { endsAt, from, how, sentAt, to }: Message): ReadonlyArray<Point> => {
   const start: Point = [across(diagram, from), middle(sentAt)]
   const end = middle(endsAt ?? Math.min(sentAt + 0.9, diagram.rows.length - 0.55))
   if (from === to) {
@@ -53,11 +53,11 @@ const line = (kind: string, row: number, [x1, y1]: Point, [x2, y2]: Point): stri
   }%"/>`
 
 const messageIn = (diagram: SpaceTime, row: number) => (message: Message): string => {
-  const way = wayOf(diagram, message)
-  return way.slice(1).map((to, index) => {
-    const part = within(row, way[index] as Point, to)
+  const points = polylineOf(diagram, message)
+  return points.slice(1).map((to, index) => {
+    const part = within(row, points[index] as Point, to)
     if (part === undefined) return ""
-    const ends = index === way.length - 2 && to[1] <= row + 1 ? " ends" : ""
+    const ends = index === points.length - 2 && to[1] <= row + 1 ? " ends" : ""
     return line(`message ${message.how}${ends}`, row, ...part)
   }).join("")
 }
@@ -91,8 +91,8 @@ const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
     const { from, label, sentAt, to } = message
     const side = JSON.stringify([from, sentAt, label, Math.sign(to - from)])
     if (labelled.has(side)) continue
-    const [start, end] = wayOf(diagram, message) as [Point, Point]
-    const text = cut(label, 24)
+    const [start, end] = polylineOf(diagram, message) as [Point, Point]
+    const text = truncate(label, 24)
     const near = labels.filter(({ at }) => at[1] > start[1] - 1 && at[1] < end[1] + 1)
     // The middle of an arrow that spans an even number of lanes lies on another lane.
     const places = from !== to && (to - from) % 2 === 0 ? [0.3, ...LABEL_PLACES] : LABEL_PLACES
@@ -111,9 +111,9 @@ const labelsIn = (labels: ReadonlyArray<Label>, row: number): string =>
   ).join("")
 
 /** Truncates text to a maximum number of characters. */
-const cut = (text: string, most: number): string => {
+const truncate = (text: string, maxLength: number): string => {
   const characters = [...text]
-  return characters.length <= most ? text : `${characters.slice(0, most - 1).join("")}…`
+  return characters.length <= maxLength ? text : `${characters.slice(0, maxLength - 1).join("")}…`
 }
 
 /** The SVG elements of a row. */
@@ -121,7 +121,7 @@ const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number):
   const { lanes, messages, rows } = diagram
   const { isFault, lanes: concerned, looks } = rows[row] as Row
   const passing = messages.filter((message) => {
-    const [start, end] = [middle(message.sentAt), wayOf(diagram, message).at(-1)?.[1] ?? 0]
+    const [start, end] = [middle(message.sentAt), polylineOf(diagram, message).at(-1)?.[1] ?? 0]
     return start < row + 1 && end > row
   })
   return [
@@ -153,12 +153,12 @@ const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks:
       (name.length + (lanes[lane] as string).length) / 2 * CHARACTER < gap * lines
     )
   const lines = [1, 2, 3].find(fits)
-  const most = lines === undefined ? Math.floor(gap * 3 / CHARACTER) : 18
+  const maxLength = lines === undefined ? Math.floor(gap * 3 / CHARACTER) : 18
   const levels = lines ?? 3
   return {
     height: levels * 1.2 + 0.6,
     marks: lanes.map((name, lane) => {
-      const shown = cut(name, most)
+      const shown = truncate(name, maxLength)
       // Left-align the first name if centring it would overflow the picture.
       const place = lane === 0 && shown.length * CHARACTER > gap
         ? `x="6" class="first"`
@@ -309,7 +309,7 @@ export const traceMarkup = (diagram: SpaceTime): string => {
 }
 
 /** The successive values of a cell. Only the last is visible until the user steps through the trace. */
-const cellOf = (values: ReadonlyArray<Since>, last: number): string =>
+const cellOf = (values: ReadonlyArray<CellValue>, last: number): string =>
   `<td>${
     values.map(({ row, value }, index) => {
       const to = (values[index + 1]?.row ?? last + 1) - 1
@@ -325,7 +325,7 @@ const cellOf = (values: ReadonlyArray<Since>, last: number): string =>
  */
 export const playerMarkup = (diagram: SpaceTime, end = "", below = ""): string => {
   const { loop, rows, state } = diagram
-  const cell = (values: ReadonlyArray<Since> = []): string => cellOf(values, rows.length - 1)
+  const cell = (values: ReadonlyArray<CellValue> = []): string => cellOf(values, rows.length - 1)
   // Many or long process names do not fit side by side, so each process then gets a row.
   const isTransposed = state.columns.length > 4 || state.columns.join("").length > 20
   const columns = isTransposed ? state.rows.map(({ name }) => name) : state.columns
@@ -346,25 +346,25 @@ export const playerMarkup = (diagram: SpaceTime, end = "", below = ""): string =
 }
 
 /** For a standalone SVG: row height, lane width and character width in pixels, and the maximum sentence length. */
-const [ROW, LANE, LETTER, LONGEST] = [44, 120, 7.6, 100]
+const [ROW, LANE, CHARACTER_WIDTH, MAX_SENTENCE_LENGTH] = [44, 120, 7.6, 100]
 
 /** The additional CSS of a standalone SVG. */
-const ALONE = `
+const STANDALONE_STYLE = `
 .says { text-anchor: start; font-size: 15px; font-weight: 400 }
 .paper { fill: var(--stone) } .again { fill: var(--lane) }`
 
 /** Renders a diagram as a standalone SVG file with light and dark themes. */
 export const traceSvg = (diagram: SpaceTime): string => {
   const { lanes, loop = Infinity, rows } = diagram
-  const says = rows.map((row) => cut(row.says, LONGEST))
+  const says = rows.map((row) => truncate(row.says, MAX_SENTENCE_LENGTH))
   const rail = lanes.length * LANE
-  const width = Math.ceil(rail + 24 + maximum(says.map((words) => words.length)) * LETTER)
+  const width = Math.ceil(rail + 24 + maximum(says.map((words) => words.length)) * CHARACTER_WIDTH)
   const [names, labels] = [namesOf(diagram), labelsOf(diagram)]
   const top = Math.ceil(names.height * 12)
   const height = top + rows.length * ROW + 8
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" class="trace" font-family="system-ui, sans-serif">`,
-    `<style>${withColours(`${MARKS.replaceAll(".trace svg ", "")}${ALONE}`)}</style>`,
+    `<style>${withColours(`${MARKS.replaceAll(".trace svg ", "")}${STANDALONE_STYLE}`)}</style>`,
     ARROWS,
     `<rect class="paper" width="100%" height="100%"/>`,
     `<svg width="${rail}" height="${top}" overflow="visible">${names.marks}</svg>`,

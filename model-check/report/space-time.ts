@@ -7,13 +7,13 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../src/model/trace.ts"
-import { aboutMessages, partOf } from "../../src/system/part.ts"
-import { crashesIn, type End, eventOf, type Flight, flightsOf, isThere } from "./flight.ts"
-import { stepWords } from "./step-words.ts"
+import { partOf, withAffectedMessage } from "../../src/system/part.ts"
+import { crashesIn, type End, eventOf, type Flight, flightsOf, isAlive } from "./flight.ts"
+import { stepSentence } from "./step-words.ts"
 import { linesBelow, stateEntries } from "./trace.ts"
 
 /** The displayed status of a process: free to proceed, blocked, done, undone (visibly to others), or down. */
-export type Look = "free" | "waits" | "done" | "undone" | "down"
+export type LaneStatus = "free" | "waits" | "done" | "undone" | "down"
 
 /** A message in a diagram. */
 export interface Message {
@@ -40,11 +40,11 @@ export interface Row {
   readonly lanes: ReadonlyArray<number>
   readonly isFault: boolean
   /** The status of each lane after the step. */
-  readonly looks: ReadonlyArray<Look>
+  readonly looks: ReadonlyArray<LaneStatus>
 }
 
 /** The value of a cell from a given row on; empty if that part of the state does not exist. */
-export interface Since {
+export interface CellValue {
   readonly row: number
   readonly value: string
 }
@@ -52,7 +52,7 @@ export interface Since {
 /** The state as a table, with the successive values of each cell. */
 export interface StateTable {
   readonly columns: ReadonlyArray<string>
-  readonly rows: ReadonlyArray<{ readonly name: string; readonly cells: ReadonlyArray<ReadonlyArray<Since>> }>
+  readonly rows: ReadonlyArray<{ readonly name: string; readonly cells: ReadonlyArray<ReadonlyArray<CellValue>> }>
 }
 
 /** A trace as a space-time diagram, as plain data. A model without processes has no lanes. */
@@ -66,11 +66,11 @@ export interface SpaceTime {
 }
 
 /** A protocol-specific narration of traces. Omitted fields have generic defaults. */
-export interface Telling {
+export interface Narration {
   /** The sentence of a step. */
   readonly says?: (step: TraceStep, before: PlainState | undefined) => string | undefined
   /** The displayed status of a running process. */
-  readonly look?: (state: PlainState, process: string) => Look
+  readonly look?: (state: PlainState, process: string) => LaneStatus
   /** The name of a message. */
   readonly label?: (message: Flight["envelope"]["message"]) => string
   /** The lanes from left to right. By default, they are ordered to minimise the length of arrows. */
@@ -85,21 +85,23 @@ export interface Telling {
 }
 
 /** Above this number of processes, the lane order is not optimised and idle processes are omitted. */
-const MOST = 6
+const MAX_ARRANGED_LANES = 6
 
 /** All permutations of the lanes, starting with the given order. */
-const ordersOf = (lanes: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
+const permutationsOf = (lanes: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   lanes.length === 0
     ? [[]]
-    : lanes.flatMap((first) => ordersOf(lanes.filter((lane) => lane !== first)).map((others) => [first, ...others]))
+    : lanes.flatMap((first) =>
+      permutationsOf(lanes.filter((lane) => lane !== first)).map((others) => [first, ...others])
+    )
 
 /** Orders the lanes by brute force to minimise the total length of arrows. */
 const arranged = (lanes: ReadonlyArray<string>, flights: ReadonlyArray<Flight>): ReadonlyArray<string> => {
-  if (lanes.length > MOST) return lanes
+  if (lanes.length > MAX_ARRANGED_LANES) return lanes
   const length = (order: ReadonlyArray<string>): number =>
     flights.reduce((sum, { envelope: { from, to } }) => sum + Math.abs(order.indexOf(from) - order.indexOf(to)), 0)
   const best = { order: lanes, length: length(lanes) }
-  for (const order of ordersOf(lanes)) {
+  for (const order of permutationsOf(lanes)) {
     const other = length(order)
     if (other < best.length) Object.assign(best, { order, length: other })
   }
@@ -107,7 +109,7 @@ const arranged = (lanes: ReadonlyArray<string>, flights: ReadonlyArray<Flight>):
 }
 
 /** The processes that a step affects. For the initial state, those that send a message. */
-export const concerned = (
+export const affectedProcesses = (
   processes: ReadonlyArray<string>,
   flights: ReadonlyArray<Flight>,
   { steps }: Trace,
@@ -119,7 +121,7 @@ export const concerned = (
       flights.some(({ envelope, sentAt }) => sentAt === 0 && envelope.from === process)
     )
   }
-  const { channel, end, ends = [], envelope = channel, process, timer, write } = aboutMessages(before, step)
+  const { channel, end, ends = [], envelope = channel, process, timer, write } = withAffectedMessage(before, step)
   const about = partOf(envelope ?? timer ?? end ?? write)
   const event = eventOf(step)
   // A loss affects no process; it is drawn as a cross at the end of the arrow.
@@ -137,16 +139,16 @@ export const concerned = (
  * Rejoins flights that were split by renumbering. When a step renumbers counters, in-flight messages seem to vanish and
  * be sent again. A process that the step does not affect cannot have sent anything, so these are the same messages.
  */
-const wholeFlights = (
+const rejoinRenumbered = (
   flights: ReadonlyArray<Flight>,
-  happens: ReadonlyArray<ReadonlyArray<string>>,
+  affected: ReadonlyArray<ReadonlyArray<string>>,
 ): ReadonlyArray<Flight> => {
   const isSame = ({ envelope: one }: Flight, { envelope: other }: Flight): boolean =>
     one.from === other.from && one.to === other.to && one.message._tag === other.message._tag
   const renumbered = new Map<Flight, Flight>()
   for (const flight of flights) {
     const gone = flight.ends.find(({ how }) => how === "gone")
-    if (gone === undefined || happens[gone.at]?.includes(flight.envelope.from) !== false) continue
+    if (gone === undefined || affected[gone.at]?.includes(flight.envelope.from) !== false) continue
     const next = flights.find((other) =>
       other.sentAt === gone.at && isSame(flight, other) && ![...renumbered.values()].includes(other)
     )
@@ -172,18 +174,18 @@ const HOW: { readonly [how in End["how"]]: Message["how"] } = {
 }
 
 /** Whether a process has crashed permanently, and so can receive no message. */
-const isGone = ({ status }: PlainState, process: string): boolean =>
+const hasStopped = ({ status }: PlainState, process: string): boolean =>
   (status as { readonly [process: string]: unknown } | undefined)?.[process] === "stopped"
 
 /** Run-length encodes the values of a cell over the rows. */
-const sinceOf = (values: ReadonlyArray<string>): ReadonlyArray<Since> =>
+const cellValuesOf = (values: ReadonlyArray<string>): ReadonlyArray<CellValue> =>
   values.flatMap((value, row) => row > 0 && values[row - 1] === value ? [] : [{ row, value }])
 
 const stateOf = (
   model: Model<any>,
   { steps }: Trace,
   lanes: ReadonlyArray<string>,
-  shown: Telling["state"],
+  shown: Narration["state"],
 ): StateTable => {
   if (shown !== undefined) {
     const columns = lanes.length === 0 ? [""] : lanes
@@ -191,7 +193,7 @@ const stateOf = (
       columns,
       rows: Object.entries(shown).map(([name, show]) => ({
         name,
-        cells: columns.map((lane) => sinceOf(steps.map(({ state }) => show(state, lane)))),
+        cells: columns.map((lane) => cellValuesOf(steps.map(({ state }) => show(state, lane)))),
       })),
     }
   }
@@ -199,7 +201,7 @@ const stateOf = (
   const names = [...new Set(all.flatMap((entries) => [...entries.keys()]))]
   return {
     columns: [""],
-    rows: names.map((name) => ({ name, cells: [sinceOf(all.map((entries) => entries.get(name) ?? ""))] })),
+    rows: names.map((name) => ({ name, cells: [cellValuesOf(all.map((entries) => entries.get(name) ?? ""))] })),
   }
 }
 
@@ -208,42 +210,42 @@ const stateOf = (
  *
  * @param model - the model that the trace belongs to.
  */
-export const spaceTimeOf = (model: Model<any>, trace: Trace, telling: Telling = {}): SpaceTime => {
+export const spaceTimeOf = (model: Model<any>, trace: Trace, narration: Narration = {}): SpaceTime => {
   const { processes = [] } = model
   const { steps } = trace
   const flights = processes.length === 0 ? [] : flightsOf(model, trace)
-  const { parties } = telling
-  const happens = steps.map((step, at) =>
-    parties?.concerned(step, steps[at - 1]?.state) ?? concerned(processes, flights, trace, at)
+  const { parties } = narration
+  const affected = steps.map((step, at) =>
+    parties?.concerned(step, steps[at - 1]?.state) ?? affectedProcesses(processes, flights, trace, at)
   )
-  const busy = new Set([...happens.flat(), ...flights.flatMap(({ envelope: { from, to } }) => [from, to])])
-  const lanes = telling.lanes ?? parties?.names(steps[0]?.state ?? {}) ??
-    arranged(processes.length > MOST ? processes.filter((name) => busy.has(name)) : processes, flights)
+  const busy = new Set([...affected.flat(), ...flights.flatMap(({ envelope: { from, to } }) => [from, to])])
+  const lanes = narration.lanes ?? parties?.names(steps[0]?.state ?? {}) ??
+    arranged(processes.length > MAX_ARRANGED_LANES ? processes.filter((name) => busy.has(name)) : processes, flights)
   const last = steps.at(-1)?.state ?? {}
-  const { label = ({ _tag }) => _tag, look = () => "free", says } = telling
+  const { label = ({ _tag }) => _tag, look = () => "free", says } = narration
 
-  const messages = wholeFlights(flights, happens).flatMap(({ ends, envelope, sentAt }): ReadonlyArray<Message> => {
+  const messages = rejoinRenumbered(flights, affected).flatMap(({ ends, envelope, sentAt }): ReadonlyArray<Message> => {
     const { from, message, to } = envelope
     if (![from, to].every((process) => lanes.includes(process))) return []
     const drawn = { from: lanes.indexOf(from), to: lanes.indexOf(to), sentAt, label: label(message) }
     if (ends.length > 0) return ends.map(({ at, how }) => ({ ...drawn, endsAt: at, how: HOW[how] }))
-    return [{ ...drawn, how: isGone(last, to) ? "lost" : "underway" }]
+    return [{ ...drawn, how: hasStopped(last, to) ? "lost" : "underway" }]
   })
   return {
     lanes,
     messages,
     rows: steps.map((step, at) => {
       const before = steps[at - 1]?.state
-      const words = stepWords(model, before ?? step.state, step)
+      const words = stepSentence(model, before ?? step.state, step)
       return {
         says: says === undefined ? words : says(step, before) ?? `${words}.`,
         changes: says === undefined ? linesBelow(model, before, step) : [],
-        lanes: (happens[at] ?? []).map((process) => lanes.indexOf(process)).filter((lane) => lane >= 0),
+        lanes: (affected[at] ?? []).map((process) => lanes.indexOf(process)).filter((lane) => lane >= 0),
         isFault: crashesIn(step) || FAULTS.has(eventOf(step)),
-        looks: lanes.map((process) => isThere(step.state, process) ? look(step.state, process) : "down"),
+        looks: lanes.map((process) => isAlive(step.state, process) ? look(step.state, process) : "down"),
       }
     }),
-    state: stateOf(model, trace, lanes, telling.state),
+    state: stateOf(model, trace, lanes, narration.state),
     ...trace.loop !== undefined && { loop: trace.loop },
   }
 }

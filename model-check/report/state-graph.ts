@@ -6,13 +6,13 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
-import { aboutMessages } from "../../src/system/part.ts"
+import { withAffectedMessage } from "../../src/system/part.ts"
 import type { StateGraph } from "../engine/report.ts"
 import { stateLines } from "./trace.ts"
 import { showAction } from "./value.ts"
 
 /** A labelled state graph. States are identified by index. */
-export interface GraphInWords {
+export interface LabelledGraph {
   /**
    * The label lines of each state: all variables of an initial state, otherwise those that differ from some initial
    * state.
@@ -23,13 +23,13 @@ export interface GraphInWords {
 }
 
 /** Labels the states and edges of a state graph. */
-export const graphInWords = (model: Model<any>, { edges, initial, states }: StateGraph): GraphInWords => {
+export const labelGraph = (model: Model<any>, { edges, initial, states }: StateGraph): LabelledGraph => {
   const whole = states.map((state) => stateLines(model, state))
   const isInitial = new Set(initial)
   const first = initial.map((index) => new Set(whole[index]))
   const between = new Map<string, { readonly from: number; readonly to: number; readonly steps: Array<string> }>()
   for (const { action, from, parameters, to } of edges) {
-    const step = showAction(action, aboutMessages(states[from] as PlainState, { action, parameters }))
+    const step = showAction(action, withAffectedMessage(states[from] as PlainState, { action, parameters }))
     const edge = between.get(`${from} ${to}`)
     if (edge === undefined) between.set(`${from} ${to}`, { from, to, steps: [step] })
     else edge.steps.push(step)

@@ -5,7 +5,7 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../src/model/trace.ts"
-import { aboutMessages, partOf } from "../../src/system/part.ts"
+import { partOf, withAffectedMessage } from "../../src/system/part.ts"
 import { crashesIn, eventOf } from "./flight.ts"
 import { showAction, showValue } from "./value.ts"
 
@@ -13,7 +13,7 @@ import { showAction, showValue } from "./value.ts"
 type Step = Pick<TraceStep, "action" | "parameters">
 
 /** The phrases for process faults and recoveries. */
-const OF_PROCESSES: { readonly [event: string]: string } = {
+const PROCESS_PHRASES: { readonly [event: string]: string } = {
   crash: "crashes",
   stop: "crashes permanently",
   wipe: "crashes and loses its disk",
@@ -24,26 +24,26 @@ const OF_PROCESSES: { readonly [event: string]: string } = {
 }
 
 /** Describes a step of a system; `undefined` if its action and arguments are the best description. */
-const systemWords = (
+const systemSentence = (
   processes: ReadonlyArray<string>,
   before: PlainState,
   step: Step,
 ): string | undefined => {
   const event = eventOf(step)
-  const { channel, end, envelope = channel, process, side, timer } = aboutMessages(before, step)
+  const { channel, end, envelope = channel, process, side, timer } = withAffectedMessage(before, step)
   const about = partOf(envelope ?? timer ?? end)
   if (about?._tag === "Envelope") {
     const { from, message, to } = about
-    const said = showValue(message)
-    if (event === "deliver") return `${to} receives ${said} from ${from}`
-    if (event === "redeliver") return `${to} receives ${said} from ${from}, and a duplicate stays in flight`
-    if (event === "lose") return `${said} from ${from} to ${to} is lost`
-    if (event === "loseUnsent") return `${from} crashed before sending ${said} to ${to}`
+    const text = showValue(message)
+    if (event === "deliver") return `${to} receives ${text} from ${from}`
+    if (event === "redeliver") return `${to} receives ${text} from ${from}, and a duplicate stays in flight`
+    if (event === "lose") return `${text} from ${from} to ${to} is lost`
+    if (event === "loseUnsent") return `${from} crashed before sending ${text} to ${to}`
   }
   if (about?._tag === "Timer" && event === "timeout") return `The timer ${about.timer} of ${about.process} fires`
   if (about?._tag === "Channel") return `${about.from} notices that its connection to ${about.to} is closed`
-  if (typeof process === "string" && processes.includes(process) && Object.hasOwn(OF_PROCESSES, event)) {
-    return `${process} ${OF_PROCESSES[event]}`
+  if (typeof process === "string" && processes.includes(process) && Object.hasOwn(PROCESS_PHRASES, event)) {
+    return `${process} ${PROCESS_PHRASES[event]}`
   }
   if (event === "cut" && Array.isArray(side)) {
     return `The network partitions: ${side.join(", ")} cannot reach the others`
@@ -60,13 +60,13 @@ const systemWords = (
  *
  * @param before - the state in which the step is taken.
  */
-export const stepWords = (
+export const stepSentence = (
   { processes }: Pick<Model<any>, "processes">,
   before: PlainState,
   step: Step,
 ): string => {
   if (step.action === null) return "The initial state"
-  const said = processes && systemWords(processes, before, step)
-  if (said === undefined) return showAction(step.action, aboutMessages(before, step))
-  return crashesIn(step) ? `${said}, and crashes before sending anything` : said
+  const text = processes && systemSentence(processes, before, step)
+  if (text === undefined) return showAction(step.action, withAffectedMessage(before, step))
+  return crashesIn(step) ? `${text}, and crashes before sending anything` : text
 }

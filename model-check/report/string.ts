@@ -7,10 +7,10 @@
 /**
  * Characters that a terminal does not display literally: control characters, bidirectional marks and lone surrogates.
  */
-const OBEYED = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
 
 /** The JSON escape sequence of a character. */
-const written = (character: string): string => {
+const escapeCharacter = (character: string): string => {
   const json = JSON.stringify(character).slice(1, -1)
   return json === character ? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}` : json
 }
@@ -20,7 +20,10 @@ const written = (character: string): string => {
  * `isOneLine` is set.
  */
 export const legible = (text: string, isOneLine = false): string =>
-  text.replaceAll(OBEYED, (character) => !isOneLine && /[\n\t]/.test(character) ? character : written(character))
+  text.replaceAll(
+    UNPRINTABLE,
+    (character) => !isOneLine && /[\n\t]/.test(character) ? character : escapeCharacter(character),
+  )
 
 /** Applies {@link legible} to every string and key in plain data. */
 export const legibleData = <A>(data: A, isOneLine = true): A => {

@@ -5,27 +5,27 @@
  */
 import type { Report } from "../engine/report.ts"
 import { isAsExpected, type Judged, type Outcome } from "./judgement.ts"
-import { columns, count, shortened, showConstants, verdictWords } from "./text.ts"
+import { columns, count, shortened, showConstants, verdictText } from "./text.ts"
 
 /** Above this number of configurations, the table has one row per suite. */
-const LISTED = 50
+const MAX_LISTED = 50
 
 /** The maximum width of the constants column. A configuration's own report shows them in full. */
-const CONSTANTS = 40
+const CONSTANTS_WIDTH = 40
 
 /**
  * The fields of an outcome that the summary table needs.
  *
  * @category Reports
  */
-export type Summed =
+export type SummaryOutcome =
   & Pick<Outcome, "suite" | "configuration" | "constants" | "expected">
   & { readonly report: Judged & Pick<Report, "seconds" | "outside">; readonly error?: unknown }
 
 /** A column: its head, and a cell per row. */
 type Column = readonly [head: string, ...cells: ReadonlyArray<string>]
 
-const sum = (outcomes: ReadonlyArray<Summed>, of: (report: Summed["report"]) => number): number =>
+const sum = (outcomes: ReadonlyArray<SummaryOutcome>, of: (report: SummaryOutcome["report"]) => number): number =>
   outcomes.reduce((total, { report }) => total + of(report), 0)
 
 /** Formats columns within a width, dropping those that do not fit from the right. */
@@ -39,31 +39,31 @@ const fitted = (given: ReadonlyArray<Column>, width: number): ReadonlyArray<stri
 }
 
 /** One row per configuration, grouped under suite names. */
-const configurationLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArray<string> => {
-  const cells = (of: (outcome: Summed) => string) => outcomes.map(of)
+const configurationLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: number): ReadonlyArray<string> => {
+  const cells = (of: (outcome: SummaryOutcome) => string) => outcomes.map(of)
   const [head = "", ...rows] = fitted([
     ["configuration", ...cells(({ configuration }) => `  ${configuration}`)],
-    ["verdict", ...cells((outcome) => `${verdictWords(outcome.report)}${isAsExpected(outcome) ? "" : " ✗"}`)],
+    ["verdict", ...cells((outcome) => `${verdictText(outcome.report)}${isAsExpected(outcome) ? "" : " ✗"}`)],
     ["distinct", ...cells(({ report }) => count(report.distinct))],
     ["generated", ...cells(({ report }) => count(report.generated))],
     ["seconds", ...cells(({ report }) => report.seconds.toFixed(2))],
     ["depth", ...cells(({ report }) => count(report.depth))],
-    ["constants", ...cells(({ constants }) => shortened(showConstants(constants), CONSTANTS))],
+    ["constants", ...cells(({ constants }) => shortened(showConstants(constants), CONSTANTS_WIDTH))],
   ], width)
   return [
     head,
     ...rows.flatMap((row, index) => {
-      const { suite } = outcomes[index] as Summed
+      const { suite } = outcomes[index] as SummaryOutcome
       return suite === outcomes[index - 1]?.suite ? [row] : [suite, row]
     }),
   ]
 }
 
 /** One row of totals per suite, followed by the slowest configuration. */
-const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArray<string> => {
+const suiteLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: number): ReadonlyArray<string> => {
   const suites = [...Map.groupBy(outcomes, ({ suite }) => suite).entries(), ["total", outcomes] as const]
-  const cells = (of: (outcomes: ReadonlyArray<Summed>) => string) => suites.map(([, outcomes]) => of(outcomes))
-  const bad = (outcomes: ReadonlyArray<Summed>) => outcomes.filter((outcome) => !isAsExpected(outcome)).length
+  const cells = (of: (outcomes: ReadonlyArray<SummaryOutcome>) => string) => suites.map(([, outcomes]) => of(outcomes))
+  const bad = (outcomes: ReadonlyArray<SummaryOutcome>) => outcomes.filter((outcome) => !isAsExpected(outcome)).length
   const [longest] = outcomes.toSorted((one, other) => other.report.seconds - one.report.seconds)
   return [
     ...fitted([
@@ -105,9 +105,9 @@ const suiteLines = (outcomes: ReadonlyArray<Summed>, width: number): ReadonlyArr
  *
  * @category Reports
  */
-export const summaryText = (outcomes: ReadonlyArray<Summed>, width = Infinity): string => {
+export const summaryText = (outcomes: ReadonlyArray<SummaryOutcome>, width = Infinity): string => {
   const good = outcomes.filter(isAsExpected).length
-  const isLong = outcomes.length > LISTED && new Set(outcomes.map(({ suite }) => suite)).size > 1
+  const isLong = outcomes.length > MAX_LISTED && new Set(outcomes.map(({ suite }) => suite)).size > 1
   return [
     ...(isLong ? suiteLines : configurationLines)(outcomes, width),
     "",

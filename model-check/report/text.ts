@@ -19,9 +19,9 @@ import type { RenderedOutcome, RenderedProperty, RenderedReport } from "./render
 import { showString } from "./string.ts"
 
 /** An outcome rendered as text: arguments as one line, and each step as a list of lines. */
-export type OutcomeInWords = RenderedOutcome<string, ReadonlyArray<string>>
-type PropertyInWords = RenderedProperty<string, ReadonlyArray<string>>
-type ReportInWords = RenderedReport<string, ReadonlyArray<string>>
+export type TextOutcome = RenderedOutcome<string, ReadonlyArray<string>>
+type TextProperty = RenderedProperty<string, ReadonlyArray<string>>
+type TextReport = RenderedReport<string, ReadonlyArray<string>>
 
 /**
  * Applies a colour or weight to text, or returns the text unchanged if colours are off.
@@ -101,7 +101,7 @@ export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<Readonl
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
-const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }: ReportInWords): string => {
+const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }: TextReport): string => {
   if (stopped !== undefined) return STOPPED[stopped]
   if (outside > 0 && undecided === undefined) {
     return "a state that was not reached within the constraint may be reachable beyond it"
@@ -113,11 +113,11 @@ const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }:
 }
 
 /** Formats a verdict, qualified if it holds only within a constraint. */
-export const verdictWords = ({ outside = 0, verdict }: Pick<Report, "outside" | "verdict">): string =>
+export const verdictText = ({ outside = 0, verdict }: Pick<Report, "outside" | "verdict">): string =>
   verdict === "holds" && outside > 0 ? "holds within the constraint" : verdict
 
 /** Reports the states outside the constraint. */
-const outsideLines = ({ outside }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
+const outsideLines = ({ outside }: TextReport, paint: Paint): ReadonlyArray<string> => {
   if (outside === undefined) return []
   if (outside === 0) return ["  no state is outside the constraint"]
   const states = outside === 1 ? "1 state outside it was" : `${count(outside)} states outside it were`
@@ -143,7 +143,7 @@ const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
 
 /** Lists the variables that may be unbounded, with advice if a view misses them or liveness is undecided. */
 const growingLines = (
-  { assumptions, growing = [], properties }: ReportInWords,
+  { assumptions, growing = [], properties }: TextReport,
   paint: Paint,
 ): ReadonlyArray<string> => {
   const open = properties.find(({ kind, verdict }) => verdict === "incomplete" && LIVENESS.has(kind))
@@ -171,7 +171,7 @@ const TRY_SYMBOLIC = "the actions read few variables, so symbolic search may get
  * Whether an explicit search hit a limit on a model that suits decision diagrams. Few calls per state show that actions read
  * little of the state; growing numbers and queues suggest an infinite state space, which no search can finish.
  */
-const suitsDiagrams = (report: ReportInWords): boolean =>
+const suitsDiagrams = (report: TextReport): boolean =>
   report.distinctExact === undefined && ["max-states", "max-seconds", "memory"].includes(report.stopped ?? "") &&
   report.distinct > 100 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
   report.properties.some(({ kind, verdict }) => verdict === "incomplete" && !LIVENESS.has(kind))
@@ -276,9 +276,9 @@ export const progressLine = (name: string, progress: Progress, run?: RunProgress
 }
 
 /** Explains the last state of a counterexample, or states that no witness exists. */
-const lastWord = (
-  { kind, reason, trace, verdict }: PropertyInWords,
-  { stuttering }: ReportInWords,
+const violationLines = (
+  { kind, reason, trace, verdict }: TextProperty,
+  { stuttering }: TextReport,
 ): ReadonlyArray<string> => {
   if (verdict !== "violated") return []
   if (trace === undefined) return ["no reachable state satisfies it"]
@@ -298,24 +298,24 @@ const lastWord = (
 }
 
 /** The trace lines to show for a property. Witness traces appear only in a detailed report. */
-const shownSteps = ({ trace, verdict }: PropertyInWords, { detailed, untraced }: Telling): ReadonlyArray<string> =>
+const shownSteps = ({ trace, verdict }: TextProperty, { detailed, untraced }: TextOptions): ReadonlyArray<string> =>
   trace !== undefined && untraced !== true && (verdict !== "holds" || detailed === true) ? trace.steps.flat() : []
 
 /** The lines below the trace of a property: why the trace decides it, and how to reproduce a random walk. */
 export const belowTrace = (
-  property: PropertyInWords,
-  report: ReportInWords,
-  mostNamed?: number,
+  property: TextProperty,
+  report: TextReport,
+  maxListed?: number,
 ): ReadonlyArray<string> => [
-  ...lastWord(property, report),
-  ...fairnessLines(property.fairness ?? [], mostNamed).map((line) => `  ${line}`),
+  ...violationLines(property, report),
+  ...fairnessLines(property.fairness ?? [], maxListed).map((line) => `  ${line}`),
   ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
 ]
 
-const walksWords = (walks: number): string => `${count(walks)} ${walks === 1 ? "walk" : "walks"}`
+const walksText = (walks: number): string => `${count(walks)} ${walks === 1 ? "walk" : "walks"}`
 
 /** Warns of the `reachable` properties that no walk reached, unless a violation ended the run early. */
-const unreachedLines = ({ properties, verdict }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
+const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint): ReadonlyArray<string> => {
   const names = properties.filter(({ reachedBy }) => reachedBy === 0).map(({ name }) => name)
   if (names.length === 0 || verdict === "violated") return []
   return [`  ${paint("yellow", `warning: no walk reached ${names.join(", ")}; try more --walks or a larger --depth`)}`]
@@ -323,18 +323,18 @@ const unreachedLines = ({ properties, verdict }: ReportInWords, paint: Paint): R
 
 /** Formats the verdict of a property, with its trace. */
 export const propertyLines = (
-  property: PropertyInWords,
-  { expected, report }: OutcomeInWords,
+  property: TextProperty,
+  { expected, report }: TextOutcome,
   paint: Paint,
-  telling: Telling = {},
+  options: TextOptions = {},
 ): ReadonlyArray<string> => {
   const { kind, name, parameters: args = "", reachedBy, trace, verdict } = property
-  const { longest = Infinity } = telling
+  const { longest = Infinity } = options
   const wanted = expected.verdict === "violated" && expected.property === name
   const style = verdict === "incomplete" ? "yellow" : (verdict === "violated") === wanted ? "green" : "red"
   const length = trace === undefined ? "" : `, ${steps(trace.steps.length - 1)}`
-  const reached = reachedBy === undefined ? "" : `, reached by ${count(reachedBy)} of ${walksWords(report.walks ?? 0)}`
-  const shown = shownSteps(property, telling).map((line) => shortened(line, longest))
+  const reached = reachedBy === undefined ? "" : `, reached by ${count(reachedBy)} of ${walksText(report.walks ?? 0)}`
+  const shown = shownSteps(property, options).map((line) => shortened(line, longest))
   return [
     `  ${paint(style, verdict.padEnd(10))} ${name} (${kind}${args && ` for ${args}`}${length}${reached})`,
     ...indented(shown, 4).map((line) => line.startsWith("     ") ? paint("dim", line) : line),
@@ -347,15 +347,15 @@ export const propertyLines = (
  * step.
  */
 const stutteringLines = (
-  { allowStutters, report: { stuttering } }: OutcomeInWords,
+  { allowStutters, report: { stuttering } }: TextOutcome,
   paint: Paint,
 ): ReadonlyArray<string> => {
   if (stuttering === 0) return []
-  const said = `${count(stuttering)} ${
+  const text = `${count(stuttering)} ${
     stuttering === 1 ? "state" : "states"
   } in which every enabled action only stutters`
   const allowing = allowStutters.join(", ")
-  return [`  ${allowing === "" ? said : paint("yellow", `warning: ${said}; ${allowing} allows them`)}`]
+  return [`  ${allowing === "" ? text : paint("yellow", `warning: ${text}; ${allowing} allows them`)}`]
 }
 
 /** Splits a milestone into its first word, which for a system is the process, and the rest. */
@@ -373,7 +373,7 @@ export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string
 }
 
 /** Vacuity warnings: one line per property, one for actions never enabled, and one for milestones never reached. */
-const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyArray<string> => {
+const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray<string> => {
   const names = (kind: Vacuous["kind"]) => vacuous.flatMap((about) => about.kind === kind ? [about.name] : [])
   const [actions, milestones] = [names("action"), names("milestone")]
   return [
@@ -383,16 +383,16 @@ const vacuousLines = ({ vacuous = [] }: ReportInWords, paint: Paint): ReadonlyAr
   ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
 }
 
-const remarkLines = ({ remarks = [] }: ReportInWords): ReadonlyArray<string> =>
+const remarkLines = ({ remarks = [] }: TextReport): ReadonlyArray<string> =>
   grouped(remarks).map((remark) => `  ${remark}`)
 
 /** The assumptions on which the verdicts depend. */
-const assumptionLines = ({ assumptions = [] }: ReportInWords): ReadonlyArray<string> =>
+const assumptionLines = ({ assumptions = [] }: TextReport): ReadonlyArray<string> =>
   assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
 /** How often each action was enabled, and how many new states it gave; the first row is the head. Empty if unknown. */
 export const coverageTable = (
-  { coverage, distinctExact, stopped }: ReportInWords,
+  { coverage, distinctExact, stopped }: TextReport,
 ): ReadonlyArray<ReadonlyArray<string>> => {
   // Symbolic search counts steps only once it has all states, and never knows which action reached a state first.
   const isSymbolic = distinctExact !== undefined
@@ -402,27 +402,27 @@ export const coverageTable = (
   return [["action", "enabled", "new states"], ...rows].map((row) => isSymbolic ? row.slice(0, 2) : row)
 }
 
-const coverageLines = (report: ReportInWords): ReadonlyArray<string> => {
+const coverageLines = (report: TextReport): ReadonlyArray<string> => {
   const [head, ...rows] = coverageTable(report)
   return head === undefined ? [] : ["", ...indented(columns(head, rows).split("\n"), 2)]
 }
 
 /** The costliest functions of the model. */
-const profileLines = ({ profile }: ReportInWords): ReadonlyArray<string> => {
+const profileLines = ({ profile }: TextReport): ReadonlyArray<string> => {
   if (profile === undefined) return []
   const { head, rest, rows } = profileTable(profile, count)
   return ["", ...indented([...columns(head, rows).split("\n"), rest], 2)]
 }
 
 /** Lists the names that symmetry reduction permuted, if any. */
-const upToWords = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string => {
+const symmetryText = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string => {
   const listed = lists.map((names) => names.length > 5 ? `${names[0]} … ${names.at(-1)}` : names.join(", "))
   return listed.length === 0 ? "" : ` up to permutation of ${listed.join(" and of ")}`
 }
 
 /** Formats the state counts and the depth. */
-const exploredWords = (
-  { depth, distinct, distinctExact, generated, stopped, symmetric, walks }: ReportInWords,
+const exploredText = (
+  { depth, distinct, distinctExact, generated, stopped, symmetric, walks }: TextReport,
 ): string =>
   distinctExact !== undefined
     ? [
@@ -431,13 +431,13 @@ const exploredWords = (
       ...(depth > 0 ? [`depth ${depth}`] : []),
     ].join(", ")
     : walks === undefined
-    ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${upToWords(symmetric)}, ${
+    ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${symmetryText(symmetric)}, ${
       count(generated)
     } generated, depth ${depth}`
-    : `${walksWords(walks)}, ${count(generated)} steps in total, longest ${depth - 1}`
+    : `${walksText(walks)}, ${count(generated)} steps in total, longest ${depth - 1}`
 
 /** The level of detail of a text report. */
-export interface Telling {
+export interface TextOptions {
   /** Whether to print witness traces and action coverage. */
   readonly detailed?: boolean
   /** The maximum length of a trace line; longer lines are truncated. */
@@ -447,20 +447,20 @@ export interface Telling {
 }
 
 /** Formats the rendered outcome of one configuration; see `outcomeText`. */
-export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Telling = {}): string => {
-  const { detailed = false, longest = Infinity } = telling
+export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOptions = {}): string => {
+  const { detailed = false, longest = Infinity } = options
   const { constants, error, expected, report } = outcome
   const { collisionProbability, stopped } = report
   const complete = stopped === undefined
   const shown = showConstants(constants)
-  const isCut = report.properties.some((property) =>
-    shownSteps(property, telling).some((line) => line.length > longest)
+  const isTruncated = report.properties.some((property) =>
+    shownSteps(property, options).some((line) => line.length > longest)
   )
   return [
     `${paint("bold", nameOf(outcome))}${shown && ` with ${shown}`}`,
-    ...report.properties.flatMap((property) => propertyLines(property, outcome, paint, telling)),
-    ...(isCut ? ["  lines ending in … are truncated; --full shows them in full"] : []),
-    `  ${exploredWords(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
+    ...report.properties.flatMap((property) => propertyLines(property, outcome, paint, options)),
+    ...(isTruncated ? ["  lines ending in … are truncated; --full shows them in full"] : []),
+    `  ${exploredText(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
       count(report.userCalls)
     } ${report.userCalls === 1 ? "call" : "calls"} to model functions`,
     ...(report.walks !== undefined || report.distinctExact !== undefined ? [] : [
@@ -490,7 +490,7 @@ export const renderedText = (outcome: OutcomeInWords, paint: Paint, telling: Tel
  * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if it has
  * no warning.
  */
-export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string | undefined => {
+export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | undefined => {
   const lines = [
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
     ...vacuousLines(outcome.report, paint),
@@ -515,7 +515,7 @@ export const renderedWarnings = (outcome: OutcomeInWords, paint: Paint): string 
  *
  * @category Reports
  */
-export const showPlace = (place: string): string => {
+export const showLocation = (place: string): string => {
   // A browser has no working directory.
   const folder = globalThis.process?.cwd?.()
   const isBelow = folder !== undefined && place.startsWith(folder) && /[/\\]/.test(place.charAt(folder.length))
@@ -523,12 +523,12 @@ export const showPlace = (place: string): string => {
 }
 
 /** Explains why a check did not finish; see `errorText`. */
-export const renderedErrorText = (outcome: OutcomeInWords): string => {
+export const renderedErrorText = (outcome: TextOutcome): string => {
   const { error, report } = outcome
   const name = nameOf(outcome)
   if (error === undefined) return `${name}: incomplete: ${reasonOf(report)}; the results are partial`
   const path = error.trace?.steps.flat() ?? []
-  const thrown = error.at !== undefined ? [`  thrown in ${showPlace(error.at)}`] : []
+  const thrown = error.at !== undefined ? [`  thrown in ${showLocation(error.at)}`] : []
   return [
     `${name}: ${error.message}`,
     ...thrown,

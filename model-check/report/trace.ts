@@ -11,8 +11,8 @@ import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import { type Slot, slots } from "../../src/model/slot.ts"
 import type { PlainState, Trace, TraceStep } from "../../src/model/trace.ts"
-import { aboutMessages, partOf } from "../../src/system/part.ts"
-import { loopWords } from "./forever.ts"
+import { partOf, withAffectedMessage } from "../../src/system/part.ts"
+import { loopText } from "./forever.ts"
 import { isHistory, operationsOf } from "./history-text.ts"
 import { showAction, showSet, showValue } from "./value.ts"
 
@@ -86,15 +86,15 @@ const changesOfMembers = (before: ReadonlyArray<unknown>, after: ReadonlyArray<u
 
 /** A queue grows at its tail and shrinks at its head, or at its tail when a crash drops unsent messages. */
 const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string => {
-  const begins = (whole: ReadonlyArray<unknown>, part: ReadonlyArray<unknown>) =>
+  const startsWith = (whole: ReadonlyArray<unknown>, part: ReadonlyArray<unknown>) =>
     encode(whole.slice(0, part.length)) === encode(part)
   const show = (sign: "+" | "-", messages: ReadonlyArray<unknown>, where = "") =>
     messages.map((message) => `${sign} ${showValue(message)}${where}`)
-  const wasCut = begins(before, after) && encode(before.slice(before.length - after.length)) !== encode(after)
+  const wasCut = startsWith(before, after) && encode(before.slice(before.length - after.length)) !== encode(after)
   if (wasCut) return show("-", before.slice(after.length), " from the end").join(", ")
   const aging = agingOf(before, after)
   if (aging !== undefined) return aging
-  const taken = before.findIndex((_, index) => begins(after, before.slice(index)))
+  const taken = before.findIndex((_, index) => startsWith(after, before.slice(index)))
   const left = taken < 0 ? [] : before.slice(taken)
   return [
     ...show("+", after.slice(left.length)),
@@ -232,7 +232,7 @@ export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<Re
     const former = action === null ? undefined : steps[index - 1]?.state
     const [title, lines] = action === null || former === undefined
       ? ["initial state", stateLines(model, state)]
-      : [showAction(action, aboutMessages(former, { action, parameters })), []]
+      : [showAction(action, withAffectedMessage(former, { action, parameters })), []]
     const number = String(index).padStart(String(steps.length - 1).length)
     const below = [...lines, ...linesBelow(model, former, step)]
     return [`${number} ${title}`, ...below.map((line) => `${" ".repeat(number.length)}   ${line}`)]
@@ -261,5 +261,5 @@ export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<Re
  */
 export const traceLines = (model: Model<any>, trace: Trace): ReadonlyArray<string> => [
   ...stepLines(model, trace).flat(),
-  ...[loopWords(trace)].filter((words) => words !== undefined),
+  ...[loopText(trace)].filter((words) => words !== undefined),
 ]

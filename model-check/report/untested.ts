@@ -24,16 +24,16 @@ const keyOf = ({ kind, name }: Pick<Vacuous, "kind" | "name">): string => `${kin
 const testedBy = ({ coverage, properties, reached = [], vacuous = [], walks }: Tested): ReadonlyArray<string> => {
   // Fuzzing does not detect vacuous properties, so it is no evidence that one was exercised.
   if (walks !== undefined) return []
-  const says = new Set(vacuous.filter(({ kind }) => kind === "property").map(({ name }) => name))
+  const vacuousNames = new Set(vacuous.filter(({ kind }) => kind === "property").map(({ name }) => name))
   return [
-    ...properties.filter(({ name }) => !says.has(name)).map(({ name }) => keyOf({ kind: "property", name })),
+    ...properties.filter(({ name }) => !vacuousNames.has(name)).map(({ name }) => keyOf({ kind: "property", name })),
     ...coverage.filter(({ enabled }) => enabled > 0).map(({ name }) => keyOf({ kind: "action", name })),
     ...reached.map((name) => keyOf({ kind: "milestone", name })),
   ]
 }
 
 /** The combined coverage of a suite's holding configurations, each explored completely. */
-interface Found {
+interface SuiteCoverage {
   readonly tested: ReadonlySet<string>
   /** The items that no configuration exercises. */
   readonly never: ReadonlyArray<Vacuous>
@@ -44,7 +44,7 @@ interface Found {
   readonly unexplained: ReadonlyArray<Vacuous>
 }
 
-const find = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArray<Tested>): Found => {
+const coverageOf = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArray<Tested>): SuiteCoverage => {
   const tested = new Set(reports.flatMap(testedBy))
   const vacuous = reports.flatMap(({ vacuous = [] }) => vacuous).filter((one) => !tested.has(keyOf(one)))
   const never = [...new Map(vacuous.map((one) => [keyOf(one), one])).values()]
@@ -90,7 +90,7 @@ export const untested = (
   reports: ReadonlyArray<Tested>,
   isPart = false,
 ): ReadonlyArray<string> => {
-  const { never, tested, unexplained } = find(suite, reports)
+  const { never, tested, unexplained } = coverageOf(suite, reports)
   const isReached = (name: string): boolean =>
     (["property", "action", "milestone"] as const).some((kind) => tested.has(keyOf({ kind, name })))
   const needless = Object.keys(suite.unreachable).filter((name) => !never.some((one) => one.name === name))
@@ -125,7 +125,7 @@ export const unreachableText = (
   suite: Pick<Suite, "unreachable">,
   reports: ReadonlyArray<Tested>,
 ): string | undefined => {
-  const { unexplained } = find(suite, reports)
+  const { unexplained } = coverageOf(suite, reports)
   if (unexplained.length === 0) return undefined
   const given = Object.entries(suite.unreachable).map(([name, why]) =>
     `  ${JSON.stringify(name)}: ${JSON.stringify(why)},`

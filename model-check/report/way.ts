@@ -12,7 +12,7 @@ import { showValue } from "./value.ts"
 /**
  * A path, as a list of step names. It starts with an {@link initialMarker} unless it starts in the first initial state.
  */
-export type Way = ReadonlyArray<string>
+export type ExplorerPath = ReadonlyArray<string>
 
 /** The percent escapes that are undone for readability. */
 const READABLE: ReadonlyArray<readonly [written: RegExp, character: string]> = [
@@ -22,10 +22,10 @@ const READABLE: ReadonlyArray<readonly [written: RegExp, character: string]> = [
 ]
 
 /** Separates the steps of a path. Step names escape it. */
-const BETWEEN = "/"
+const SEPARATOR = "/"
 
 /** Escapes text for a URL fragment, including characters that would end the URL when it is pasted. */
-const inAddress = (text: string): string =>
+const encodeForUrl = (text: string): string =>
   READABLE.reduce(
     (address, [written, character]) => address.replace(written, character),
     encodeURIComponent(text).replaceAll("'", "%27"),
@@ -35,7 +35,7 @@ const nameOf = ({ action, parameters }: Pick<CompiledStep, "action" | "parameter
   const values = Object.values(parameters).map(showValue)
   // An escaped arrow would take nine characters of the URL.
   const shown = values.join(",").replaceAll(" → ", "~").replaceAll(/([:,]) /g, "$1")
-  return inAddress(values.length === 0 ? action : `${action}(${shown})`)
+  return encodeForUrl(values.length === 0 ? action : `${action}(${shown})`)
 }
 
 /** The names of the steps enabled in a state, in order. Duplicate names get a numeric suffix. */
@@ -51,15 +51,15 @@ export const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "para
 }
 
 /** Cannot clash with a step name, in which `@` is escaped. */
-const BEGINNING = /^@(\d+)$/
+const INITIAL_MARKER = /^@(\d+)$/
 
 /** The path element that selects an initial state by index. */
-export const beginning = (initial: number): string => `@${initial + 1}`
+export const initialMarker = (initial: number): string => `@${initial + 1}`
 
 /** Splits a path into the index of its initial state and its steps. */
-export const begun = (way: Way): { readonly initial: number; readonly steps: Way } => {
-  const [, number] = BEGINNING.exec(way[0] ?? "") ?? []
-  return number === undefined ? { initial: 0, steps: way } : { initial: Number(number) - 1, steps: way.slice(1) }
+export const splitInitial = (path: ExplorerPath): { readonly initial: number; readonly steps: ExplorerPath } => {
+  const [, number] = INITIAL_MARKER.exec(path[0] ?? "") ?? []
+  return number === undefined ? { initial: 0, steps: path } : { initial: Number(number) - 1, steps: path.slice(1) }
 }
 
 const decoded = (name: string): string => {
@@ -75,17 +75,20 @@ const decoded = (name: string): string => {
 export const stepText = (name: string): string => decoded(name).replaceAll("~", " → ")
 
 /** Normalises the escaping of a path, which chat and mail programs may change. */
-export const asWritten = (way: Way): Way => way.map((name) => BEGINNING.test(name) ? name : inAddress(decoded(name)))
+export const normalisePath = (path: ExplorerPath): ExplorerPath =>
+  path.map((name) => INITIAL_MARKER.test(name) ? name : encodeForUrl(decoded(name)))
 
 /** Serialises a path: `acquire(w1)/expire`. */
-export const wayText = (way: Way): string => way.join(BETWEEN)
+export const pathText = (path: ExplorerPath): string => path.join(SEPARATOR)
 
 /** Parses a path, or a URL that has a path as its fragment. */
-export const wayIn = (text: string): Way =>
-  asWritten(text.slice(text.indexOf("#") + 1).split(BETWEEN).map((name) => name.trim()).filter((name) => name !== ""))
+export const parsePath = (text: string): ExplorerPath =>
+  normalisePath(
+    text.slice(text.indexOf("#") + 1).split(SEPARATOR).map((name) => name.trim()).filter((name) => name !== ""),
+  )
 
 /** A step that was taken. */
-export interface Taken {
+export interface TakenStep {
   /** The name of the step in the path. */
   readonly name: string
   readonly step: CompiledStep
@@ -94,14 +97,14 @@ export interface Taken {
 }
 
 /** The result of following a path. */
-export interface Gone {
+export interface FollowedPath {
   /** The index of the initial state. */
   readonly initial: number
-  readonly taken: ReadonlyArray<Taken>
+  readonly taken: ReadonlyArray<TakenStep>
   /** The last state reached. */
   readonly state: CompiledState
   /** The first step that could not be taken (0 is the initial state), the reason, and the rest of the path. */
-  readonly lost?: { readonly step: number; readonly reason: string; readonly steps: Way }
+  readonly lost?: { readonly step: number; readonly reason: string; readonly steps: ExplorerPath }
 }
 
 /** Indexes the enabled steps of a state by name. */
@@ -116,17 +119,17 @@ export const stepsBy = (steps: ReadonlyArray<CompiledStep>): ReadonlyMap<string,
  */
 export const follow = (
   compiled: CompiledModel,
-  way: Way,
+  path: ExplorerPath,
   steps = (state: CompiledState) => stepsBy(compiled.enabled(state)),
-): Gone => {
-  const { initial, steps: names } = begun(way)
+): FollowedPath => {
+  const { initial, steps: names } = splitInitial(path)
   const { length } = compiled.model.initial
   if (initial >= length || initial < 0) {
     const reason = `there is no initial state ${initial + 1}: the model has ${length}`
-    return { initial: 0, taken: [], state: compiled.initial(), lost: { step: 0, reason, steps: way } }
+    return { initial: 0, taken: [], state: compiled.initial(), lost: { step: 0, reason, steps: path } }
   }
   let state = compiled.initial(initial)
-  const taken: Array<Taken> = []
+  const taken: Array<TakenStep> = []
   for (const [index, name] of names.entries()) {
     const step = steps(state).get(name)
     if (step === undefined) {

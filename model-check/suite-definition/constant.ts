@@ -7,7 +7,7 @@
 import { Cause, Exit, Schema, SchemaAST } from "effect"
 import { closestMatch } from "leven"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import { refuseForeign } from "../../src/model/foreign-schema.ts"
+import { rejectForeignSchema } from "../../src/model/foreign-schema.ts"
 
 const Single = Schema.Union([Schema.Finite, Schema.Boolean, Schema.String])
 
@@ -131,7 +131,7 @@ const decoded = (ast: SchemaAST.AST, decode: Decode, value: unknown): ConstantRe
 }
 
 /** The reason why a constant cannot have this value, or `undefined` if it can. */
-export const refusal = (schema: ConstantSchema, value: unknown): string | undefined => {
+export const validationError = (schema: ConstantSchema, value: unknown): string | undefined => {
   const decode = Schema.decodeUnknownExit(Schema.toType(schema).pipe(Schema.decodeTo(ConstantValue)))
   const found = decoded(schema.ast, decode, value)
   return "refused" in found ? found.refused : undefined
@@ -159,7 +159,7 @@ const itemsOf = (text: string): ReadonlyArray<string> | undefined => {
 }
 
 /** Describes the first invalid item of a list, or returns `undefined` if the list as a whole is invalid. */
-const wrongItem = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<string>): ConstantRead | undefined => {
+const itemError = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<string>): ConstantRead | undefined => {
   for (const [index, item] of items.entries()) {
     const of = elements[index] ?? rest[0]
     const found = of && decoded(of, reader(Schema.make(of)), item)
@@ -181,7 +181,7 @@ const wrongItem = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<st
  */
 export const constantOf = (schema: ConstantSchema, of: string): Constant => {
   if (!Schema.isSchema(schema)) throw new InvalidDefinition({ reason: `${of} is not a Schema` })
-  refuseForeign(schema, of)
+  rejectForeignSchema(schema, of)
   const description = SchemaAST.resolveDescription(schema.ast)
   if (description === undefined) {
     throw new InvalidDefinition({
@@ -197,7 +197,7 @@ export const constantOf = (schema: ConstantSchema, of: string): Constant => {
     const items = itemsOf(text)
     if (items === undefined) return { refused: "a value in brackets must be a JSON array without nested arrays" }
     const found = decoded(schema.ast, decode, items)
-    return "refused" in found && isList ? wrongItem(list as SchemaAST.Arrays, items) ?? found : found
+    return "refused" in found && isList ? itemError(list as SchemaAST.Arrays, items) ?? found : found
   }
   return { description, read }
 }

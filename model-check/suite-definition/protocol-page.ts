@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { ToldProtocol } from "../report/telling.ts"
+import type { ProtocolNarration } from "../report/telling.ts"
 
-export type { Happening, ToldProtocol, Words } from "../report/telling.ts"
+export type { ProtocolNarration, Sentences, StepDetails } from "../report/telling.ts"
 
 /**
  * The groups of protocols, in the order of the index.
@@ -46,7 +46,7 @@ export interface Story {
   /** The property whose trace is shown. Defaults to the violated one. */
   readonly property?: string
   /** Overrides the page's sentences or state rows for this trace. */
-  readonly telling?: Partial<ToldProtocol>
+  readonly telling?: Partial<ProtocolNarration>
 }
 
 /**
@@ -54,7 +54,7 @@ export interface Story {
  *
  * @category Specification pages
  */
-export interface ToldConfiguration {
+export interface ConfigurationDescription {
   /** The faults or the change that distinguish the configuration: its row in the table of results. */
   readonly fails?: string
   /**
@@ -70,7 +70,7 @@ export interface ToldConfiguration {
  *
  * @category Specification pages
  */
-export interface ProtocolPage extends ToldProtocol {
+export interface ProtocolPage extends ProtocolNarration {
   readonly group: Group
   /** Abbreviations, synonyms and product names. The search ranks them like the title. */
   readonly keywords?: ReadonlyArray<string>
@@ -100,7 +100,7 @@ export interface ProtocolPage extends ToldProtocol {
   /** Formulas of properties that have none in a table of the specification's doc comments. */
   readonly formulas?: { readonly [property: string]: string }
   /** Descriptions by configuration name. */
-  readonly configurations: { readonly [name: string]: ToldConfiguration }
+  readonly configurations: { readonly [name: string]: ConfigurationDescription }
   /** Related pages: by suite name, the reason to read it. */
   readonly next?: { readonly [suite: string]: string }
 }

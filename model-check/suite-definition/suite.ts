@@ -9,7 +9,7 @@ import { knownOptions } from "../../src/model/options.ts"
 import { show } from "../../src/model/show.ts"
 import { Shown } from "../../src/system/specification.ts"
 import type { Expressions } from "../report/expression.ts"
-import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, refusal } from "./constant.ts"
+import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, validationError } from "./constant.ts"
 import { type Expected, EXPECTED_KEYS, type Fuzzing } from "./expected.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
@@ -154,7 +154,7 @@ export interface Suite {
 }
 
 /** Describes the first mistake in the constants of a configuration. */
-const wrongConstants = (
+const constantsError = (
   declared: ConstantSchemas,
   { constants, name }: Configuration,
 ): string | undefined => {
@@ -162,7 +162,7 @@ const wrongConstants = (
   if (undeclared !== undefined) return `${name} sets a constant that is not declared: ${undeclared}`
   return Object.entries(declared).flatMap(([constant, schema]) => {
     if (!Object.hasOwn(constants, constant)) return [`${name} does not set the constant ${constant}`]
-    const reason = refusal(schema, constants[constant])
+    const reason = validationError(schema, constants[constant])
     const value = constants[constant]
     return reason === undefined
       ? []
@@ -171,7 +171,7 @@ const wrongConstants = (
 }
 
 /** Describes the first mistake in the settings of a fuzzed configuration. */
-const wrongFuzzing = ({ expected, name }: Configuration): string | undefined => {
+const fuzzingError = ({ expected, name }: Configuration): string | undefined => {
   if (expected.verdict !== "holds" || expected.fuzz === undefined) return undefined
   const setting = (["walks", "depth"] as const).find((key) =>
     !Number.isSafeInteger(expected.fuzz?.[key]) || expected.fuzz![key] < 1
@@ -183,7 +183,7 @@ const wrongFuzzing = ({ expected, name }: Configuration): string | undefined => 
 }
 
 /** Describes the first mistake in a suite's features, witnesses and excluded pairs. */
-const wrongPairwise = (configurations: ReadonlyArray<Configuration>, pairwise?: Pairwise): string | undefined => {
+const pairwiseError = (configurations: ReadonlyArray<Configuration>, pairwise?: Pairwise): string | undefined => {
   const covering = configurations.filter(({ covers = [] }) => covers.length > 0)
   const failing = covering.find(({ expected }) => expected.verdict !== "holds")
   if (failing !== undefined) return `has \`covers\` on ${failing.name}, which is not expected to hold`
@@ -289,7 +289,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
       pairwise: ["features", "progress", "excluded"],
     },
   )
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     throw new InvalidDefinition({ reason: `the suite ${definition.name} ${reason}` })
   }
   // The compiler loses the type of the constants here, but callers pass only values that the Schemas accept.
@@ -297,7 +297,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   const names = configurations.map(({ name }) => name)
   const wrong = names.find((name) => name.includes("/")) ??
     names.find((name, index) => names.indexOf(name) !== index)
-  if (wrong !== undefined) refuse(`has a configuration twice, or with a slash in its name: ${wrong}`)
+  if (wrong !== undefined) reject(`has a configuration twice, or with a slash in its name: ${wrong}`)
 
   const constants = Object.fromEntries(
     Object.entries(definition.constants).map(([name, schema]) => [
@@ -308,19 +308,19 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   for (const configuration of configurations) {
     const expected: { readonly [key in typeof EXPECTED_KEYS[number]]?: unknown } = configuration.expected
     knownOptions(`${configuration.name}.expected`, expected, EXPECTED_KEYS, { fuzz: ["walks", "depth", "seed"] })
-    const reason = wrongConstants(definition.constants, configuration)
-    if (reason !== undefined) refuse(`cannot be used: its configuration ${reason}`)
+    const reason = constantsError(definition.constants, configuration)
+    if (reason !== undefined) reject(`cannot be used: its configuration ${reason}`)
   }
   const noFunction = Object.entries(definition.show ?? {}).find(([, of]) => typeof of !== "function")
-  if (noFunction !== undefined) refuse(`shows ${noFunction[0]}, which is not a function of the state`)
+  if (noFunction !== undefined) reject(`shows ${noFunction[0]}, which is not a function of the state`)
   const noReason = Object.entries(definition.unreachable ?? {}).find(([, why]) =>
     typeof why !== "string" || why.trim() === ""
   )
-  if (noReason !== undefined) refuse(`lists ${noReason[0]} as unreachable without a reason`)
-  const untold = Object.keys(definition.page?.configurations ?? {}).find((name) => !names.includes(name))
-  if (untold !== undefined) refuse(`has a page that describes a configuration that does not exist: ${untold}`)
-  const mistake = configurations.map(wrongFuzzing).find(Boolean) ?? wrongPairwise(configurations, definition.pairwise)
-  if (mistake !== undefined) refuse(mistake)
+  if (noReason !== undefined) reject(`lists ${noReason[0]} as unreachable without a reason`)
+  const unknownName = Object.keys(definition.page?.configurations ?? {}).find((name) => !names.includes(name))
+  if (unknownName !== undefined) reject(`has a page that describes a configuration that does not exist: ${unknownName}`)
+  const mistake = configurations.map(fuzzingError).find(Boolean) ?? pairwiseError(configurations, definition.pairwise)
+  if (mistake !== undefined) reject(mistake)
   return {
     [SuiteTypeId]: true,
     aliases: [],
@@ -373,25 +373,25 @@ export const shown = (
   configuration: string,
   ...properties: readonly [string, ...Array<string>]
 ): Shown => {
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
+  const reject = (reason: string) => new InvalidDefinition({ reason })
   const found = configurations.find((one) => one.name === configuration)
   if (found === undefined) {
     const known = configurations.map((one) => one.name).join(", ")
-    throw refuse(`the suite ${name} has no configuration ${configuration}; expected one of: ${known}`)
+    throw reject(`the suite ${name} has no configuration ${configuration}; expected one of: ${known}`)
   }
   if (found.expected.verdict !== "holds") {
-    throw refuse(`the configuration ${configuration} of ${name} is expected to be violated; name one that holds`)
+    throw reject(`the configuration ${configuration} of ${name} is expected to be violated; name one that holds`)
   }
   if (found.expected.fuzz !== undefined) {
-    throw refuse(`the configuration ${configuration} of ${name} is only fuzzed; name one that is explored exhaustively`)
+    throw reject(`the configuration ${configuration} of ${name} is only fuzzed; name one that is explored exhaustively`)
   }
   const model = found.model(found.constants)
-  const claimed = Object.keys(model.properties)
-  const unclaimed = properties.find((property) => !claimed.includes(property))
-  if (unclaimed !== undefined) {
-    throw refuse(
-      `the configuration ${configuration} of ${name} has no property ${unclaimed}; expected one of: ${
-        claimed.join(", ")
+  const declared = Object.keys(model.properties)
+  const missing = properties.find((property) => !declared.includes(property))
+  if (missing !== undefined) {
+    throw reject(
+      `the configuration ${configuration} of ${name} has no property ${missing}; expected one of: ${
+        declared.join(", ")
       }`,
     )
   }

@@ -12,8 +12,8 @@ import { type Sabotage, sabotage, showing } from "./sabotage.ts"
  * The properties of a system `S` with constants `K` in a scenario `C`, or functions that each create one
  * property.
  */
-export type Claim<S, K, C> =
-  | ((system: S, constants: K, circumstances: C) => Properties)
+export type PropertySource<S, K, C> =
+  | ((system: S, constants: K, scenario: C) => Properties)
   | { readonly [property: string]: (system: S) => Property }
 
 /** An optional restriction on timers. By default, a timer can fire at any time. */
@@ -22,7 +22,7 @@ export interface Timing {
 }
 
 /** A scenario, or a function from the constants to one. */
-type Under<K, C> = C | ((constants: K) => C)
+type ScenarioSource<K, C> = C | ((constants: K) => C)
 
 /**
  * Creates the row constructors of a suite.
@@ -31,21 +31,26 @@ type Under<K, C> = C | ((constants: K) => C)
  * @param all - all properties of the system, including those that its seeded bugs violate.
  * @param usual - the default scenario of a seeded bug.
  */
-export const claims = <K, C extends Timing, S extends { readonly model: (properties: any) => Model<any> }>(
-  systemOf: (constants: K, circumstances: C) => S,
-  all: ReadonlyArray<Claim<S, K, C>>,
-  usual: NoInfer<Under<K, C>>,
+export const configurationRows = <K, C extends Timing, S extends { readonly model: (properties: any) => Model<any> }>(
+  systemOf: (constants: K, scenario: C) => S,
+  all: ReadonlyArray<PropertySource<S, K, C>>,
+  usual: NoInfer<ScenarioSource<K, C>>,
 ) => {
-  const given = (circumstances: Under<K, C>, constants: K): C =>
-    typeof circumstances === "function" ? circumstances(constants) : circumstances
+  const scenarioOf = (scenario: ScenarioSource<K, C>, constants: K): C =>
+    typeof scenario === "function" ? scenario(constants) : scenario
   const timed = (model: Model<any>, { timers = (same) => same }: C): Model<any> => timers(model)
-  const claimed = (system: S, constants: K, circumstances: C, some: ReadonlyArray<Claim<S, K, C>>): Properties =>
+  const propertiesOf = (
+    system: S,
+    constants: K,
+    scenario: C,
+    some: ReadonlyArray<PropertySource<S, K, C>>,
+  ): Properties =>
     Object.assign(
       {},
-      ...some.map((claim) =>
-        typeof claim === "function"
-          ? claim(system, constants, circumstances)
-          : Object.fromEntries(Object.entries(claim).map(([name, property]) => [name, property(system)]))
+      ...some.map((source) =>
+        typeof source === "function"
+          ? source(system, constants, scenario)
+          : Object.fromEntries(Object.entries(source).map(([name, property]) => [name, property(system)]))
       ),
     )
   const broken = (
@@ -55,34 +60,35 @@ export const claims = <K, C extends Timing, S extends { readonly model: (propert
     steps: number,
     who: string,
     change: Required<Sabotage>["change"],
-    under: Under<K, C> = usual,
+    under: ScenarioSource<K, C> = usual,
   ): Row<K> => {
     const model = (constants: K): Model<any> => {
-      const circumstances = given(under, constants)
+      const scenario = scenarioOf(under, constants)
       const made = sabotage(
-        systemOf(constants, circumstances) as S & System<any, any, any, any, any>,
+        systemOf(constants, scenario) as S & System<any, any, any, any, any>,
         { who, property, change },
-        (system) => claimed(system as S & typeof system, constants, circumstances, all),
+        (system) => propertiesOf(system as S & typeof system, constants, scenario, all),
       )
-      return timed(made, circumstances)
+      return timed(made, scenario)
     }
     return violated<K>(name, constants, model, property, steps)
   }
   return {
     /** Builds models of the system with some of its properties. */
-    claiming: (under: Under<K, C>, ...some: ReadonlyArray<Claim<S, K, C>>) => (constants: K): Model<any> => {
-      const circumstances = given(under, constants)
-      const system = systemOf(constants, circumstances)
-      return timed(system.model(claimed(system, constants, circumstances, some)), circumstances)
-    },
+    claiming:
+      (under: ScenarioSource<K, C>, ...some: ReadonlyArray<PropertySource<S, K, C>>) => (constants: K): Model<any> => {
+        const scenario = scenarioOf(under, constants)
+        const system = systemOf(constants, scenario)
+        return timed(system.model(propertiesOf(system, constants, scenario, some)), scenario)
+      },
     /** The row of a seeded bug, in which some processes break a rule. */
     broken,
     /** The row of a system that violates a property without a seeded bug. */
-    violating: (name: string, constants: K, property: string, steps: number, under: Under<K, C>): Row<K> => {
+    violating: (name: string, constants: K, property: string, steps: number, under: ScenarioSource<K, C>): Row<K> => {
       const model = (constants: K): Model<any> => {
-        const circumstances = given(under, constants)
-        const system = systemOf(constants, circumstances)
-        return timed(showing(system, claimed(system, constants, circumstances, all), property), circumstances)
+        const scenario = scenarioOf(under, constants)
+        const system = systemOf(constants, scenario)
+        return timed(showing(system, propertiesOf(system, constants, scenario, all), property), scenario)
       }
       return violated<K>(name, constants, model, property, steps)
     },

@@ -3,30 +3,31 @@
  *
  * @module
  */
-import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
-import { answerOf } from "./service-telling.ts"
+import type { ProtocolNarration, Sentences } from "../suite-definition/protocol-page.ts"
+import { lastResultOf } from "./service-telling.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
 /** The sentences for the responses to clients. */
-export const REGISTER_WORDS: Words = {
+export const REGISTER_WORDS: Sentences = {
   start: "Each client starts a write.",
   PutOk: ({ process }) => `${process} receives the acknowledgement, and starts a read.`,
   GetOk: ({ message, process }) => `${process} reads ${message.value}.`,
 }
 
 /** Highlights a waiting client, and a server that satisfies a predicate. */
-export const registerLook = (isSo: (state: any) => boolean): NonNullable<ToldProtocol["look"]> => (s, process) =>
-  isClient(process)
-    ? s.state[process].awaiting === null ? "free" : "waits"
-    : isSo(s.state[process])
-    ? "done"
-    : "free"
+export const registerStyle =
+  (matches: (state: any) => boolean): NonNullable<ProtocolNarration["look"]> => (s, process) =>
+    isClient(process)
+      ? s.state[process].awaiting === null ? "free" : "waits"
+      : matches(s.state[process])
+      ? "done"
+      : "free"
 
 /** The value of each server, and each client's last result. */
-export const registerState = (valueOf: (state: any) => string): NonNullable<ToldProtocol["state"]> => ({
+export const registerState = (valueOf: (state: any) => string): NonNullable<ProtocolNarration["state"]> => ({
   value: (s, process) => isClient(process) ? "–" : valueOf(s.state[process]),
-  answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",
+  answer: (s, process) => isClient(process) ? lastResultOf(s, process) : "–",
 })
 
 /** The first client on the left, the others on the right. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
+import type { ProtocolNarration, Sentences } from "../suite-definition/protocol-page.ts"
 
 /** `rm1: prepared, rm2: working` */
 export const statesOf = (states: { readonly [rm: string]: string }): string =>
   Object.entries(states).map(([rm, state]) => `${rm}: ${state}`).join(", ")
 
 /** The sentences for the steps of resource managers. */
-export const RM_WORDS: Words = {
+export const RM_WORDS: Sentences = {
   start: "All resource managers are working.",
   rmPrepare: ({ args }) => `${args["rm"]} is prepared: it will follow the decision.`,
   rmChooseToAbort: ({ args }) => `${args["rm"]} aborts unilaterally.`,
@@ -22,7 +22,7 @@ export const RM_WORDS: Words = {
 }
 
 /** The commit properties, in words. */
-export const RM_CLAIMS: NonNullable<{ readonly [property: string]: string }> = {
+export const RM_PROPERTIES: NonNullable<{ readonly [property: string]: string }> = {
   consistent: "no resource manager commits while another aborts",
   decidesOnce: "a decision never changes",
   commits: "it refines the specification of transaction commit",
@@ -33,4 +33,4 @@ export const allCommitted = ({ rmState }: any): boolean =>
   Object.values(rmState).every((state) => state === "committed")
 
 /** The state of each resource manager. */
-export const RM_STATE: NonNullable<ToldProtocol["state"]> = { databases: ({ rmState }) => statesOf(rmState) }
+export const RM_STATE: NonNullable<ProtocolNarration["state"]> = { databases: ({ rmState }) => statesOf(rmState) }

@@ -31,26 +31,26 @@ type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
  * A replacement for a handler. It receives the original as `usual`, followed by the handler's arguments: the state, the
  * message or input arguments if any, and the context. `usual` can be called with other arguments in their place.
  */
-export type Instead = (usual: Handler, ...event: ReadonlyArray<any>) => Reaction<any>
+export type HandlerOverride = (usual: Handler, ...event: ReadonlyArray<any>) => Reaction<any>
 
 /**
  * The change that seeds a bug in a process. A single function can replace the handlers of all messages, timers or
  * inputs.
  */
 export interface Change {
-  readonly start?: Instead
+  readonly start?: HandlerOverride
   /** `usual` can be called with a message that has another tag. */
-  readonly receive?: Instead | { readonly [message: string]: Instead }
-  readonly timers?: Instead | { readonly [timer: string]: Instead }
-  readonly inputs?: Instead | { readonly [input: string]: Instead }
-  readonly restart?: Instead
+  readonly receive?: HandlerOverride | { readonly [message: string]: HandlerOverride }
+  readonly timers?: HandlerOverride | { readonly [timer: string]: HandlerOverride }
+  readonly inputs?: HandlerOverride | { readonly [input: string]: HandlerOverride }
+  readonly restart?: HandlerOverride
   /** The handler for a closed connection. */
-  readonly closed?: Instead
+  readonly closed?: HandlerOverride
   /** The durable fields that become volatile. */
   readonly forgets?: ReadonlyArray<string>
 }
 
-const instead = (own: Handler, change: Instead): Handler => (...event) =>
+const overridden = (own: Handler, change: HandlerOverride): Handler => (...event) =>
   change((...others) => own(...event.map((given, index) => others[index] ?? given)), ...event)
 
 /** Looks up entries by name. An unknown name throws, because a typo would otherwise change or check nothing. */
@@ -69,11 +69,11 @@ const known = <A>(
 
 const handlers = (
   all: { readonly [name: string]: Handler },
-  change: Instead | { readonly [name: string]: Instead } = {},
+  change: HandlerOverride | { readonly [name: string]: HandlerOverride } = {},
 ): { readonly [name: string]: Handler } => {
-  const of = typeof change === "function" ? () => change : (name: string) => change[name] as Instead
+  const of = typeof change === "function" ? () => change : (name: string) => change[name] as HandlerOverride
   const changed = known(all, Object.keys(typeof change === "function" ? all : change))
-  return { ...all, ...Object.fromEntries(changed.map(([name, own]) => [name, instead(own, of(name))])) }
+  return { ...all, ...Object.fromEntries(changed.map(([name, own]) => [name, overridden(own, of(name))])) }
 }
 
 /** Applies a change to a process. */
@@ -81,34 +81,37 @@ export const changed = (
   process: AnyProcess,
   { closed, forgets = [], inputs, receive, restart, start, timers }: Change,
 ): AnyProcess => {
-  const hear: Handler = (state, message, context) => (process.receive[message._tag] as Handler)(state, message, context)
-  const heard = Object.fromEntries(Object.keys(process.receive).map((tag) => [tag, hear]))
+  const dispatch: Handler = (state, message, context) =>
+    (process.receive[message._tag] as Handler)(state, message, context)
+  const receivers = Object.fromEntries(Object.keys(process.receive).map((tag) => [tag, dispatch]))
   const chosen = Object.fromEntries(Object.entries(process.inputs).map(([input, { on }]) => [input, on as Handler]))
   const forgotten: Fields = Object.fromEntries(known(process.durable, forgets))
   return {
     ...process,
-    start: start === undefined ? process.start : instead(() => process.start, start)(process.start.state) as Next<any>,
-    receive: handlers(heard, receive),
+    start: start === undefined
+      ? process.start
+      : overridden(() => process.start, start)(process.start.state) as Next<any>,
+    receive: handlers(receivers, receive),
     timers: handlers(process.timers, timers),
     inputs: Object.fromEntries(
       Object.entries(handlers(chosen, inputs)).map(([name, on]) => [name, { ...process.inputs[name]!, on }]),
     ),
-    restart: restart === undefined ? process.restart : instead(process.restart, restart),
-    closed: closed === undefined ? process.closed : instead(process.closed ?? (() => ignore), closed),
+    restart: restart === undefined ? process.restart : overridden(process.restart, restart),
+    closed: closed === undefined ? process.closed : overridden(process.closed ?? (() => ignore), closed),
     durable: Object.fromEntries(Object.entries(process.durable).filter(([field]) => !forgets.includes(field))),
     volatile: { ...process.volatile, ...forgotten },
   }
 }
 
 /** Replaces the commands of a reaction. */
-export const saying = (
+export const mapCommands = (
   reaction: Reaction<any>,
   change: (commands: ReadonlyArray<any>) => ReadonlyArray<any>,
 ): Reaction<any> => reaction._tag === "Next" ? { ...reaction, commands: change(reaction.commands) } : reaction
 
 /** Removes the commands of a reaction that match a predicate. */
 export const without = (reaction: Reaction<any>, isLeftOut: (command: any) => boolean): Reaction<any> =>
-  saying(reaction, (commands) => commands.filter((command) => !isLeftOut(command)))
+  mapCommands(reaction, (commands) => commands.filter((command) => !isLeftOut(command)))
 
 /** A process that handles its timers but never sets them again, so it tries once instead of until it succeeds. */
 export const tryingOnce = {
@@ -144,12 +147,12 @@ export const sabotage = <
   claims: (system: System<L, N, C, R, G>) => Properties,
 ): Model<any> => {
   const all = definition.processes.map(({ name }) => name)
-  const isMeant = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
-  if (!all.some(isMeant)) {
+  const isSelected = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
+  if (!all.some(isSelected)) {
     throw new InvalidDefinition({ reason: `there is no process ${who} to seed a bug in` })
   }
   const broken = sabotaged({ definition }, "sabotaged", (process, name) => {
-    if (!isMeant(name)) return process
+    if (!isSelected(name)) return process
     return typeof change === "function" ? { ...process, ...change(process, name, all) } : changed(process, change)
   })
   return showing(broken, claims(broken), property)
@@ -184,7 +187,7 @@ export const sabotaged = <
  * forever then has finitely many states, and behaves the same if the old values cannot be observed.
  */
 export const afterEachStep = (then: (state: any) => Reaction<any>) => (process: AnyProcess): AnyProcess => {
-  const andAfterIt: Instead = (usual) => andThen(usual(), then)
+  const andAfterIt: HandlerOverride = (usual) => andThen(usual(), then)
   return changed(process, { receive: andAfterIt, timers: andAfterIt, inputs: andAfterIt })
 }
 

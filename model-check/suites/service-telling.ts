@@ -3,29 +3,29 @@
  *
  * @module
  */
-import type { Happening, ToldProtocol, Words } from "../suite-definition/protocol-page.ts"
+import type { ProtocolNarration, Sentences, StepDetails } from "../suite-definition/protocol-page.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
 /** The number of messages in flight with this tag. */
-const onTheirWay = ({ channels = {}, network = [] }: any, tag: string): number =>
+const countInFlight = ({ channels = {}, network = [] }: any, tag: string): number =>
   [...Object.values<any>(channels).flat(), ...network.map(({ message }: any) => message)]
     .filter(({ _tag }) => _tag === tag).length
 
 /** Whether a message is sent in a step. */
-export const isSent = ({ after, before }: Pick<Happening, "after" | "before">, tag: string): boolean =>
-  onTheirWay(after, tag) > onTheirWay(before, tag)
+export const isSent = ({ after, before }: Pick<StepDetails, "after" | "before">, tag: string): boolean =>
+  countInFlight(after, tag) > countInFlight(before, tag)
 
 /** An operation on a register or a counter, as a noun phrase. */
 export const nameOf = ({ _tag, value }: { readonly _tag: string; readonly value?: unknown }): string =>
   _tag === "Write" ? `a write of ${value}` : _tag === "Read" ? "a read" : "an increment"
 
 /** A client invokes an operation. */
-export const saysWhatIsAsked = ({ args: { operation }, process }: Happening): string =>
+export const narrateInvocation = ({ args: { operation }, process }: StepDetails): string =>
   `${process} requests ${nameOf(operation)}.`
 
 /** The last result that a client of a register received. */
-export const answerOf = (s: any, client: string): string => {
+export const lastResultOf = (s: any, client: string): string => {
   const { completed = [], pending = null } = s.history[client] ?? {}
   const result = completed.at(-1)?.result
   return pending !== null ? "waiting" : result === undefined ? "–" : result.value ?? "written"
@@ -36,9 +36,9 @@ export const answerOf = (s: any, client: string): string => {
  *
  * @param first - the name of the role of a view's first member.
  */
-export const serviceWords = (first: string): Words => ({
+export const serviceNarration = (first: string): Sentences => ({
   start: ({ after }) => `All servers are up. The ${first} is ${after.state.views.view.members[0]}.`,
-  ask: saysWhatIsAsked,
+  ask: narrateInvocation,
   Response: ({ after, before, message: { result }, process }) =>
     before.state[process].waiting === after.state[process].waiting
       ? `${process} has no result for its caller yet.`
@@ -57,10 +57,10 @@ export const serviceWords = (first: string): Words => ({
     if (!view.members.includes(process)) return `${process} learns that it was removed.`
     const { members } = before.state[process].view
     if (view.members[0] === process && members[0] !== process) return `${process} is the ${first} now.`
-    const out = members.find((server: string) => !view.members.includes(server))
-    const back = view.members.find((server: string) => !members.includes(server))
-    if (out === undefined && back === undefined) return `${process} receives view ${view.number}.`
-    return `${process} learns that ${out === undefined ? `${back} has joined` : `${out} was removed`}${
+    const removed = members.find((server: string) => !view.members.includes(server))
+    const joined = view.members.find((server: string) => !members.includes(server))
+    if (removed === undefined && joined === undefined) return `${process} receives view ${view.number}.`
+    return `${process} learns that ${removed === undefined ? `${joined} has joined` : `${removed} was removed`}${
       isSent({ after, before }, "Response") ? ", and responds" : ""
     }.`
   },
@@ -79,10 +79,10 @@ export const valueOf = (s: any, server: string): string => {
 }
 
 /** The state rows of each process. */
-export const SERVICE_STATE: NonNullable<ToldProtocol["state"]> = {
+export const SERVICE_STATE: NonNullable<ProtocolNarration["state"]> = {
   process: (s, process) => s.status[process] ?? "up",
   value: (s, process) => isClient(process) || process === "views" ? "–" : valueOf(s, process),
-  answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",
+  answer: (s, process) => isClient(process) ? lastResultOf(s, process) : "–",
 }
 
 /** The lane order: the first client and the first server, the view service, and then the others. */
@@ -93,9 +93,9 @@ export const serviceLanes = (all: ReadonlyArray<string>): ReadonlyArray<string> 
 }
 
 /** Highlights a waiting client, and a server that satisfies a predicate. */
-export const serviceLook =
-  (isSo: (state: any, server: string) => boolean): NonNullable<ToldProtocol["look"]> => (s, process) => {
+export const serviceStyle =
+  (matches: (state: any, server: string) => boolean): NonNullable<ProtocolNarration["look"]> => (s, process) => {
     if (process === "views") return "free"
     if (isClient(process)) return s.state[process].waiting ? "waits" : "free"
-    return isSo(s, process) ? "done" : "free"
+    return matches(s, process) ? "done" : "free"
   }

@@ -9,7 +9,7 @@
  *
  * @param isUncertain - whether it has voted yes, and so can no longer decide alone.
  */
-export const transactionLook = (decision: string, isUncertain: boolean): "done" | "undone" | "waits" | "free" => {
+export const transactionStyle = (decision: string, isUncertain: boolean): "done" | "undone" | "waits" | "free" => {
   if (decision === "committed") return "done"
   if (decision === "aborted") return "undone"
   return isUncertain ? "waits" : "free"

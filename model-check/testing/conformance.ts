@@ -15,44 +15,54 @@ import { withKnownKeys } from "../../src/model/definition.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/numbers.ts"
-import { trialsOf } from "../../src/model/shorten.ts"
+import { shrinkTrials } from "../../src/model/shorten.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import type { Plain, Variable, Variables } from "../../src/model/variable.ts"
-import { attempt, nothingFound } from "../check/check.ts"
+import { attempt, emptyReport } from "../check/check.ts"
 import { GuidedWalker, numbersOf } from "../engine/walk/guided-walk.ts"
 import { validateWalks } from "../engine/walk/walk-search.ts"
-import { drawnIn } from "../report/failure-page.ts"
+import { writeFailurePage } from "../report/failure-page.ts"
 import { tracePage } from "../report/page.ts"
 import { spaceTimeOf } from "../report/space-time.ts"
 import { traceLines } from "../report/trace.ts"
 import { showAction, showValue } from "../report/value.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
-import { isTelling, type SeenState, unlike } from "./observation.ts"
+import { hasObservations, mismatches, type ObservedState } from "./observation.ts"
 
 /**
  * A value that is returned directly, as a promise, or as an Effect that requires `R`.
  *
  * @category Model-based testing
  */
-export type Given<A, R = never> = A | PromiseLike<A> | Effect.Effect<A, unknown, R>
+export type SystemResult<A, R = never> = A | PromiseLike<A> | Effect.Effect<A, unknown, R>
 
 /**
  * The implementation of each action on a system `S`. Each may be synchronous, or return a promise or an Effect.
  *
  * @category Model-based testing
  */
-export type Performing<S, A> = { readonly [action in keyof A]: (system: S, parameters: A[action]) => unknown }
+export type ActionImplementations<S, A> = {
+  readonly [action in keyof A]: (system: S, parameters: A[action]) => unknown
+}
 
-type NeededBy<F> = F extends (...args: any) => infer G ? G extends Effect.Effect<any, any, infer R> ? R : never : never
+type RequirementsOf<F> = F extends (...args: any) => infer G ? G extends Effect.Effect<any, any, infer R> ? R : never
+  : never
 
 /**
  * The options of {@link conforms}: how to create, drive and observe the system, and which walks to run.
  *
  * @category Model-based testing
  */
-export interface ConformanceOptions<V extends Variables, A, S, F extends Performing<S, A>, R = never, Q = never> {
+export interface ConformanceOptions<
+  V extends Variables,
+  A,
+  S,
+  F extends ActionImplementations<S, A>,
+  R = never,
+  Q = never,
+> {
   /** Creates the system under test in its initial state, once per walk. An Effect may add finalizers. */
-  readonly system: () => Given<S, R>
+  readonly system: () => SystemResult<S, R>
   /** Puts a new system into the walk's initial state. It is needed if the model has several. */
   readonly begin?: (system: S, state: Plain<V>) => unknown
   /** Disposes of a system after its walk. A failure here is a defect. */
@@ -62,7 +72,7 @@ export interface ConformanceOptions<V extends Variables, A, S, F extends Perform
    */
   readonly actions: F
   /** Maps the system's observable state to the model's variables. It is called after each step. */
-  readonly observe: (system: S) => Given<SeenState<V>, Q>
+  readonly observe: (system: S) => SystemResult<ObservedState<V>, Q>
   /** The number of walks; 100 by default. */
   readonly walks?: number
   /** The maximum number of steps per walk; 20 by default. */
@@ -112,36 +122,36 @@ interface Difference {
 }
 
 /** The time budget for shrinking, in milliseconds. Test runners allow a test only a few seconds. */
-const SHORTENING = 2_000
+const SHRINK_MILLISECONDS = 2_000
 
 /** The maximum delay of `setTimeout`: 24 days. */
-const LONGEST = 2 ** 31 - 1
+const MAX_TIMEOUT = 2 ** 31 - 1
 
-class NotOver extends Data.TaggedError("NotOver")<{}> {}
+class TimedOut extends Data.TaggedError("NotOver")<{}> {}
 
 /** Times out in real time, even under a test clock, because the system under test is real. */
 const within = (milliseconds: number, effect: Effect.Effect<unknown, unknown, any>) =>
   Effect.raceFirst(
     effect,
-    Effect.callback<never, NotOver>((resume) => {
-      const timer = setTimeout(() => resume(new NotOver()), Math.min(milliseconds, LONGEST))
+    Effect.callback<never, TimedOut>((resume) => {
+      const timer = setTimeout(() => resume(new TimedOut()), Math.min(milliseconds, MAX_TIMEOUT))
       return Effect.sync(() => clearTimeout(timer))
     }),
   )
 
 /** Calls the system, and returns its result or a description of the failure. */
-const called = (call: () => unknown, milliseconds: number): Effect.Effect<Result.Result<any, string>, never, any> =>
+const callSystem = (call: () => unknown, milliseconds: number): Effect.Effect<Result.Result<any, string>, never, any> =>
   Effect.suspend(() => {
-    const given = call()
-    if (Effect.isEffect(given)) return within(milliseconds, given)
-    if (!Predicate.isPromiseLike(given)) return Effect.succeed(given)
-    return within(milliseconds, Effect.tryPromise({ try: () => given, catch: (cause) => cause }))
+    const returned = call()
+    if (Effect.isEffect(returned)) return within(milliseconds, returned)
+    if (!Predicate.isPromiseLike(returned)) return Effect.succeed(returned)
+    return within(milliseconds, Effect.tryPromise({ try: () => returned, catch: (cause) => cause }))
   }).pipe(
     Effect.exit,
     Effect.map((exit) => {
       if (Exit.isSuccess(exit)) return Result.succeed(exit.value)
       const cause = Cause.squash(exit.cause)
-      if (cause instanceof NotOver) return Result.fail(`timed out after ${milliseconds} ms`)
+      if (cause instanceof TimedOut) return Result.fail(`timed out after ${milliseconds} ms`)
       return Result.fail(`failed: ${cause instanceof Error ? String(cause) : showValue(cause)}`)
     }),
   )
@@ -162,9 +172,9 @@ const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
 }
 
 /** Runs engine code, and converts errors in the model or the options into test failures. */
-const attempted = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotAsExpected> =>
+const runEngine = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotAsExpected> =>
   Effect.mapError(
-    attempt(model, engine, () => nothingFound(model)),
+    attempt(model, engine, () => emptyReport(model)),
     ({ message }) => new NotAsExpected({ message: `${model.name}: ${message}` }),
   )
 
@@ -180,26 +190,26 @@ const drive = Effect.fnUntraced(function*(
   onSeen: (seen: { readonly [name: string]: unknown }) => void = () => {},
 ) {
   const different = (after: number, ...lines: ReadonlyArray<string>): Difference => ({ after, lines })
-  const made = yield* called(system, milliseconds)
-  if (Result.isFailure(made)) return different(0, `creating the system ${made.failure}`)
+  const created = yield* callSystem(system, milliseconds)
+  if (Result.isFailure(created)) return different(0, `creating the system ${created.failure}`)
   if (release !== undefined) {
     yield* Effect.addFinalizer(() =>
-      Effect.map(called(() => release(made.success), milliseconds), (released) => {
+      Effect.map(callSystem(() => release(created.success), milliseconds), (released) => {
         if (Result.isFailure(released)) throw new Error(`${model.name}: release ${released.failure}`)
       })
     )
   }
   for (const [after, { action, parameters, state }] of steps.entries()) {
-    const done = yield* called(
-      () => action === null ? begin(made.success, state) : actions[action](made.success, parameters),
+    const done = yield* callSystem(
+      () => action === null ? begin(created.success, state) : actions[action](created.success, parameters),
       milliseconds,
     )
     if (Result.isFailure(done)) {
       return different(after, `${action === null ? "begin" : showAction(action, parameters)} ${done.failure}`)
     }
-    const seen = yield* called(() => observe(made.success), milliseconds)
+    const seen = yield* callSystem(() => observe(created.success), milliseconds)
     if (Result.isFailure(seen)) return different(after, `observe ${seen.failure}`)
-    const lines = yield* attempted(model, () => [...unlike(model.variables, state, seen.success)])
+    const lines = yield* runEngine(model, () => [...mismatches(model.variables, state, seen.success)])
     if (lines.length > 0) return different(after, ...lines)
     onSeen(seen.success)
   }
@@ -207,21 +217,21 @@ const drive = Effect.fnUntraced(function*(
 }, Effect.scoped)
 
 /** Shrinks a diverging walk within the time budget, and returns the failure message. */
-const told = Effect.fnUntraced(function*(
+const shrinkAndReport = Effect.fnUntraced(function*(
   model: Model<any>,
   options: AnyOptions,
   { walker }: GuidedWalker,
   difference: Difference,
 ) {
-  const { start, taken } = walker.went
+  const { start, taken } = walker.lastPath
   let found = { difference, taken: taken.slice(0, difference.after) }
-  const end = performance.now() + SHORTENING
-  const trials = trialsOf(found.taken)
+  const end = performance.now() + SHRINK_MILLISECONDS
+  const trials = shrinkTrials(found.taken)
   let trial = trials.next()
   while (trial.done !== true && performance.now() < end) {
     const part = trial.value
-    const { trace } = yield* attempted(model, () => walker.follow({ start, taken: part }))
-    const { taken } = walker.went
+    const { trace } = yield* runEngine(model, () => walker.follow({ start, taken: part }))
+    const { taken } = walker.lastPath
     const difference = yield* drive(model, options, trace)
     if (difference !== undefined) found = { difference, taken: taken.slice(0, difference.after) }
     trial = trials.next(difference && found.taken)
@@ -230,15 +240,15 @@ const told = Effect.fnUntraced(function*(
   const course = { start, taken: found.taken }
   const { trace } = walker.follow(course)
   const title = `${model.name}: the system diverges from the model${after === 0 ? " at the start" : ""}`
-  const said = [title, ...traceLines(model, trace), ...lines].join("\n  ")
+  const text = [title, ...traceLines(model, trace), ...lines].join("\n  ")
   return [
-    said,
+    text,
     ...after === 0 ?
       [] :
-      drawnIn(
+      writeFailurePage(
         model.name,
-        said,
-        () => tracePage(title, said, spaceTimeOf(model, trace), lines.join("; ")),
+        text,
+        () => tracePage(title, text, spaceTimeOf(model, trace), lines.join("; ")),
       ),
     `  reproduce with: { replay: [${walker.numbers(course).join(", ")}] }`,
   ].join("\n")
@@ -283,39 +293,39 @@ const told = Effect.fnUntraced(function*(
  *
  * @category Model-based testing
  */
-export const conforms = <V extends Variables, A, S, const F extends Performing<S, A>, R = never, Q = never>(
+export const conforms = <V extends Variables, A, S, const F extends ActionImplementations<S, A>, R = never, Q = never>(
   model: Model<V, A>,
   options: ConformanceOptions<V, A, S, F, R, Q>,
-): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | NeededBy<F[keyof F]>, Scope.Scope>> =>
+): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
   Effect.gen(function*() {
     const { depth = 20, replay, seed = 0, unreachable = {}, walks = 100 } = options
-    const guided = yield* attempted(model, () => {
+    const guided = yield* runEngine(model, () => {
       validate(model, options)
       return new GuidedWalker({ ...withoutView(model), properties: {} }, Infinity, undefined, true)
     })
     const times = new Map(Object.keys(model.actions).map((action) => [action, 0]))
-    const most = replay === undefined ? walks : 1
+    const walkCount = replay === undefined ? walks : 1
     let steps = 0
     const observed = new Map<string, boolean>()
-    for (let made = 0; made < most; made++) {
-      const { length, trace } = yield* attempted(
+    for (let made = 0; made < walkCount; made++) {
+      const { length, trace } = yield* runEngine(
         model,
         () => replay === undefined ? guided.walk(numbersOf(seed, made, depth)) : guided.walker.walk([replay]),
       )
       const difference = yield* drive(model, options, trace, (seen) => {
         for (const [name, value] of Object.entries(seen)) {
-          observed.set(name, observed.get(name) === true || isTelling(model.variables[name] as Variable, value))
+          observed.set(name, observed.get(name) === true || hasObservations(model.variables[name] as Variable, value))
         }
       })
       if (difference !== undefined) {
-        return yield* new NotAsExpected({ message: yield* told(model, options, guided, difference) })
+        return yield* new NotAsExpected({ message: yield* shrinkAndReport(model, options, guided, difference) })
       }
       steps += length
       for (const { action } of trace.steps.slice(1)) times.set(String(action), (times.get(String(action)) ?? 0) + 1)
     }
     const taken = Object.fromEntries(times)
-    const complaints = [
-      ...[...observed].filter(([, isTold]) => !isTold)
+    const problems = [
+      ...[...observed].filter(([, isInformative]) => !isInformative)
         .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`),
       ...(replay === undefined ?
         [
@@ -326,8 +336,8 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
         ] :
         []),
     ]
-    if (complaints.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${complaints.join("; ")}` })
-    return { walks: most, steps, taken }
+    if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
+    return { walks: walkCount, steps, taken }
   })
 
 /**
@@ -364,7 +374,7 @@ export const conforms = <V extends Variables, A, S, const F extends Performing<S
  *
  * @category Model-based testing
  */
-export const assertConforms = <V extends Variables, A, S, const F extends Performing<S, A>>(
+export const assertConforms = <V extends Variables, A, S, const F extends ActionImplementations<S, A>>(
   model: Model<V, A>,
   options: ConformanceOptions<V, A, S, F>,
 ): Promise<Conformance> => promised(conforms(model, options) as Effect.Effect<Conformance, NotAsExpected>)

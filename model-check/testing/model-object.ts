@@ -12,7 +12,7 @@ import { withoutView } from "../../src/model/numbers.ts"
 import type { Variables } from "../../src/model/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
-import { type SeenState, unlike } from "./observation.ts"
+import { mismatches, type ObservedState } from "./observation.ts"
 
 /**
  * An action and its arguments as an operation: `{ _tag: "arrive", who: "a" }`.
@@ -29,14 +29,14 @@ export type ActionOperation<A> = {
  * @category Model-based testing
  */
 export interface ModelObject<V extends Variables, A>
-  extends NondeterministicObject<number, ActionOperation<A>, SeenState<V>>
+  extends NondeterministicObject<number, ActionOperation<A>, ObservedState<V>>
 {
   /** Every action with every combination of arguments known in the initial state. Draw random operations from it. */
   readonly operations: ReadonlyArray<ActionOperation<A>>
 }
 
 /** A pseudo-state that stands for all initial states of the model. */
-const BEGINNING = 0
+const INITIAL = 0
 
 /**
  * Turns a model into a sequential specification for linearizability checking. The operations are the model's actions. A
@@ -92,7 +92,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
   // Computing the enabled steps discovers the action instances.
   compiled.enabled(compiled.initial())
   return {
-    initial: BEGINNING,
+    initial: INITIAL,
     operations: compiled.transitions.instances.map(({ question: { asked: { name, parameters } } }) =>
       ({ ...parameters, _tag: name }) as unknown as ActionOperation<A>
     ),
@@ -101,9 +101,10 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
       const expected = new Expected(model, { action, parameters })
       return (states[number] ?? []).flatMap((state) => {
         const after = compiled.step(state, String(expected.event.action), parameters)
-        const isSo = after !== undefined &&
-          (answer === undefined || unlike(model.variables, compiled.plain(after), answer.result).next().done === true)
-        return isSo ? [numberOf(after)] : []
+        const matches = after !== undefined &&
+          (answer === undefined ||
+            mismatches(model.variables, compiled.plain(after), answer.result).next().done === true)
+        return matches ? [numberOf(after)] : []
       })
     },
   }

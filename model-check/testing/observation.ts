@@ -18,8 +18,8 @@ import { showSet, showValue } from "../report/value.ts"
  *
  * @category Model-based testing
  */
-export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]?: SeenValue<E> }
-  : D extends StructOf<infer F> ? SeenState<F>
+export type ObservedValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k in K]?: ObservedValue<E> }
+  : D extends StructOf<infer F> ? ObservedState<F>
   : D extends SetOf<infer A> | BagOf<infer A> ? Iterable<A>
   : D extends ListOf<infer A> ? ReadonlyArray<A>
   : D extends ReadonlyArray<infer A> ? A
@@ -31,7 +31,7 @@ export type SeenValue<D> = D extends RecordOf<infer K, infer E> ? { readonly [k 
  *
  * @category Model-based testing
  */
-export type SeenState<V> = { readonly [name in keyof V]?: SeenValue<V[name]> }
+export type ObservedState<V> = { readonly [name in keyof V]?: ObservedValue<V[name]> }
 
 type Values = { readonly [name: string]: unknown }
 
@@ -43,10 +43,10 @@ const partsOf = (variable: Variable): Variables | undefined => {
 }
 
 /** Whether an observed value has anything to compare. An empty record does not. */
-export const isTelling = (variable: Variable, seen: unknown): boolean => {
+export const hasObservations = (variable: Variable, seen: unknown): boolean => {
   const parts = partsOf(variable)
   return parts === undefined ||
-    Object.entries(seen as Values).some(([key, value]) => isTelling(parts[key] as Variable, value))
+    Object.entries(seen as Values).some(([key, value]) => hasObservations(parts[key] as Variable, value))
 }
 
 /** The members of a bag or, deduplicated, of a set. A string does not count as a collection. */
@@ -61,7 +61,7 @@ const members = (of: unknown, kind: "set" | "bag"): ReadonlyArray<unknown> | und
  *
  * @throws InvalidDefinition for an unknown variable, key or field.
  */
-export function* unlike(variables: Variables, state: Values, seen: unknown, path = ""): Generator<string> {
+export function* mismatches(variables: Variables, state: Values, seen: unknown, path = ""): Generator<string> {
   // A Map or a promise has no own entries, and would match any state.
   if (!isPlain(seen)) {
     const reason = `observe returns ${show(seen)}${path && ` for ${path}`}`
@@ -80,7 +80,7 @@ export function* unlike(variables: Variables, state: Values, seen: unknown, path
     }
     const parts = partsOf(variable)
     if (parts !== undefined) {
-      yield* unlike(parts, state[key] as Values, value, name)
+      yield* mismatches(parts, state[key] as Values, value, name)
       continue
     }
     if ("kind" in variable && (variable.kind === "set" || variable.kind === "bag")) {

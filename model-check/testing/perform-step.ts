@@ -9,7 +9,7 @@ import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import type { Variables } from "../../src/model/variable.ts"
 import { traceLines } from "../report/trace.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
-import { type SeenState, unlike } from "./observation.ts"
+import { mismatches, type ObservedState } from "./observation.ts"
 
 /**
  * The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`.
@@ -20,7 +20,7 @@ export type Acting<V extends Variables, A, S> = {
   readonly [action in keyof A]: (
     system: S,
     parameters: A[action],
-  ) => SeenState<V> | PromiseLike<SeenState<V>> | Effect.Effect<SeenState<V>, unknown>
+  ) => ObservedState<V> | PromiseLike<ObservedState<V>> | Effect.Effect<ObservedState<V>, unknown>
 }
 
 /**
@@ -35,8 +35,8 @@ export const performStep = async <V extends Variables, A, S>(
   trace: () => Trace,
 ): Promise<void> => {
   const given = await actions[action as keyof A](system, parameters as A[keyof A])
-  const seen = Effect.isEffect(given) ? await Effect.runPromise(given as Effect.Effect<SeenState<V>>) : given
-  const lines = [...unlike(model.variables, state, seen)]
+  const seen = Effect.isEffect(given) ? await Effect.runPromise(given as Effect.Effect<ObservedState<V>>) : given
+  const lines = [...mismatches(model.variables, state, seen)]
   if (lines.length === 0) return
   throw new NotAsExpected({
     message: [`${model.name}: the system diverges from the model`, ...traceLines(model, trace()), ...lines].join(

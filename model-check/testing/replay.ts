@@ -10,13 +10,13 @@ import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/numbers.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
-import { judgeLasso } from "../engine/walk/lasso-judge.ts"
-import { type Course, type Violation, type Walk, Walker } from "../engine/walk/walk.ts"
+import { validateLasso } from "../engine/walk/lasso-judge.ts"
+import { type Violation, type Walk, Walker, type WalkPath } from "../engine/walk/walk.ts"
 import { asJson } from "../report/json.ts"
 import { TraceJson } from "../report/result-schema.ts"
 import { showAction, showValue } from "../report/value.ts"
-import { follow, wayIn } from "../report/way.ts"
-import { keptSteps } from "./kept-trace.ts"
+import { follow, parsePath } from "../report/way.ts"
+import { migratedSteps } from "./kept-trace.ts"
 
 /**
  * The result of {@link replay}.
@@ -53,14 +53,14 @@ interface Taken {
 }
 
 /** A behaviour that matches the trace so far. */
-interface Way {
+interface Candidate {
   readonly start: number
   readonly last: Taken | undefined
   readonly state: Values
   readonly violation: Violation | undefined
 }
 
-const courseOf = ({ last, start }: Way): Course => {
+const courseOf = ({ last, start }: Candidate): WalkPath => {
   const taken: Array<number> = []
   for (let step = last; step !== undefined; step = step.before) taken.push(step.instance)
   return { start, taken: taken.toReversed() }
@@ -69,10 +69,10 @@ const courseOf = ({ last, start }: Way): Course => {
 const decode = Schema.decodeUnknownResult(TraceJson)
 
 /** Replays an explorer path. It stores no states, so only its steps can differ. */
-const replayWay = (given: Model<any>, way: string): Replay => {
+const replayPath = (given: Model<any>, path: string): Replay => {
   const model = withoutView(given)
   const compiled = new CompiledModel(model)
-  const { initial, lost, taken } = follow(compiled, wayIn(way))
+  const { initial, lost, taken } = follow(compiled, parsePath(path))
   const replayed = replay(model, compiled.trace(compiled.initial(initial), taken.map(({ step }) => step)))
   if (lost === undefined || replayed.violation !== undefined) return replayed
   return { ...replayed, difference: { step: lost.step, reason: lost.reason } }
@@ -119,26 +119,26 @@ const replayWay = (given: Model<any>, way: string): Replay => {
  * @category Replay
  */
 export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
-  if (typeof trace === "string") return replayWay(model, trace)
+  if (typeof trace === "string") return replayPath(model, trace)
   const given = decode(trace)
   if (Result.isFailure(given)) {
     throw new InvalidDefinition({ reason: `cannot replay a malformed trace: ${given.failure.message}` })
   }
-  const [first, ...steps] = keptSteps(model, given.success.steps)
+  const [first, ...steps] = migratedSteps(model, given.success.steps)
   if (first === undefined) throw new InvalidDefinition({ reason: "cannot replay a trace without an initial state" })
   const walker = new Walker(model, { stutters: true })
   /** The candidate at whose end the walker stands. */
-  let at: Way | undefined
-  const gone = (start: number, last: Taken | undefined, walk: Walk): Way => {
+  let at: Candidate | undefined
+  const candidateOf = (start: number, last: Taken | undefined, walk: Walk): Candidate => {
     const { violation } = walk
     const state = violation === undefined ? walker.state : walk.trace.steps.at(-1)?.state ?? {}
     return at = { start, last, state, violation }
   }
-  const goTo = (way: Way): void => {
-    if (at !== way) walker.follow(courseOf(way))
-    at = way
+  const goTo = (candidate: Candidate): void => {
+    if (at !== candidate) walker.follow(courseOf(candidate))
+    at = candidate
   }
-  const started = model.initial.map((_, start) => gone(start, undefined, walker.follow({ start, taken: [] })))
+  const started = model.initial.map((_, start) => candidateOf(start, undefined, walker.follow({ start, taken: [] })))
   // Several states can match, if different values have the same JSON.
   let reached = started.filter(({ state }) => text(state) === text(first.state))
   let difference: Replay["difference"]
@@ -152,11 +152,11 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
     // Continue past a deadlock, so that the next step is reported as a difference.
     if (reached.some(({ violation }) => violation !== undefined && violation.kind !== "deadlockFree")) break
     const wanted = text(parameters)
-    const taken = reached.flatMap((way) => {
-      goTo(way)
+    const taken = reached.flatMap((candidate) => {
+      goTo(candidate)
       return walker.enabled((name, args) => name === action && text(args) === wanted).map((instance) => {
-        goTo(way)
-        return gone(way.start, { instance, before: way.last }, walker.further([instance]))
+        goTo(candidate)
+        return candidateOf(candidate.start, { instance, before: candidate.last }, walker.extend([instance]))
       })
     })
     const next = taken.filter((one) => text(one.state) === text(state))
@@ -170,14 +170,14 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
     }
     reached = [...new Map(next.map((one) => [encode([one.state, one.violation?.property]), one])).values()]
   }
-  const end = (reached.find(({ violation }) => violation !== undefined) ?? reached[0]) as Way
+  const end = (reached.find(({ violation }) => violation !== undefined) ?? reached[0]) as Candidate
   const { trace: followed } = walker.follow(courseOf(end))
   const { loop } = given.success
   if (loop === undefined || difference !== undefined || end.violation !== undefined) {
     return { trace: followed, violation: end.violation, difference }
   }
-  const endless = { ...followed, loop }
-  return { trace: endless, ...judgeLasso(model, endless) }
+  const lasso = { ...followed, loop }
+  return { trace: lasso, ...validateLasso(model, lasso) }
 }
 
 /**

@@ -26,9 +26,9 @@ import { warn } from "../../src/model/warning.ts"
 import { check, type CheckOptions } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
 import type { Report } from "../engine/report.ts"
-import { drawnIn } from "../report/failure-page.ts"
+import { writeFailurePage } from "../report/failure-page.ts"
 import { differences, type Outcome } from "../report/judgement.ts"
-import { inWords } from "../report/outcome-text.ts"
+import { textRenderer } from "../report/outcome-text.ts"
 import { page, withDiagrams } from "../report/page.ts"
 import { renderOutcome } from "../report/rendered.ts"
 import { nameOf, plain, propertyLines, renderedErrorText } from "../report/text.ts"
@@ -39,16 +39,16 @@ import { NotAsExpected, promised } from "./not-as-expected.ts"
 export { type Difference, InvalidEvent } from "../oracle/traces/expected-event.ts"
 export { InvalidOrder } from "../oracle/traces/log-order.ts"
 export { Oracle } from "../oracle/traces/oracle.ts"
-export type { Unseen } from "../oracle/traces/trace-coverage.ts"
+export type { CoverageGaps } from "../oracle/traces/trace-coverage.ts"
 export type { LogicalClock, TraceEvent } from "../oracle/traces/trace-event.ts"
 export { explainTrace } from "../oracle/traces/trace-explanation.ts"
 export { type TraceFormat, traceLineJsonSchema, TraceReader } from "../oracle/traces/trace-reader.ts"
-export type { Instead, NearestExplanation, OracleOptions, TraceVerdict } from "../oracle/traces/trace-verdict.ts"
+export type { AllowedStep, NearestExplanation, OracleOptions, TraceVerdict } from "../oracle/traces/trace-verdict.ts"
 export * from "./commands.ts"
 export * from "./conformance.ts"
 export { type ActionOperation, type ModelObject, objectOf } from "./model-object.ts"
 export { NotAsExpected } from "./not-as-expected.ts"
-export type { SeenState, SeenValue } from "./observation.ts"
+export type { ObservedState, ObservedValue } from "./observation.ts"
 export * from "./replay.ts"
 export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 
@@ -107,14 +107,14 @@ const outcomeOf = (checked: Checked, options: CheckOptions): Effect.Effect<Outco
   )
 
 /** The failure message for an unexpected outcome, with its traces; `undefined` if the outcome is as expected. */
-const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): string | undefined => {
+const failureMessage = (outcome: Outcome, besides: ReadonlyArray<string> = []): string | undefined => {
   const { expected, report } = outcome
   const wrong = [...differences(report, expected), ...besides]
   if (outcome.error === undefined && wrong.length === 0) return undefined
-  const rendered = renderOutcome(outcome, withDiagrams(inWords))
+  const rendered = renderOutcome(outcome, withDiagrams(textRenderer))
   const violated = rendered.report.properties.filter(({ verdict }) => verdict === "violated")
     .map(({ replay, ...property }) => ({ property, replay }))
-  const said = outcome.error === undefined
+  const text = outcome.error === undefined
     ? [
       `${nameOf(outcome)}: ${wrong.join("; ")}`,
       ...violated.flatMap(({ property }) => propertyLines(property, rendered, plain)),
@@ -122,8 +122,8 @@ const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): strin
     : renderedErrorText(rendered)
   const isDrawn = rendered.error?.trace !== undefined || violated.some(({ property }) => property.trace !== undefined)
   return [
-    said,
-    ...isDrawn ? drawnIn(nameOf(outcome), said, () => [...page([{ outcome: rendered }], [])].join("")) : [],
+    text,
+    ...isDrawn ? writeFailurePage(nameOf(outcome), text, () => [...page([{ outcome: rendered }], [])].join("")) : [],
     ...violated.flatMap(({ replay }) =>
       replay === undefined ? [] : [`    reproduce with: { replay: [${replay.join(", ")}] }`]
     ),
@@ -132,19 +132,19 @@ const complaint = (outcome: Outcome, besides: ReadonlyArray<string> = []): strin
 
 /** Succeeds with the report if the outcome is as expected, and fails otherwise. */
 const reportOf = (outcome: Outcome, besides?: ReadonlyArray<string>): Effect.Effect<Report<any>, NotAsExpected> => {
-  const message = complaint(outcome, besides)
+  const message = failureMessage(outcome, besides)
   return message === undefined ? Effect.succeed(outcome.report) : Effect.fail(new NotAsExpected({ message }))
 }
 
 /** Reports a model without properties, whose check is vacuous. */
-const nothingClaimed = (report: Report): ReadonlyArray<string> =>
+const missingProperties = (report: Report): ReadonlyArray<string> =>
   report.properties.length === 0 ? ["it has no property, so the check is vacuous"] : []
 
 /**
  * The coverage gaps of a model that holds. For a system only properties count, because one configuration need not
  * exercise every handler.
  */
-const silent = (
+const coverageGaps = (
   { model, report }: Outcome,
   unreachable: { readonly [name: string]: string },
 ): ReadonlyArray<string> => {
@@ -152,7 +152,7 @@ const silent = (
   const { vacuous = [] } = report
   const all = model.processes === undefined ? vacuous : vacuous.filter(({ kind }) => kind === "property")
   return [
-    ...nothingClaimed(report),
+    ...missingProperties(report),
     ...all.filter(({ name }) => !Object.hasOwn(unreachable, name))
       .map(({ name, reason }) => `${name} was never exercised: ${reason}`),
     ...Object.keys(unreachable).filter((name) => !vacuous.some((one) => one.name === name))
@@ -195,7 +195,7 @@ export const holds = <M extends Model<any>>(
   }
   return Effect.flatMap(
     outcomeOf(single(model, { verdict: "holds", ...counts }), options),
-    (outcome) => reportOf(outcome, silent(outcome, unreachable)),
+    (outcome) => reportOf(outcome, coverageGaps(outcome, unreachable)),
   )
 }
 
@@ -230,8 +230,8 @@ export const violates = <M extends Model<any>>(
   property: string,
   { steps, ...options }: ViolatesOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, NotAsExpected> => {
-  const claimed = Object.hasOwn(model.properties, property) ? model.properties[property] : undefined
-  if (claimed === undefined) {
+  const selected = Object.hasOwn(model.properties, property) ? model.properties[property] : undefined
+  if (selected === undefined) {
     const known = Object.keys(model.properties)
     const message = `${model.name} has no property ${property}; ${
       known.length === 0 ? "it has none" : `expected one of: ${known.join(", ")}`
@@ -240,7 +240,7 @@ export const violates = <M extends Model<any>>(
   }
   const expected = { verdict: "violated", property, ...(steps !== undefined && { steps }) } as const
   return Effect.flatMap(
-    outcomeOf(single({ ...model, properties: { [property]: claimed } }, expected), options),
+    outcomeOf(single({ ...model, properties: { [property]: selected } }, expected), options),
     (outcome) => reportOf(outcome),
   )
 }
@@ -289,8 +289,10 @@ export const fuzz = (
   { mustReach = false, ...options }: FuzzOptions = {},
 ): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
-    const isClaimed = Object.values(model.properties).some(({ about }) => about !== "graph")
-    if (!isClaimed) return reportOf(outcome, ["it has no property that a walk can violate, so the check is vacuous"])
+    const hasWalkProperty = Object.values(model.properties).some(({ about }) => about !== "graph")
+    if (!hasWalkProperty) {
+      return reportOf(outcome, ["it has no property that a walk can violate, so the check is vacuous"])
+    }
     const { properties, stopped } = outcome.report
     const unreached = stopped === "max-walks" && options.replay === undefined
       ? properties.filter(({ reachedBy }) => reachedBy === 0)
@@ -339,7 +341,7 @@ export const checkSuite = (
     const { configurations, name, unreachable } = suite
     const { all = false, ...how } = options
     const outcomes: Array<Outcome> = []
-    const complaints: Array<string> = []
+    const failures: Array<string> = []
     for (const { constants, expected, long = false, model: modelOf, name: configuration } of configurations) {
       if (long && !all) continue
       const model = yield* Effect.try({
@@ -355,18 +357,18 @@ export const checkSuite = (
         optionsFor(expected, how),
       )
       outcomes.push(outcome)
-      complaints.push(...[complaint(outcome)].filter((said) => said !== undefined))
+      failures.push(...[failureMessage(outcome)].filter((text) => text !== undefined))
     }
     // Coverage is meaningful only if every outcome was as expected.
-    if (complaints.length === 0) {
+    if (failures.length === 0) {
       const holding = outcomes.filter(({ expected }) => expected.verdict === "holds").map(({ report }) => report)
       const isPart = !all && configurations.some(({ expected, long }) => long === true && expected.verdict === "holds")
-      complaints.push(...untested({ unreachable }, holding, isPart).map((said) => `${name}: ${said}`))
+      failures.push(...untested({ unreachable }, holding, isPart).map((text) => `${name}: ${text}`))
       const open = isPart ? undefined : unreachableText({ unreachable }, holding)
-      if (open !== undefined) complaints.push(`${name}: if this is intended, give the reasons in the suite:\n${open}`)
+      if (open !== undefined) failures.push(`${name}: if this is intended, give the reasons in the suite:\n${open}`)
     }
-    if (complaints.length === 0) return outcomes
-    return yield* new NotAsExpected({ message: complaints.join("\n\n") })
+    if (failures.length === 0) return outcomes
+    return yield* new NotAsExpected({ message: failures.join("\n\n") })
   })
 
 /**
@@ -386,3 +388,4 @@ export const checkSuite = (
  */
 export const assertHolds = (model: Model<any>, options?: HoldsOptions): Promise<Report> =>
   promised(holds(model, options))
+export * from "./testing-deprecated.ts"

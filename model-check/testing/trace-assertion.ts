@@ -8,7 +8,7 @@ import { Oracle } from "../oracle/traces/oracle.ts"
 import type { TraceEvent } from "../oracle/traces/trace-event.ts"
 import { eventText, explainTrace } from "../oracle/traces/trace-explanation.ts"
 import type { OracleOptions, TraceVerdict } from "../oracle/traces/trace-verdict.ts"
-import { drawnIn } from "../report/failure-page.ts"
+import { writeFailurePage } from "../report/failure-page.ts"
 import { tracePage } from "../report/page.ts"
 import { spaceTimeOf } from "../report/space-time.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
@@ -42,7 +42,7 @@ const drawnNearest = (model: Model<any>, verdict: TraceVerdict, message: string)
     : []
   if (trace.steps.length < 2) return []
   const end = `The model then rejects: ${next.map(({ event }) => eventText(event)).join("; or ")}`
-  return drawnIn(model.name, message, () => tracePage(model.name, message, spaceTimeOf(model, trace), end))
+  return writeFailurePage(model.name, message, () => tracePage(model.name, message, spaceTimeOf(model, trace), end))
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
 import type { Proof, ProveOptions } from "../proof/index.ts"
-import { judgeSimulation, type SimulationAssertionOptions } from "./simulation/assertion.ts"
+import { evaluateSimulation, type SimulationAssertionOptions } from "./simulation/assertion.ts"
 import type { Scenario } from "./simulation/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
 import { judgeTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
@@ -182,7 +182,7 @@ expect.extend({
     if (this.isNot) {
       throw new Error("this matcher does not support `not`; assert on the verdict of simulate(scenario) instead")
     }
-    const { failure } = await judgeSimulation(received as Scenario, options)
+    const { failure } = await evaluateSimulation(received as Scenario, options)
     return { pass: failure === undefined, message: () => failure ?? "" }
   },
   async toBeProved(received: unknown, options?: ProveOptions) {

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { wordsOf } from "../../src/history/words.ts"
+import { operationSchemasOf } from "../../src/history/words.ts"
 import type { JudgedObject } from "../oracle/histories/consistency.ts"
 
 /** All lists are empty for an object that does not declare its operations. */
@@ -19,7 +19,7 @@ export interface Vocabulary {
 
 /** The operations and results that a client may record for an object. */
 export const vocabularyOf = (object: JudgedObject): Vocabulary => {
-  const { operations = {}, results = {} } = wordsOf(object) ?? {}
+  const { operations = {}, results = {} } = operationSchemasOf(object) ?? {}
   const steps = Object.keys(operations)
   const plain = steps.flatMap((tag) => {
     const answer = { _tag: `${tag}Ok` }

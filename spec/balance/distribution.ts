@@ -14,7 +14,7 @@ import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts
 type Observed = State<LoadBalancingVariables>
 
 /** The total probability of these outcomes. */
-const together = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
+const totalProbability = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
   outcomes.reduce(
     (sum, { probability: { denominator, numerator } }) => sum.add(numerator, denominator),
     new Fraction(0),
@@ -25,8 +25,8 @@ const together = (outcomes: ReadonlyArray<RoutingOutcome<unknown>>): Fraction =>
  *
  * @category Fairness
  */
-export const somethingHappens = ({ always, outcomes }: BalancedSystem): Always =>
-  always((s) => together(outcomes(s)).equals(1))
+export const probabilitiesSumToOne = ({ always, outcomes }: BalancedSystem): Always =>
+  always((s) => totalProbability(outcomes(s)).equals(1))
 
 /**
  * A healthy backend receives the next request with probability `w/W`, for its weight `w` and the total weight `W` of
@@ -38,13 +38,13 @@ export const somethingHappens = ({ always, outcomes }: BalancedSystem): Always =
  *
  * @category Fairness
  */
-export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSystem): Always =>
+export const probabilityMatchesWeight = ({ always, backends, outcomes }: BalancedSystem): Always =>
   always((s) => {
     const healthy = backends.filter(({ name }) => s.status[name] === "healthy")
     const total = healthy.reduce((sum, { weight }) => sum + weight, 0)
     const chosen = Map.groupBy(outcomes(s), ({ backend }) => backend)
     return backends.every(({ name, weight }) =>
-      together(chosen.get(name) ?? []).equals(s.status[name] === "healthy" && total > 0 ? [weight, total] : 0)
+      totalProbability(chosen.get(name) ?? []).equals(s.status[name] === "healthy" && total > 0 ? [weight, total] : 0)
     )
   })
 
@@ -57,15 +57,15 @@ export const asLikelyAsWeighted = ({ always, backends, outcomes }: BalancedSyste
  *
  * @category Fairness
  */
-export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
+export const samplingMatchesDistribution = ({ always, outcomes }: BalancedSystem): Always =>
   always((s) => {
     const possible = outcomes(s)
     const parts = possible.reduce((parts, { probability }) => parts.lcm(probability.denominator), new Fraction(1))
       .valueOf()
     const chances = possible.map(({ probability }, choice) => ({ choice, probability }))
-    const shown = Array.from({ length: parts }, (_, part) => thrown(chances, (part + 0.5) / parts))
+    const samples = Array.from({ length: parts }, (_, part) => thrown(chances, (part + 0.5) / parts))
     return possible.every(({ probability: { denominator, numerator } }, choice) =>
-      shown.filter((one) => one === choice).length * denominator === numerator * parts
+      samples.filter((one) => one === choice).length * denominator === numerator * parts
     )
   })
 
@@ -80,15 +80,15 @@ export const thrownAsLikely = ({ always, outcomes }: BalancedSystem): Always =>
  * @param maxLoad - the greatest `x`.
  * @category Fairness
  */
-export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, most: number): Always => {
-  const hasSoMany = (s: Observed, backend: string | null, x: number): boolean =>
+export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, maxLoad: number): Always => {
+  const hasLoadAtLeast = (s: Observed, backend: string | null, x: number): boolean =>
     backend !== null && (s.load[backend] as number) >= x
   return always((s) => {
     const possible = outcomes(s)
     const healthy = backends.filter(({ name, weight }) => s.status[name] === "healthy" && weight > 0)
-    return range(1, most).every((x) => {
-      const full = healthy.filter(({ name }) => hasSoMany(s, name, x))
-      const likely = together(possible.filter(({ backend }) => hasSoMany(s, backend, x)))
+    return range(1, maxLoad).every((x) => {
+      const full = healthy.filter(({ name }) => hasLoadAtLeast(s, name, x))
+      const likely = totalProbability(possible.filter(({ backend }) => hasLoadAtLeast(s, backend, x)))
       return likely.equals(healthy.length === 0 ? 0 : [full.length ** 2, healthy.length ** 2])
     })
   })

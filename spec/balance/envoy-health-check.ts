@@ -71,7 +71,7 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
     first: Schema.Boolean,
     inARow: Schema.Int,
   })
-  const most = Math.max(...Object.values(thresholds))
+  const maxThreshold = Math.max(...Object.values(thresholds))
   return {
     ...language,
     thresholds,
@@ -81,12 +81,12 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
         initial: { health: check.start, last: null, first: false, inARow: 0 },
         actions: {
           probe: language.action({ result: ProbeResult.literals }, (s, { result }) => {
-            const isAgain = (result === "success") === (s.last === "success")
+            const continuesStreak = (result === "success") === (s.last === "success")
             return {
               health: check.probed(s.health, result),
               last: result,
               first: s.last === null,
-              inARow: isAgain ? Math.min(most, s.inARow + 1) : 1,
+              inARow: continuesStreak ? Math.min(maxThreshold, s.inARow + 1) : 1,
             }
           }),
         },
@@ -107,7 +107,7 @@ export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThreshol
  *
  * @category Health checks
  */
-export const asProbed = ({ always, step, thresholds }: EnvoyProbedSystem): Properties => {
+export const envoyHealthProperties = ({ always, step, thresholds }: EnvoyProbedSystem): Properties => {
   const { healthyThreshold, unhealthyThreshold } = thresholds
   /** Whether the consecutive results have reached their threshold. */
   const isThreshold = ({ inARow, last }: State<EnvoyHealthVariables>) =>

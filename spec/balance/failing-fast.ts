@@ -102,7 +102,7 @@ export const failingFast = <S extends Membership, C>(
   const { action, always, model } = language
   const start = balancer.start(backends)
   const key = "k"
-  const most = outcomes(balancer, start, { key, candidates: backends }).length
+  const maxOutcomes = outcomes(balancer, start, { key, candidates: backends }).length
   return {
     ...language,
     fewFail: always((s) => s.failed <= mayFail),
@@ -116,7 +116,7 @@ export const failingFast = <S extends Membership, C>(
           failed: 0,
         },
         actions: {
-          request: action({ outcome: range(0, most - 1) }, (s, { outcome }) => {
+          request: action({ outcome: range(0, maxOutcomes - 1) }, (s, { outcome }) => {
             if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= inFlight) return false
             const candidates = backends.filter(({ name }) => !s.ejections.ejected.includes(name))
             const chosen = outcomes(balancer, s.balancer, { key, candidates })[outcome]

@@ -7,7 +7,7 @@
  * @module
  */
 import { type Always, implies, type Liveness, type Properties, range, type State } from "../../src/index.ts"
-import { somethingHappens } from "./distribution.ts"
+import { probabilitiesSumToOne } from "./distribution.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
 
 type Observed = State<LoadBalancingVariables>
@@ -26,7 +26,7 @@ const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] =
  *
  * @category Fairness
  */
-export const chosenWell = (balanced: BalancedSystem): Properties => {
+export const balancerProperties = (balanced: BalancedSystem): Properties => {
   const { always, backends, reachable, step } = balanced
   return {
     onlyHealthy: step(
@@ -37,7 +37,7 @@ export const chosenWell = (balanced: BalancedSystem): Properties => {
       ),
     ),
     served: always((s) => !s.refused || backends.every(({ name, weight }) => weight === 0 || !isHealthy(s, name))),
-    somethingHappens: somethingHappens(balanced),
+    somethingHappens: probabilitiesSumToOne(balanced),
     ...Object.fromEntries(
       backends.filter(({ weight }) => weight > 0).map(({ name }) => [
         `mayServe ${name}`,
@@ -66,7 +66,7 @@ export const chosenWell = (balanced: BalancedSystem): Properties => {
  * Effect.runSync(check(byChance.model({ nobodyStarves: nobodyStarves(byChance) }))).verdict // => "violated"
  * ```
  */
-export const nobodyStarves = ({ backends, infinitelyOften }: BalancedSystem): Liveness =>
+export const noBackendStarves = ({ backends, infinitelyOften }: BalancedSystem): Liveness =>
   infinitelyOften(
     { backend: backends.filter(({ weight }) => weight > 0).map(({ name }) => name) },
     (s, { backend }) => !isHealthy(s, backend) || (s.load[backend] as number) > 0,
@@ -107,10 +107,10 @@ export const proportionally = ({ always, backends }: BalancedSystem): Always =>
         const watched = backends.filter((one) => s.served[one.name] !== null && one.weight > 0)
         const total = watched.reduce((sum, one) => sum + one.weight, 0)
         const requests = watched.reduce((sum, one) => sum + (s.served[one.name] as number), 0)
-        const away = Math.abs((s.served[name] as number) * total - requests * weight)
+        const deviation = Math.abs((s.served[name] as number) * total - requests * weight)
         const factorial = range(1, watched.length).reduce((product, n) => product * n, 1)
         const harmonic = range(1, watched.length).reduce((sum, n) => sum + factorial / n, 0)
-        return away * factorial < harmonic * total || away === 0
+        return deviation * factorial < harmonic * total || deviation === 0
       },
     ),
   )

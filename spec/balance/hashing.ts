@@ -9,10 +9,10 @@
 import {
   capacity,
   type ConsistentHashingState,
+  fmix32,
   hashOf,
   type MaglevState,
   maglevTable,
-  mixed,
 } from "../../src/balance/index.ts"
 import { type Always, implies, type State, type Step } from "../../src/index.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
@@ -26,7 +26,7 @@ const isHealthy = (s: Observed, backend: string): boolean => s.status[backend] =
  *
  * @category Hashing
  */
-export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSystem): Step => {
+export const minimalDisruption = ({ backends, keys, outcomes, step }: BalancedSystem): Step => {
   const isChange = (before: Observed, after: Observed): boolean =>
     backends.some(({ name }) => isHealthy(before, name) !== isHealthy(after, name))
   return step(
@@ -52,7 +52,7 @@ export const onlyItsKeysMove = ({ backends, keys, outcomes, step }: BalancedSyst
  *
  * @category Hashing
  */
-export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
+export const everyBackendHasKeys = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always((s) => {
     const homes = new Set(keys.map((key) => outcomes(s, key)[0]?.backend))
     return backends.every(({ name }) => !isHealthy(s, name) || homes.has(name))
@@ -71,9 +71,9 @@ export const everybodyHasKeys = ({ always, backends, keys, outcomes }: BalancedS
 export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
     const { circle } = s.balancer as typeof ConsistentHashingState.Type
-    const way = (at: number): number => (at - hashOf(key) + 2 ** 32) % 2 ** 32
+    const distance = (at: number): number => (at - hashOf(key) + 2 ** 32) % 2 ** 32
     const [first] = circle.filter(({ backend }) => isHealthy(s, backend))
-      .toSorted((one, other) => way(one.at) - way(other.at))
+      .toSorted((one, other) => distance(one.at) - distance(other.at))
     return outcomes(s, key)[0]?.backend === (first?.backend ?? null)
   })
 
@@ -88,7 +88,7 @@ export const firstClockwise = ({ always, keys, outcomes }: BalancedSystem): Alwa
  */
 export const highestScore = ({ always, backends, keys, outcomes }: BalancedSystem): Always =>
   always({ key: keys }, (s, { key }) => {
-    const score = (name: string): number => mixed(hashOf(key) ^ hashOf(name))
+    const score = (name: string): number => fmix32(hashOf(key) ^ hashOf(name))
     const chosen = outcomes(s, key)[0]?.backend ?? null
     return backends.every(({ name }) => !isHealthy(s, name) || (chosen !== null && score(name) <= score(chosen)))
   })
@@ -104,14 +104,14 @@ const tableIn = (s: Observed, backends: BalancedSystem["backends"], size: number
  *
  * @category Hashing
  */
-export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, most: number): Step =>
+export const fewSlotsMove = ({ backends, step }: BalancedSystem, size: number, maxMoved: number): Step =>
   step((before, after) => {
     const to = tableIn(after, backends, size)
-    const moved = tableIn(before, backends, size).filter((owner, place) => {
-      const next = to[place]
+    const moved = tableIn(before, backends, size).filter((owner, slot) => {
+      const next = to[slot]
       return next !== undefined && next !== owner && isHealthy(after, owner) && isHealthy(before, next)
     })
-    return moved.length <= most
+    return moved.length <= maxMoved
   })
 
 /**
@@ -126,8 +126,8 @@ export const fewPlacesMove = ({ backends, step }: BalancedSystem, size: number, 
 export const evenTable = ({ always }: BalancedSystem): Always =>
   always((s) => {
     const { candidates, table } = s.balancer as typeof MaglevState.Type
-    const places = candidates.map((name) => table.filter((owner) => owner === name).length)
-    return Math.max(...places) - Math.min(...places) <= 1
+    const slotCounts = candidates.map((name) => table.filter((owner) => owner === name).length)
+    return Math.max(...slotCounts) - Math.min(...slotCounts) <= 1
   })
 
 /**
@@ -136,7 +136,7 @@ export const evenTable = ({ always }: BalancedSystem): Always =>
  *
  * @category Hashing
  */
-export const takenInTurn = ({ always }: BalancedSystem): Always =>
+export const slotsClaimedInTurn = ({ always }: BalancedSystem): Always =>
   always((s) => {
     const { candidates, table } = s.balancer as typeof MaglevState.Type
     const size = table.length
@@ -146,16 +146,16 @@ export const takenInTurn = ({ always }: BalancedSystem): Always =>
     })
     // Reconstruct when each slot was claimed: a backend claims one slot per round, in preference order.
     const takenAt = new Map(lists.flatMap((list, index) =>
-      list.filter((place) => table[place] === candidates[index])
-        .map((place, round) => [place, round * candidates.length + index])
+      list.filter((slot) => table[slot] === candidates[index])
+        .map((slot, round) => [slot, round * candidates.length + index])
     ))
     // Every slot that a backend skipped was already taken when it took its next one. The list is read backwards, since
     // the backend took nothing after its last slot.
     return lists.every((list, index) => {
       let next = Infinity
-      return list.toReversed().every((place) => {
-        const at = takenAt.get(place) as number
-        const isOwn = table[place] === candidates[index]
+      return list.toReversed().every((slot) => {
+        const at = takenAt.get(slot) as number
+        const isOwn = table[slot] === candidates[index]
         if (isOwn) next = at
         return isOwn || at < next
       })
@@ -171,7 +171,7 @@ const requestsOf = (s: Observed, backends: BalancedSystem["backends"]): Readonly
  *
  * @category Hashing
  */
-export const givenWithinBound = ({ backends, step }: BalancedSystem, percent: number): Step =>
+export const assignedWithinBound = ({ backends, step }: BalancedSystem, percent: number): Step =>
   step(
     { backend: backends.map(({ name }) => name) },
     implies(

@@ -52,7 +52,7 @@ export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model">
   /** Builds the model with these properties. */
   readonly model: (properties: Properties) => Model<OldViewVariables>
   /** The loads of two backends differ by at most `maxImbalance`. */
-  readonly noHerd: (most: number) => Always
+  readonly noHerd: (maxImbalance: number) => Always
 }
 
 /**
@@ -87,7 +87,7 @@ export const oldView = (
     "requests",
   ])
   const names = backends.map(({ name }) => name)
-  const asked = { key: "k", candidates: backends }
+  const request = { key: "k", candidates: backends }
   const language: Language<OldViewVariables> = variables({
     load: record(names, Schema.Int),
     view: record(balancers, record(names, Schema.Int)),
@@ -97,8 +97,10 @@ export const oldView = (
     Object.fromEntries(names.map((name) => [name, load[name] as number]))
   return {
     ...language,
-    noHerd: (most) =>
-      always((s) => Math.max(...Object.values(loads(s.load))) - Math.min(...Object.values(loads(s.load))) <= most),
+    noHerd: (maxImbalance) =>
+      always((s) =>
+        Math.max(...Object.values(loads(s.load))) - Math.min(...Object.values(loads(s.load))) <= maxImbalance
+      ),
     model: (properties) =>
       model({
         name: `least connections, ${balancers.length} balancers, ${view} views`,
@@ -107,7 +109,7 @@ export const oldView = (
           request: action({ balancer: balancers, outcome: range(0, names.length - 1) }, (s, { balancer, outcome }) => {
             if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= requests) return false
             const connections = loads(view === "fresh" ? s.load : s.view[balancer] as { [backend: string]: number })
-            const backend = outcomes(leastConnections, { members: names, connections }, asked)[outcome]?.backend
+            const backend = outcomes(leastConnections, { members: names, connections }, request)[outcome]?.backend
             if (backend === undefined || backend === null) return false
             return {
               load: { [backend]: s.load[backend] as number + 1 },

@@ -4,6 +4,7 @@
  * @module touchstone/spec/balance
  */
 export * from "./counting.ts"
+export * from "./deprecated.ts"
 export * from "./distribution.ts"
 export * from "./envoy-health-check.ts"
 export * from "./failing-fast.ts"

@@ -163,11 +163,11 @@ export const loadBalancing = <S extends Membership, C>(
   })
   const { action } = language
   const start = balancer.start(backends.filter(({ name }) => !absent.includes(name)))
-  const everybody = names.filter((name) => !start.members.includes(name)).reduce(balancer.join, start)
+  const withAllBackends = names.filter((name) => !start.members.includes(name)).reduce(balancer.join, start)
   const ignored = ignoredWeights(balancer, backends)
   const remarks = ignored === null ? [] : [ignored]
-  const said: {} = { [MILESTONES]: remarks }
-  const mostOutcomes = outcomes(balancer, everybody, { key: "k", candidates: backends }).length
+  const milestones: {} = { [MILESTONES]: remarks }
+  const maxOutcomes = outcomes(balancer, withAllBackends, { key: "k", candidates: backends }).length
 
   const total = (load: { readonly [name: string]: number }): number =>
     names.reduce((sum, name) => sum + (load[name] as number), 0)
@@ -182,19 +182,19 @@ export const loadBalancing = <S extends Membership, C>(
 
   const actions: { readonly [name: string]: Action<LoadBalancingVariables> } = {
     request: fair(
-      action({ key: keys, outcome: range(0, mostOutcomes - 1) }, (s, { key, outcome }) => {
+      action({ key: keys, outcome: range(0, maxOutcomes - 1) }, (s, { key, outcome }) => {
         if (total(s.load) >= inFlight) return false
-        const asked = { key, candidates: candidatesOf(s) }
-        const chance = balancer.chances(s.balancer, asked)[outcome]
+        const request = { key, candidates: candidatesOf(s) }
+        const chance = balancer.chances(s.balancer, request)[outcome]
         // Without a candidate, there is no random choice.
         if (chance === undefined && outcome > 0) return false
-        const { backend, state } = balancer.choose(s.balancer, asked, chance?.choice)
+        const { backend, state } = balancer.choose(s.balancer, request, chance?.choice)
         return backend === null ? { refused: true } : {
           balancer: state,
           load: { [backend]: s.load[backend] as number + 1 },
           refused: false,
           served: counted(s.served, backends, backend),
-          ...said,
+          ...milestones,
         }
       }),
       "strong",

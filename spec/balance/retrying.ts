@@ -43,7 +43,7 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
    * When a retry starts, the backend's load is at most `percent` of the load without retries, or `minimum` more than
    * it.
    */
-  readonly loadAtRetry: (most: { readonly percent: number; readonly minimum: number }) => Step
+  readonly loadAtRetry: (limit: { readonly percent: number; readonly minimum: number }) => Step
 }
 
 /**

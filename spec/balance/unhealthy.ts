@@ -32,7 +32,7 @@ import {
 import { knownOptions } from "../../src/model/options.ts"
 
 /** A backend's last result, and its number of consecutive occurrences, capped at a threshold. */
-const InARow = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
+const Streak = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })
 
 /**
  * The variables of {@link withHealthChecks}.
@@ -51,8 +51,8 @@ export type HealthVariables = {
    * Ghost state: the latest probe results since the health state last changed, and the latest request results since the
    * last ejection.
    */
-  readonly probed: RecordOf<string, typeof InARow>
-  readonly answered: RecordOf<string, typeof InARow>
+  readonly probed: RecordOf<string, typeof Streak>
+  readonly answered: RecordOf<string, typeof Streak>
   /** Whether a request was rejected. */
   readonly refused: Schema.Boolean
 }
@@ -93,11 +93,11 @@ export interface HealthCheckedSystem extends Omit<Language<HealthVariables>, "mo
   readonly model: (properties: Properties) => Model<HealthVariables>
 }
 
-const next = ({ succeeded, times }: typeof InARow.Type, result: boolean, most: number): typeof InARow.Type =>
-  result === succeeded ? { succeeded, times: Math.min(most, times + 1) } : { succeeded: result, times: 1 }
+const next = ({ succeeded, times }: typeof Streak.Type, result: boolean, cap: number): typeof Streak.Type =>
+  result === succeeded ? { succeeded, times: Math.min(cap, times + 1) } : { succeeded: result, times: 1 }
 
 /** Whether a backend is marked healthy and is not ejected. */
-const isAble = (s: Observed, backend: string): boolean =>
+const isAvailable = (s: Observed, backend: string): boolean =>
   (s.health[backend] as Health).healthy && !s.ejections.ejected.includes(backend)
 
 /**
@@ -141,15 +141,15 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
     load: record(names, Schema.Int),
     health: record(names, Health),
     ejections: Ejections,
-    probed: record(names, InARow),
-    answered: record(names, InARow),
+    probed: record(names, Streak),
+    answered: record(names, Streak),
     refused: Schema.Boolean,
   })
   const { action } = language
   const candidates = panicBelow(panic)
   const start = balancer.start(backends)
   const key = "k"
-  const most = outcomes(balancer, start, { key, candidates: backends }).length
+  const maxOutcomes = outcomes(balancer, start, { key, candidates: backends }).length
   const results = [false, true]
   const fresh = { succeeded: true, times: 0 }
   return {
@@ -177,10 +177,10 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
               refused: false,
             }
           }),
-          request: action({ outcome: range(0, most - 1) }, (s, { outcome }) => {
+          request: action({ outcome: range(0, maxOutcomes - 1) }, (s, { outcome }) => {
             if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= inFlight) return false
-            const able = names.filter((name) => isAble(s, name))
-            const chosen = outcomes(balancer, s.balancer, { key, candidates: candidates(backends, able) })[outcome]
+            const available = names.filter((name) => isAvailable(s, name))
+            const chosen = outcomes(balancer, s.balancer, { key, candidates: candidates(backends, available) })[outcome]
             if (chosen === undefined) return false
             const { backend, state } = chosen
             return backend === null
@@ -229,11 +229,11 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
 export const healthy = ({ always, definition, reachable, step }: HealthCheckedSystem): Properties => {
   const { backends, failures, fall, panic, percent, rise } = definition
   const names = backends.map(({ name }) => name)
-  const mostEjected = Math.max(Math.min(1, names.length - 1), Math.floor((names.length * percent) / 100))
+  const maxEjected = Math.max(Math.min(1, names.length - 1), Math.floor((names.length * percent) / 100))
   const healthOf = (s: Observed, backend: string): Health => s.health[backend] as Health
-  const ables = (s: Observed): number => names.filter((name) => isAble(s, name)).length
-  const panics = (s: Observed): boolean => ables(s) * 100 < panic * names.length
-  const isGiven = (before: Observed, after: Observed, backend: string): boolean =>
+  const availableCount = (s: Observed): number => names.filter((name) => isAvailable(s, name)).length
+  const panics = (s: Observed): boolean => availableCount(s) * 100 < panic * names.length
+  const isRoutedTo = (before: Observed, after: Observed, backend: string): boolean =>
     (after.load[backend] as number) > (before.load[backend] as number)
   const isAnswered = (before: Observed, after: Observed, backend: string): boolean =>
     (after.load[backend] as number) < (before.load[backend] as number)
@@ -243,25 +243,25 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
       implies(
         (before, after, { backend }) => healthOf(before, backend).healthy !== healthOf(after, backend).healthy,
         (_, after, { backend }) => {
-          const { succeeded, times } = after.probed[backend] as typeof InARow.Type
+          const { succeeded, times } = after.probed[backend] as typeof Streak.Type
           const { healthy } = healthOf(after, backend)
           return succeeded === healthy && times >= (healthy ? rise : fall)
         },
       ),
     ),
     prompt: always({ backend: names }, (s, { backend }) => {
-      const { succeeded, times } = s.probed[backend] as typeof InARow.Type
+      const { succeeded, times } = s.probed[backend] as typeof Streak.Type
       const { healthy } = healthOf(s, backend)
       return succeeded === healthy || times < (healthy ? fall : rise)
     }),
-    floor: always((s) => s.ejections.ejected.length <= mostEjected),
+    floor: always((s) => s.ejections.ejected.length <= maxEjected),
     forCause: step(
       { backend: names },
       implies(
         (before, after, { backend }) =>
           after.ejections.ejected.includes(backend) && !before.ejections.ejected.includes(backend),
         (_, after, { backend }) => {
-          const { succeeded, times } = after.answered[backend] as typeof InARow.Type
+          const { succeeded, times } = after.answered[backend] as typeof Streak.Type
           return !succeeded && times >= failures
         },
       ),
@@ -270,9 +270,9 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
       { backend: names },
       implies(
         (before, after, { backend }) => {
-          const { succeeded, times } = after.answered[backend] as typeof InARow.Type
+          const { succeeded, times } = after.answered[backend] as typeof Streak.Type
           return isAnswered(before, after, backend) && !succeeded && times >= failures &&
-            before.ejections.ejected.length < mostEjected
+            before.ejections.ejected.length < maxEjected
         },
         (_, after, { backend }) => after.ejections.ejected.includes(backend),
       ),
@@ -280,18 +280,20 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
     onlyAble: step(
       { backend: names },
       implies(
-        (before, after, { backend }) => isGiven(before, after, backend),
-        (before, _, { backend }) => isAble(before, backend) || panics(before),
+        (before, after, { backend }) => isRoutedTo(before, after, backend),
+        (before, _, { backend }) => isAvailable(before, backend) || panics(before),
       ),
     ),
     ...(panic > 0 && {
       neverRefused: always((s) => !s.refused),
-      mayPanic: reachable((s) => names.some((name) => !isAble(s, name) && (s.load[name] as number) > 0) && panics(s)),
+      mayPanic: reachable((s) =>
+        names.some((name) => !isAvailable(s, name) && (s.load[name] as number) > 0) && panics(s)
+      ),
     }),
     mayEject: reachable((s) => s.ejections.ejected.length > 0),
     mayRecover: reachable((s) =>
       names.some((name) => {
-        const { succeeded, times } = s.probed[name] as typeof InARow.Type
+        const { succeeded, times } = s.probed[name] as typeof Streak.Type
         return healthOf(s, name).healthy && succeeded && times >= rise && s.load[name] === 1
       })
     ),

@@ -144,7 +144,7 @@ export const atomicCommitment = (system: CommitmentSystem): Properties => {
  * @param participants - the intended number of participants.
  * @category Atomic commitment
  */
-export const nobodyElseVotes = (system: CommitmentSystem, participants: number): Always => {
+export const onlyParticipantsVote = (system: CommitmentSystem, participants: number): Always => {
   const names = new Set(range(1, participants).map((index) => `p${index}`))
   return system.always({ p: participantsOf(system) }, (s, { p }) => s.vote[p] === "none" || names.has(p))
 }
@@ -159,11 +159,11 @@ export const nobodyElseVotes = (system: CommitmentSystem, participants: number):
  */
 export const abortsForCause = (system: CommitmentSystem): Always => {
   const Participant = participantsOf(system)
-  const whole = (system.model().initial[0] as Observed).left
-  const budgets = Object.keys(whole) as ReadonlyArray<keyof typeof whole>
+  const initialBudgets = (system.model().initial[0] as Observed).left
+  const budgets = Object.keys(initialBudgets) as ReadonlyArray<keyof typeof initialBudgets>
   const hasFailed = (s: Observed): boolean =>
     Object.values(s.status).some((status) => status !== "up") || s.cut !== null ||
-    budgets.some((budget) => s.left[budget] !== whole[budget])
+    budgets.some((budget) => s.left[budget] !== initialBudgets[budget])
   return system.always(
     { aborted: Participant },
     (s, { aborted }) =>

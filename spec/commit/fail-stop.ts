@@ -83,7 +83,7 @@ export const failStop = (model: Model<any>): Model<any> => {
   // A timer that is not named after a process watches none, so it never fires.
   const isDown = (s: State<FailStopVariables>, process: string): boolean =>
     process in s.status && ["down", "stopped", "wiped"].includes(s.status[process] as string)
-  const isCutOff = (s: State<FailStopVariables>, one: string, other: string): boolean =>
+  const isPartitioned = (s: State<FailStopVariables>, one: string, other: string): boolean =>
     s.cut !== null && s.cut.includes(one) !== s.cut.includes(other)
   return variant(model, `${model.name}, fail-stop`, () => ({
     assumption:
@@ -96,8 +96,10 @@ export const failStop = (model: Model<any>): Model<any> => {
             ...timeout,
             run: (s: State<FailStopVariables>, args: { readonly timer: Timer }) => {
               const { process: owner, timer: other } = args.timer
-              const isRight = isDown(s, other) ? !isInFlight(model, s, other, owner) : isCutOff(s, other, owner)
-              return isRight && timeout.run(s, args)
+              const isJustified = isDown(s, other)
+                ? !isInFlight(model, s, other, owner)
+                : isPartitioned(s, other, owner)
+              return isJustified && timeout.run(s, args)
             },
           },
         ]),

@@ -4,6 +4,7 @@
  * @module touchstone/spec/commit
  */
 export * from "./atomic-commitment.ts"
+export * from "./deprecated.ts"
 export * from "./fail-stop.ts"
 export * from "./paxos-commit.ts"
 export * from "./presumed-abort-proof.ts"
@@ -13,8 +14,8 @@ export {
   erasing,
   forgets,
   forgetting,
-  nobodyGivesUp,
-  type RememberedPresumedAbort,
+  type PresumedAbortWithDecisions,
+  retriesUntilForgotten,
   withDecisions,
   withErasedDecisions,
 } from "./presumed-abort.ts"

@@ -120,7 +120,7 @@ export const decidesEarly = (
  * @param roles - the names of the processes.
  * @category Paxos Commit
  */
-export const everybodyDecides = (
+export const allLiveProcessesDecide = (
   { deadlockFree }: Pick<Language<PaxosCommitVariables & Pick<CommonVariables<Processes>, "status">>, "deadlockFree">,
   { leaders, participants }: PaxosCommitRoles,
 ): DeadlockFree =>

@@ -80,12 +80,12 @@ export const decisionGhosts = <N extends string>(of: ReadonlyArray<N>) => ({
  *
  * @category Presumed abort
  */
-export type RememberedPresumedAbort = ReturnType<typeof withDecisions>
+export type PresumedAbortWithDecisions = ReturnType<typeof withDecisions>
 
-type ParticipantName = Exclude<RememberedPresumedAbort["definition"]["processes"][number]["name"], "coordinator">
+type ParticipantName = Exclude<PresumedAbortWithDecisions["definition"]["processes"][number]["name"], "coordinator">
 
 /** A state of the model. */
-type Observed = Parameters<NonNullable<Parameters<RememberedPresumedAbort["model"]>[1]>>[0]
+type Observed = Parameters<NonNullable<Parameters<PresumedAbortWithDecisions["model"]>[1]>>[0]
 
 /** Whether a participant that finds these records in its log asks for the decision. */
 const isUncertain = ({ abortRecord, commitRecord, prepareRecord }: Participant): boolean =>
@@ -104,7 +104,7 @@ const isUncertain = ({ abortRecord, commitRecord, prepareRecord }: Participant):
  *
  * @category Presumed abort
  */
-export const forgetting = (system: RememberedPresumedAbort): Properties => {
+export const forgetting = (system: PresumedAbortWithDecisions): Properties => {
   const { always, reachable } = system
   const Participant = participantsOf(system) as ReadonlyArray<ParticipantName>
   const hasForgotten = (s: Observed, name: "coordinator" | ParticipantName): boolean =>
@@ -128,8 +128,9 @@ export const forgetting = (system: RememberedPresumedAbort): Properties => {
         !logs(s, p).some((log) => isUncertain(log)),
     ),
     onlyUpdatesCommit: always((s) => {
-      const told = s.state.coordinator.commitRecord ?? []
-      return new Set(told).size === told.length && told.every((p) => s.vote[p as ParticipantName] === "yes")
+      const recipients = s.state.coordinator.commitRecord ?? []
+      return new Set(recipients).size === recipients.length &&
+        recipients.every((p) => s.vote[p as ParticipantName] === "yes")
     }),
     mayForgetCommit: reachable((s) =>
       isForgotten(s) && s.state.coordinator.endRecord && Participant.every((p) => s.decision[p] === "committed")
@@ -151,7 +152,7 @@ export const forgetting = (system: RememberedPresumedAbort): Properties => {
  *
  * @category Presumed abort
  */
-export const allForget = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
+export const allForget = ({ deadlockFree, definition }: PresumedAbortWithDecisions): DeadlockFree =>
   deadlockFree((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
@@ -161,7 +162,7 @@ export const allForget = ({ deadlockFree, definition }: RememberedPresumedAbort)
  *
  * @category Presumed abort
  */
-export const forgets = ({ definition, eventuallyAlways }: RememberedPresumedAbort): Liveness =>
+export const forgets = ({ definition, eventuallyAlways }: PresumedAbortWithDecisions): Liveness =>
   eventuallyAlways((s) =>
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
   )
@@ -171,7 +172,7 @@ export const forgets = ({ definition, eventuallyAlways }: RememberedPresumedAbor
  *
  * @category Presumed abort
  */
-export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
+export const commitsAreForgotten = ({ deadlockFree, definition }: PresumedAbortWithDecisions): DeadlockFree =>
   deadlockFree((s) =>
     s.state.coordinator.commitRecord === null ||
     definition.processes.every(({ name }) => s.phase[name] === "forgotten" || s.status[name] !== "up")
@@ -183,7 +184,7 @@ export const commitsAreForgotten = ({ deadlockFree, definition }: RememberedPres
  *
  * @category Presumed abort
  */
-export const nobodyGivesUp = ({ deadlockFree, definition }: RememberedPresumedAbort): DeadlockFree =>
+export const retriesUntilForgotten = ({ deadlockFree, definition }: PresumedAbortWithDecisions): DeadlockFree =>
   deadlockFree((s) =>
     definition.processes.every(({ name }) =>
       s.phase[name] === "forgotten" || s.status[name] !== "up" || s.state[name].patience === 0

@@ -37,13 +37,13 @@ import { Abort, Commit } from "../tla/two-phase.ts"
 import { Voting } from "../tla/voting.ts"
 
 type Message = typeof PaxosCommitMessage.Type
-type Specified = typeof PaxosCommitMsg.Type
+type SpecMessage = typeof PaxosCommitMsg.Type
 type Value = typeof Val.Type
 
 /** The values that an instance can choose, in the order of the values of {@link Voting}. */
 const VALUES: ReadonlyArray<Value> = ["prepared", "aborted"]
 
-const saysSomething = (command: Command): command is Command & { readonly message: Message } =>
+const isRecordedSend = (command: Command): command is Command & { readonly message: Message } =>
   command._tag === "Send" && !["Prepare", "DecisionRequest"].includes(command.message._tag)
 
 /**
@@ -51,16 +51,16 @@ const saysSomething = (command: Command): command is Command & { readonly messag
  *
  * @category Paxos Commit
  */
-export const messagesSaid = (processes: ReadonlyArray<string>) =>
+export const sentMessageHistory = (processes: ReadonlyArray<string>) =>
   ghost({
     of: processes,
     schema: Schema.Array(PaxosCommitMessage),
     initial: [],
-    next: (said, { reaction: { commands } }: GhostStep<unknown>) => {
+    next: (sent, { reaction: { commands } }: GhostStep<unknown>) => {
       const all = new Map(
-        [...said, ...commands.filter(saysSomething).map(({ message }) => message)].map((one) => [encode(one), one]),
+        [...sent, ...commands.filter(isRecordedSend).map(({ message }) => message)].map((one) => [encode(one), one]),
       )
-      return all.size === said.length ? said : [...all.keys()].toSorted().map((key) => all.get(key) as Message)
+      return all.size === sent.length ? sent : [...all.keys()].toSorted().map((key) => all.get(key) as Message)
     },
   })
 
@@ -71,21 +71,21 @@ export const messagesSaid = (processes: ReadonlyArray<string>) =>
  * @category Paxos Commit
  */
 export const withMessages = ({ definition }: Pick<ReturnType<typeof paxosCommit>, "definition">) =>
-  system({ ...definition, ghosts: { said: messagesSaid(definition.processes.map(({ name }) => name)) } })
+  system({ ...definition, ghosts: { said: sentMessageHistory(definition.processes.map(({ name }) => name)) } })
 
 /**
  * The observed state of the processes, and the messages that they have sent.
  *
  * @category Paxos Commit
  */
-export type SaidVariables = {
+export type SentMessageVariables = {
   readonly said: RecordOf<string, Schema.Schema<ReadonlyArray<Message>>>
   readonly promised: RecordOf<string, Schema.Schema<number>>
   readonly vote: RecordOf<string, typeof Vote>
   readonly decision: RecordOf<string, typeof Decision>
 }
 
-type Observed = State<SaidVariables>
+type Observed = State<SentMessageVariables>
 
 /** The votes that an acceptor has ever cast in an instance. */
 const votesOf = (s: Observed, acceptor: string, instance: string) =>
@@ -109,7 +109,7 @@ const votesOf = (s: Observed, acceptor: string, instance: string) =>
  * @category Paxos Commit
  */
 export const decidedIsChosen = (
-  { always }: Pick<Language<SaidVariables>, "always">,
+  { always }: Pick<Language<SentMessageVariables>, "always">,
   { acceptors, leaders, participants }: PaxosCommitRoles,
 ): Always => {
   const isChosen = (s: Observed, instance: string, value: Value): boolean => {
@@ -136,7 +136,7 @@ export const decidedIsChosen = (
  * @category Paxos Commit
  */
 export const instanceVotes = (
-  { refines }: Pick<Language<SaidVariables>, "refines">,
+  { refines }: Pick<Language<SentMessageVariables>, "refines">,
   { acceptors, participants }: PaxosCommitRoles,
   ballots: number,
 ): Properties => {
@@ -156,7 +156,12 @@ export const instanceVotes = (
 }
 
 /** A message of an acceptor or a leader about one instance, in terms of {@link PaxosCommit}. */
-const specified = (from: string, message: Message, participant: string, ins: string): ReadonlyArray<Specified> => {
+const toSpecMessages = (
+  from: string,
+  message: Message,
+  participant: string,
+  ins: string,
+): ReadonlyArray<SpecMessage> => {
   switch (message._tag) {
     case "Phase1a":
       return [Phase1a.make({ ins, bal: message.ballot })]
@@ -188,8 +193,8 @@ const specified = (from: string, message: Message, participant: string, ins: str
  * @param ballots - the number of ballots.
  * @category Paxos Commit
  */
-export const asSpecified = (
-  { refines }: Pick<Language<SaidVariables>, "refines">,
+export const refinesPaxosCommit = (
+  { refines }: Pick<Language<SentMessageVariables>, "refines">,
   { acceptors, participants: [participant = "p1"] }: PaxosCommitRoles,
   ballots: number,
 ): Refines => {
@@ -208,7 +213,7 @@ export const asSpecified = (
     },
     messages: (s) =>
       Object.entries(s.said).flatMap(([from, messages]) =>
-        messages.flatMap((message) => specified(from, message, participant, rm))
+        messages.flatMap((message) => toSpecMessages(from, message, participant, rm))
       ),
   })
 }

@@ -55,7 +55,7 @@ export const learnsAfterRecovery = (system: ThreePhaseCommitSystem, coordinator:
   )
 
 /** Whether a process has recovered without knowing the decision, so that it can only request it. */
-const isAsking = (s: Observed, coordinator: string, name: string): boolean =>
+const isRecoveredUndecided = (s: Observed, coordinator: string, name: string): boolean =>
   s.decision[name] === "none" && (name === coordinator ? s.phase[name] === "recovering" : s.recovering[name] === true)
 
 /**
@@ -71,7 +71,9 @@ export const blocksOnlyAfterTotalFailure = (system: ThreePhaseCommitSystem, coor
   return system.deadlockFree((s: Observed) => {
     const up = Participant.filter((p) => s.status[p] === "up")
     return up.every((p) => s.decision[p] !== "none") ||
-      [...up, ...s.status[coordinator] === "up" ? [coordinator] : []].every((name) => isAsking(s, coordinator, name))
+      [...up, ...s.status[coordinator] === "up" ? [coordinator] : []].every((name) =>
+        isRecoveredUndecided(s, coordinator, name)
+      )
   })
 }
 
@@ -81,7 +83,7 @@ export const blocksOnlyAfterTotalFailure = (system: ThreePhaseCommitSystem, coor
  * @param system - three-phase commit, whose coordinator recovers from crashes.
  * @category Three-phase commit
  */
-export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
+export const clientIsNotified = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
   return system.deadlockFree((s: Observed) =>
     s.replies.size > 0 || all.every((name) => s.status[name] !== "up" || s.decision[name] === "none")
@@ -96,7 +98,7 @@ export const clientIsTold = (system: ThreePhaseCommitSystem, coordinator: string
  *   pending.
  * @category Three-phase commit
  */
-export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
+export const allDecideAfterRecovery = (system: ThreePhaseCommitSystem, coordinator: string): DeadlockFree => {
   const all = [coordinator, ...participantsOf(system)]
   return system.deadlockFree((s: Observed) =>
     s.replies.size === 0 || all.some((name) => s.status[name] !== "up") ||
@@ -114,6 +116,6 @@ export const allDecideOnceBack = (system: ThreePhaseCommitSystem, coordinator: s
 export const mayBlockAfterTotalFailure = (system: ThreePhaseCommitSystem, coordinator: string): Reachable => {
   const all = [coordinator, ...participantsOf(system)]
   return system.reachable((s: Observed) =>
-    all.every((name) => s.status[name] === "up" && isAsking(s, coordinator, name))
+    all.every((name) => s.status[name] === "up" && isRecoveredUndecided(s, coordinator, name))
   )
 }

@@ -36,8 +36,8 @@ export const participantsWait = (
     system,
     participantsOf(system),
     ({ asked, decision, decisionRequests, vote }: StateOf<ReturnType<typeof twoPhaseParticipant>>) => {
-      const isOwed = vote === "yes" ? decisionRequests !== maxDecisionRequests : vote === "none" && !asked
-      return decision === "none" && isOwed ? [waitsFor] : []
+      const expectsMessage = vote === "yes" ? decisionRequests !== maxDecisionRequests : vote === "none" && !asked
+      return decision === "none" && expectsMessage ? [waitsFor] : []
     },
   )
 
@@ -77,7 +77,7 @@ export const leadersWait = (system: TimerLanguage, { leaders }: PaxosCommitRoles
  * @param maxDecisionRequests - the limit on a recovered process's decision requests. Default: no limit.
  * @category Timers
  */
-export const lineWaits = (
+export const threePhaseCommitTimers = (
   system: CommitmentSystem & TimerLanguage,
   coordinator: string,
   maxDecisionRequests: Budget = Infinity,
@@ -110,18 +110,18 @@ export const lineWaits = (
  * @param maxDecisionRequests - the limit.
  * @category Timers
  */
-export const asksSoOften = (
+export const boundedDecisionRequests = (
   { always, reachable }: Pick<Language<{ readonly network: BagOf<Envelope> }>, "always" | "reachable">,
   asks: { readonly [asking: string]: string },
   maxDecisionRequests: number,
 ): Properties =>
   Object.fromEntries(
     Object.entries(asks).flatMap(([from, to]) => {
-      const question = { _tag: "Envelope", from, to, message: { _tag: "DecisionRequest" } } as const
+      const request = { _tag: "Envelope", from, to, message: { _tag: "DecisionRequest" } } as const
       const properties = {
-        [`asksNoMore ${from}`]: always((s) => s.network.count(question) <= maxDecisionRequests),
+        [`asksNoMore ${from}`]: always((s) => s.network.count(request) <= maxDecisionRequests),
         ...maxDecisionRequests > 0 && {
-          [`mayAskSoOften ${from}`]: reachable((s) => s.network.count(question) === maxDecisionRequests),
+          [`mayAskSoOften ${from}`]: reachable((s) => s.network.count(request) === maxDecisionRequests),
         },
       }
       return Object.entries(properties)

@@ -56,7 +56,7 @@ export const blocksOnlyIfUncertain = (system: CommitmentSystem, coordinator: str
  * @param system - two-phase commit in which every crashed process recovers.
  * @category Two-phase commit
  */
-export const everybodyIsTold = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
+export const decisionAnnounced = (system: CommitmentSystem, coordinator: string): DeadlockFree => {
   const Participant = participantsOf(system)
   return system.deadlockFree((s) =>
     (s.status[coordinator] !== "up" || s.replies.some({ _tag: "Reply", from: coordinator })) &&

@@ -4,6 +4,7 @@
  * @module touchstone/spec/consensus
  */
 export * from "./agreement.ts"
+export * from "./deprecated.ts"
 export * from "./multi-paxos.ts"
 export * from "./nack.ts"
 export * from "./replicated-log.ts"

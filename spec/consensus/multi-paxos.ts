@@ -56,9 +56,9 @@ export const multiDecree = (
   >,
 ): Properties => {
   const all = requests.reduce<number>((sum, count) => sum + (count === "unbounded" ? Infinity : count), 0)
-  const asking = (server: string) => requests.filter((_, client) => contacts?.[client]?.includes(server) ?? true)
+  const clientsOf = (server: string) => requests.filter((_, client) => contacts?.[client]?.includes(server) ?? true)
   const isGapPossible = rounds.filter((count) => count !== 0).length > 1 &&
-    servers.some((server) => asking(server).length > 1)
+    servers.some((server) => clientsOf(server).length > 1)
   const clients = requests.map((_, index) => `c${index + 1}`)
   return {
     ...replicatedLog(language, { servers, object, requests: all }),
@@ -84,11 +84,11 @@ export const multiDecree = (
  *
  * @category Multi-Paxos
  */
-export const everybodyIsAnswered = (
-  { leadsTo }: Pick<Language<KeptVariables>, "leadsTo">,
+export const allClientsGetResponses = (
+  { leadsTo }: Pick<Language<LocalStateVariables>, "leadsTo">,
   clients: ReadonlyArray<string>,
 ): Liveness => {
-  const isWaiting = ({ state }: State<KeptVariables>, c: string) =>
+  const isWaiting = ({ state }: State<LocalStateVariables>, c: string) =>
     (state[c] as StateOf<ReturnType<typeof multiPaxosClient>>).waiting
   return leadsTo({ c: clients }, (s, { c }) => isWaiting(s, c), (s, { c }) => !isWaiting(s, c))
 }
@@ -98,7 +98,7 @@ export const everybodyIsAnswered = (
  *
  * @category Multi-Paxos
  */
-export type KeptVariables = Pick<CommonVariables<Processes>, "state">
+export type LocalStateVariables = Pick<CommonVariables<Processes>, "state">
 
 type Server = StateOf<ReturnType<typeof multiPaxosServer>>
 
@@ -116,8 +116,8 @@ const isDistinct = (values: ReadonlyArray<unknown>): boolean => new Set(values).
  * @param language - the property constructors of the service.
  * @category Multi-Paxos
  */
-export const keptOnce = (
-  { always }: Pick<Language<KeptVariables>, "always">,
+export const boundedServerState = (
+  { always }: Pick<Language<LocalStateVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Properties => ({
   oneVoteKept: always({ s: servers }, ({ state }, { s }) => {
@@ -142,12 +142,12 @@ export const keptOnce = (
  *
  * @category Multi-Paxos
  */
-export type LedVariables = Pick<CommonVariables<Processes>, "status" | "state"> & LogVariables & {
+export type LeaderProgressVariables = Pick<CommonVariables<Processes>, "status" | "state"> & LogVariables & {
   readonly promised: RecordOf<string, Schema.Schema<number>>
 }
 
 /** The live leader that no live server has preempted, if any. */
-const leaderOf = (s: State<LedVariables>, servers: ReadonlyArray<string>): string | undefined => {
+const leaderOf = (s: State<LeaderProgressVariables>, servers: ReadonlyArray<string>): string | undefined => {
   const up = servers.filter((name) => s.status[name] === "up")
   return up.find((name) => {
     const { role } = s.state[name] as Server
@@ -170,8 +170,8 @@ const leaderOf = (s: State<LedVariables>, servers: ReadonlyArray<string>): strin
  * @param language - the property constructors of a service that records {@link askedAndReplied}.
  * @category Multi-Paxos
  */
-export const whileLed = (
-  { deadlockFree }: Pick<Language<LedVariables>, "deadlockFree">,
+export const progressWithLeader = (
+  { deadlockFree }: Pick<Language<LeaderProgressVariables>, "deadlockFree">,
   servers: ReadonlyArray<string>,
 ): Properties => ({
   answersWhileLed: deadlockFree((s) =>
@@ -216,7 +216,7 @@ export const whileLed = (
  * ```
  */
 export const electsLeader = (
-  { deadlockFree }: Pick<Language<LedVariables>, "deadlockFree">,
+  { deadlockFree }: Pick<Language<LeaderProgressVariables>, "deadlockFree">,
   { quorums: { members: servers }, rounds }: Pick<Parameters<typeof multiPaxos>[0], "quorums" | "rounds">,
 ): DeadlockFree =>
   deadlockFree((s) => {
@@ -235,7 +235,7 @@ export const electsLeader = (
  *
  * @category Multi-Paxos
  */
-export type ToldVariables = Pick<LogVariables, "history"> & {
+export type ClientReplyVariables = Pick<LogVariables, "history"> & {
   readonly replies: SetOf<Reply<string, Schema.Json>>
 }
 
@@ -244,8 +244,8 @@ export type ToldVariables = Pick<LogVariables, "history"> & {
  *
  * @category Multi-Paxos
  */
-export const toldAlike = (
-  { always }: Pick<Language<ToldVariables>, "always">,
+export const retriesReturnSameResult = (
+  { always }: Pick<Language<ClientReplyVariables>, "always">,
   clients: ReadonlyArray<string>,
 ) =>
   always(

@@ -48,15 +48,15 @@ type Observed = State<NackVariables>
  *
  * @category Nacks
  */
-export const ballotTold = (proposers: ReadonlyArray<string>) =>
+export const highestNackBallot = (proposers: ReadonlyArray<string>) =>
   ghost({
     of: proposers,
     schema: Schema.Int,
     initial: -1,
-    next: (told, { event }: GhostStep<StateOf<ReturnType<typeof paxosProposer>>>) =>
+    next: (received, { event }: GhostStep<StateOf<ReturnType<typeof paxosProposer>>>) =>
       event._tag === "Message" && Schema.is(PaxosMessage.cases.Preempted)(event.message)
-        ? Math.max(told, event.message.ballot)
-        : told,
+        ? Math.max(received, event.message.ballot)
+        : received,
   })
 
 /**
@@ -75,23 +75,28 @@ export const nacks = (
   { deadlockFree, step }: Pick<Language<NackVariables>, "deadlockFree" | "step">,
   { acceptors, proposers }: { readonly acceptors: ReadonlyArray<string>; readonly proposers: ReadonlyArray<string> },
 ): Properties => {
-  const isSent = (s: Observed, from: string, to: string, is: (message: typeof PaxosMessage.Type) => boolean): boolean =>
-    [...s.network.where({ _tag: "Envelope", from, to })].some(({ message }) => is(message))
-  const isAnswered = (s: Observed, acceptor: string, proposer: string, asked: typeof PaxosMessage.Type): boolean => {
-    if (asked._tag !== "Prepare" && asked._tag !== "Accept") return true
-    const { ballot } = asked
+  const isSent = (
+    s: Observed,
+    from: string,
+    to: string,
+    matches: (message: typeof PaxosMessage.Type) => boolean,
+  ): boolean => [...s.network.where({ _tag: "Envelope", from, to })].some(({ message }) => matches(message))
+  const isAnswered = (s: Observed, acceptor: string, proposer: string, request: typeof PaxosMessage.Type): boolean => {
+    if (request._tag !== "Prepare" && request._tag !== "Accept") return true
+    const { ballot } = request
     // A proposer that has a vote in its ballot is past phase 1.
-    const isOver = asked._tag === "Prepare" && s.votes[acceptor]?.some((vote) => vote.ballot === ballot) === true
-    return isOver ||
+    const isPastPhase1 = request._tag === "Prepare" &&
+      s.votes[acceptor]?.some((vote) => vote.ballot === ballot) === true
+    return isPastPhase1 ||
       isSent(
         s,
         acceptor,
         proposer,
-        (answer) =>
-          answer._tag === "Preempted" ?
-            answer.ballot > ballot :
-            answer._tag === (asked._tag === "Prepare" ? "Promise" : "Accepted") &&
-            answer.ballot === ballot,
+        (response) =>
+          response._tag === "Preempted" ?
+            response.ballot > ballot :
+            response._tag === (request._tag === "Prepare" ? "Promise" : "Accepted") &&
+            response.ballot === ballot,
       )
   }
   return {
@@ -129,7 +134,7 @@ export type NegativeAnswerVariables = NackVariables
  *
  * @category Nacks
  */
-export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "state"> & {
+export type MultiPaxosNackVariables = Pick<CommonVariables<Processes>, "status" | "state"> & {
   readonly network: BagOf<Envelope<typeof LogMessage.Type>>
 }
 
@@ -145,26 +150,26 @@ export type LogAnswerVariables = Pick<CommonVariables<Processes>, "status" | "st
  * @param language - the property constructors of the service, on a network that retains messages.
  * @category Nacks
  */
-export const logAnswers = (
-  { always, deadlockFree, each }: Pick<Language<LogAnswerVariables>, "always" | "deadlockFree" | "each">,
+export const multiPaxosNacks = (
+  { always, deadlockFree, each }: Pick<Language<MultiPaxosNackVariables>, "always" | "deadlockFree" | "each">,
   servers: ReadonlyArray<string>,
 ): Properties => {
-  type Service = State<LogAnswerVariables>
+  type Service = State<MultiPaxosNackVariables>
   type Message = typeof LogMessage.Type
   type Server = StateOf<ReturnType<typeof multiPaxosServer>>
   const serverOf = (s: Service, name: string) => s.state[name] as Server
   const sent = (s: Service, from: string, to: string): ReadonlyArray<Message> =>
     [...s.network.where({ _tag: "Envelope", from, to })].map(({ message }) => message)
-  const isAnswered = (s: Service, server: string, asking: string, asked: Message): boolean => {
-    if (asked._tag !== "Prepare" && asked._tag !== "Accept") return true
-    const { ballot } = asked
-    const isOver = asked._tag === "Prepare" && serverOf(s, server).votes.some((vote) => vote.ballot === ballot)
-    return isOver || sent(s, server, asking).some((answer) =>
-      answer._tag === "Preempted"
-        ? answer.ballot > ballot
-        : asked._tag === "Prepare"
-        ? answer._tag === "Promise" && answer.ballot === ballot
-        : answer._tag === "Accepted" && answer.ballot === ballot && answer.slot === asked.slot
+  const isAnswered = (s: Service, server: string, requester: string, request: Message): boolean => {
+    if (request._tag !== "Prepare" && request._tag !== "Accept") return true
+    const { ballot } = request
+    const isPastPhase1 = request._tag === "Prepare" && serverOf(s, server).votes.some((vote) => vote.ballot === ballot)
+    return isPastPhase1 || sent(s, server, requester).some((response) =>
+      response._tag === "Preempted"
+        ? response.ballot > ballot
+        : request._tag === "Prepare"
+        ? response._tag === "Promise" && response.ballot === ballot
+        : response._tag === "Accepted" && response.ballot === ballot && response.slot === request.slot
     )
   }
   const isUp = (s: Service, name: string) => s.status[name] === "up"
@@ -172,14 +177,16 @@ export const logAnswers = (
     allIsAnswered: deadlockFree((s) =>
       servers.every((server) =>
         !isUp(s, server) ||
-        servers.every((asking) => sent(s, asking, server).every((asked) => isAnswered(s, server, asking, asked)))
+        servers.every((requester) =>
+          sent(s, requester, server).every((request) => isAnswered(s, server, requester, request))
+        )
       )
     ),
     outbidGivesUp: deadlockFree((s) =>
       servers.every((name) => {
         const { role } = serverOf(s, name)
         return !isUp(s, name) || role._tag === "Follower" || servers.every((other) =>
-          sent(s, other, name).every((told) => told._tag !== "Preempted" || told.ballot < role.ballot)
+          sent(s, other, name).every((received) => received._tag !== "Preempted" || received.ballot < role.ballot)
         )
       })
     ),
@@ -187,9 +194,9 @@ export const logAnswers = (
       { envelope: each("network") },
       (s, { envelope: { from, message, to } }) =>
         message._tag !== "Promise" ||
-        sent(s, to, from).every((asked) =>
-          asked._tag !== "Prepare" || asked.ballot !== message.ballot ||
-          message.votes.every(({ slot }) => slot >= asked.slot)
+        sent(s, to, from).every((request) =>
+          request._tag !== "Prepare" || request.ballot !== message.ballot ||
+          message.votes.every(({ slot }) => slot >= request.slot)
         ),
     ),
   }

@@ -54,15 +54,15 @@ export type LogVariables = {
 const isPrefix = (one: ReadonlyArray<LogEntry> = [], other: ReadonlyArray<LogEntry> = []): boolean =>
   one.length <= other.length && one.every((entry, slot) => encode(entry) === encode(other[slot]))
 
-const answersIn = (history: History): number =>
+const completedCount = (history: History): number =>
   Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0)
 
 /** All operations that a client has invoked, in order, including abandoned ones. */
-const askedBy = (client: string, { abandoned = [], completed, pending }: ClientHistory): ReadonlyArray<unknown> => {
-  const givenUpAfter = (own: number) => abandoned.filter(({ after }) => (after[client] ?? 0) === own)
+const invokedBy = (client: string, { abandoned = [], completed, pending }: ClientHistory): ReadonlyArray<unknown> => {
+  const abandonedAfter = (own: number) => abandoned.filter(({ after }) => (after[client] ?? 0) === own)
   return [
-    ...completed.flatMap((answered, own) => [...givenUpAfter(own), answered]),
-    ...givenUpAfter(completed.length),
+    ...completed.flatMap((answered, own) => [...abandonedAfter(own), answered]),
+    ...abandonedAfter(completed.length),
     ...pending === null ? [] : [pending],
   ].map(({ operation }) => operation)
 }
@@ -104,12 +104,12 @@ export const replicatedLog = (
       log[s]?.every((entry) => {
         if (entry._tag === "Noop") return true
         const { client, operation, sequence } = entry
-        const asked = Object.hasOwn(history, client) ? askedBy(client, history[client]!) : []
-        return sequence <= asked.length && encode(asked[sequence - 1]) === encode(operation)
+        const invoked = Object.hasOwn(history, client) ? invokedBy(client, history[client]!) : []
+        return sequence <= invoked.length && encode(invoked[sequence - 1]) === encode(operation)
       }) === true,
   ),
   linearizable: always(({ history }) => isLinearizable(object, history)),
-  mayAnswerAll: reachable(({ history }) => answersIn(history) === requests),
+  mayAnswerAll: reachable(({ history }) => completedCount(history) === requests),
 })
 
 /**
@@ -125,4 +125,4 @@ export const replicatedLog = (
 export const answers = (
   { deadlockFree }: Pick<Language<Pick<LogVariables, "history">>, "deadlockFree">,
   { requests }: { readonly requests: number },
-): DeadlockFree => deadlockFree(({ history }) => answersIn(history) === requests)
+): DeadlockFree => deadlockFree(({ history }) => completedCount(history) === requests)

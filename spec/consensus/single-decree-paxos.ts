@@ -31,7 +31,7 @@ import {
 } from "../../src/index.ts"
 import { type AcceptorQuorum, Voting } from "../tla/voting.ts"
 import { agreement, type DecreeVariables } from "./agreement.ts"
-import { ballotTold } from "./nack.ts"
+import { highestNackBallot } from "./nack.ts"
 
 /**
  * The sets of acceptors whose promises a proposer can hold when it starts phase 2. Each contains a quorum, and would
@@ -40,9 +40,10 @@ import { ballotTold } from "./nack.ts"
  *
  * @category Single-decree Paxos
  */
-export const audiences = ({ members, phase1 }: QuorumSystem): ReadonlyArray<ReadonlyArray<string>> =>
-  range(1, members.length).flatMap((size) => subsets(members, size)).filter((heard) =>
-    hasQuorum(phase1, heard) && heard.some((last) => !hasQuorum(phase1, heard.filter((name) => name !== last)))
+export const promiseSets = ({ members, phase1 }: QuorumSystem): ReadonlyArray<ReadonlyArray<string>> =>
+  range(1, members.length).flatMap((size) => subsets(members, size)).filter((responders) =>
+    hasQuorum(phase1, responders) &&
+    responders.some((last) => !hasQuorum(phase1, responders.filter((name) => name !== last)))
   )
 
 /**
@@ -71,7 +72,7 @@ export const withVotes = (
 ) =>
   system({
     ...definition,
-    ghosts: { votes: votesCast(quorums.members), told: ballotTold(names("p", proposals.length)) },
+    ghosts: { votes: votesCast(quorums.members), told: highestNackBallot(names("p", proposals.length)) },
   })
 
 /** The variables that the properties read, including the acceptors' promises and the proposers' states. */
@@ -110,7 +111,7 @@ export const singleDecree = (
   const ballots = proposals.length * (1 + retries)
   const abstract = Voting(
     { acceptors: quorums.members.length, values: values.length, ballots },
-    audiences(quorums) as ReadonlyArray<AcceptorQuorum>,
+    promiseSets(quorums) as ReadonlyArray<AcceptorQuorum>,
   )
   return {
     ...agreement(language, {
@@ -122,8 +123,8 @@ export const singleDecree = (
     heardOnce: language.always({ p: names("p", proposals.length) }, ({ state }, { p }) => {
       const { phase } = state[p] as StateOf<ReturnType<typeof paxosProposer>>
       if (phase._tag === "Idle") return true
-      const heard = phase._tag === "Preparing" ? phase.promised : phase.accepted
-      return new Set(heard).size === heard.length
+      const responders = phase._tag === "Preparing" ? phase.promised : phase.accepted
+      return new Set(responders).size === responders.length
     }),
     votes: language.refines(abstract, {
       maxBal: (s) => s.promised,

@@ -29,7 +29,7 @@ import {
   system,
 } from "../../src/index.ts"
 import { Voting } from "../tla/voting.ts"
-import { audiences } from "./single-decree-paxos.ts"
+import { promiseSets } from "./single-decree-paxos.ts"
 
 /**
  * A ghost variable with each server's history of votes, by slot and ballot. The server itself stores only the last vote
@@ -129,7 +129,7 @@ export const slotVotes = (
   const value = new Map(entries.map((entry, index) => [encode(entry), `v${index + 1}` as const]))
   const abstract = Voting(
     { acceptors: servers.length, values: entries.length, ballots: ballots.length },
-    audiences(quorums).map((heard) => heard.map((s) => acceptor.get(s)!)),
+    promiseSets(quorums).map((responders) => responders.map((s) => acceptor.get(s)!)),
   )
   return {
     logIsChosen: always(

@@ -35,8 +35,8 @@ export const fencingTokens = (
   system: Pick<Language<TokenVariables>, "step"> & { readonly definition: { readonly processes: Processes } },
 ): Properties => ({
   tokensIncrease: system.step({ server: lockServersOf(system) }, (before, after, { server }) => {
-    const [was, is] = [before.owner[server], after.owner[server]]
-    return is === null || is === was || after.token[server]! > before.token[server]!
+    const [oldOwner, newOwner] = [before.owner[server], after.owner[server]]
+    return newOwner === null || newOwner === oldOwner || after.token[server]! > before.token[server]!
   }),
   tokensAreRemembered: system.step(
     { resource: resourcesOf(system) },
@@ -70,15 +70,15 @@ export const tokensGranted = (
   clients: ReadonlyArray<string>,
   requests: number,
 ): Properties => {
-  const given = ({ state }: State<GrantVariables>) =>
+  const issued = ({ state }: State<GrantVariables>) =>
     (state["server"] as StateOf<ReturnType<typeof fencedLeaseServer>>).token
   return {
-    grantsNoMore: always((s) => given(s) <= clients.length * requests),
-    mayGrantAll: reachable((s) => given(s) === clients.length * requests),
+    grantsNoMore: always((s) => issued(s) <= clients.length * requests),
+    mayGrantAll: reachable((s) => issued(s) === clients.length * requests),
     tokensAreGiven: always({ c: clients }, (s, { c }) => {
       const { phase, token } = s.state[c] as StateOf<ReturnType<typeof fencedLeaseClient>>
-      return phase === "holding" ? token > 0 && token <= given(s) : token === 0
+      return phase === "holding" ? token > 0 && token <= issued(s) : token === 0
     }),
-    writesNoMore: always((s) => (s.state["resource"] as StateOf<ReturnType<typeof resource>>).value <= given(s)),
+    writesNoMore: always((s) => (s.state["resource"] as StateOf<ReturnType<typeof resource>>).value <= issued(s)),
   }
 }

@@ -40,7 +40,7 @@ export type ElectionVariables = Pick<CommonVariables<Processes>, "state" | "stat
  * @param updates - the total number of updates allowed, over all candidates and all their restarts.
  * @category Leader election
  */
-export const electionGoesOn = (
+export const leaderElectionProperties = (
   { always, reachable, step }: Pick<Language<ElectionVariables>, "always" | "reachable" | "step">,
   candidates: ReadonlyArray<string>,
   updates: number,
@@ -88,12 +88,14 @@ export const electsAgain = (
  * @param updates - the maximum number of updates per candidate.
  * @category Leader election
  */
-export const leadsOn = (
+export const leaderKeepsLease = (
   { step }: Pick<Language<ElectionVariables>, "step">,
   candidates: ReadonlyArray<string>,
   updates: number,
 ): Step =>
   step({ c: candidates }, (before, after, { c }) => {
-    const [was, is] = [before, after].map((s) => s.state[c] as StateOf<ReturnType<typeof leaderElectionCandidate>>)
-    return was?.phase !== "holding" || is?.phase === "holding" || was.updates === updates
+    const [previous, current] = [before, after].map((s) =>
+      s.state[c] as StateOf<ReturnType<typeof leaderElectionCandidate>>
+    )
+    return previous?.phase !== "holding" || current?.phase === "holding" || previous.updates === updates
   })

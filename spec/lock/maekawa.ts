@@ -23,7 +23,7 @@ type Maekawa = ReturnType<typeof maekawa<Network<"fifo">>>
  * @param requestSets - the request set of each node, as passed to the system.
  * @category Locks without a server
  */
-export const requestSetLeave = (
+export const requestSetPermissions = (
   { always, definition, step }: Maekawa,
   requestSets: ReadonlyArray<ReadonlyArray<string>>,
 ): Properties => {

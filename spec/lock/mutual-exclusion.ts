@@ -207,13 +207,13 @@ interface Owned {
 type OwnedStep = GhostStep<Owned>
 
 /** The recipient of the first message that a step sends. */
-const answered = ({ commands }: OwnedStep["reaction"]): string | undefined =>
+const recipientOf = ({ commands }: OwnedStep["reaction"]): string | undefined =>
   commands.find((command) => command._tag === "Send")?.to
 
 /** Whether a message from a client other than the owner has freed the lock. */
 const isForeign = ({ before, event, reaction }: OwnedStep): boolean =>
   event._tag === "Message" && before.owner !== null && reaction.state.owner === null &&
-  answered(reaction) !== before.owner
+  recipientOf(reaction) !== before.owner
 
 /**
  * Adds the ghost variable that {@link onlyTheOwnerReleases} needs: whether a client other than the owner has ever

@@ -21,9 +21,9 @@ import { withExtensions } from "./pessimistic-lock.ts"
 export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock", module: import.meta.url }, (any) => {
   const clients = any.names("c", "clients")
   const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
-  const most = { requests: any.budget("requests"), extensions: any.budget("extensions") }
+  const budgets = { requests: any.budget("requests"), extensions: any.budget("extensions") }
   const { always } = any.system({
-    processes: pessimisticLockProcesses(clients, lease, most),
+    processes: pessimisticLockProcesses(clients, lease, budgets),
     ghosts: {
       foreignRelease: { ...withReleases.ghost, of: ["server"] as const },
       revived: { ...withExtensions.ghost, of: ["server"] as const },

@@ -40,7 +40,7 @@ const requestOf = (state: unknown): StateOf<ReturnType<typeof redlockClient>> =>
  *
  * @category Leases
  */
-export const failuresGiveBack = (
+export const failedAttemptsReleaseKeys = (
   system: Pick<LockSystem, "definition"> & Pick<Language<RedlockVariables>, "step">,
 ): Step => {
   const Node = lockServersOf(system)

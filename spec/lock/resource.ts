@@ -22,7 +22,7 @@ interface Resource {
 type Step = GhostStep<Resource>
 
 /** The client to which a resource sends this kind of response in this step, if any. */
-const answered = ({ reaction: { commands } }: Step, answer: "Value" | "Written"): string | undefined =>
+const recipientOf = ({ reaction: { commands } }: Step, answer: "Value" | "Written"): string | undefined =>
   commands.flatMap((command) => command._tag === "Send" && command.message._tag === answer ? [command.to] : [])[0]
 
 /**
@@ -50,9 +50,9 @@ export const withSections = withGhost("sections", resourcesOf, {
   schema: Sections,
   initial: { last: null, interleaved: false },
   next: ({ interleaved, last }, step: Step) => {
-    const writer = answered(step, "Written")
+    const writer = recipientOf(step, "Written")
     return {
-      last: answered(step, "Value") ?? last,
+      last: recipientOf(step, "Value") ?? last,
       interleaved: interleaved || (writer !== undefined && writer !== last),
     }
   },
@@ -95,8 +95,8 @@ export const withReaders = withGhost("readers", resourcesOf, {
   schema: Readers,
   initial: { readers: [], lost: false },
   next: (before, step: Step) => {
-    const reader = answered(step, "Value")
-    const writer = answered(step, "Written")
+    const reader = recipientOf(step, "Value")
+    const writer = recipientOf(step, "Written")
     if (reader !== undefined) return { ...before, readers: [...new Set([...before.readers, reader])].toSorted() }
     // The writer knows the new value.
     if (writer !== undefined) return { readers: [writer], lost: before.lost || !before.readers.includes(writer) }

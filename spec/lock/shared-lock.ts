@@ -108,12 +108,12 @@ export const notOvertaken = ({ step }: Pick<Language<QueueVariables>, "step">): 
     const current = [...after.state.server.queue, ...after.state.server.held]
     const isReplaced = (old: Request) =>
       current.some(({ client, request }) => client === old.client && request > old.request)
-    const was = namesOf(before.state.server.queue.filter((request) => !isReplaced(request)))
-    const is = namesOf(after.state.server.queue)
+    const oldQueue = namesOf(before.state.server.queue.filter((request) => !isReplaced(request)))
+    const newQueue = namesOf(after.state.server.queue)
     const [held, holds] = [namesOf(before.state.server.held), namesOf(after.state.server.held)]
-    const stays = was.filter((one) => is.includes(one))
-    const isEnd = encode(was.slice(was.length - stays.length)) === encode(stays)
-    const isBeginning = encode(is.slice(0, stays.length)) === encode(stays)
-    const isPassed = stays.length > 0 && holds.some((one) => !held.includes(one) && !was.includes(one))
-    return isEnd && isBeginning && !isPassed
+    const stays = oldQueue.filter((one) => newQueue.includes(one))
+    const isSuffix = encode(oldQueue.slice(oldQueue.length - stays.length)) === encode(stays)
+    const isPrefix = encode(newQueue.slice(0, stays.length)) === encode(stays)
+    const isOvertaken = stays.length > 0 && holds.some((one) => !held.includes(one) && !oldQueue.includes(one))
+    return isSuffix && isPrefix && !isOvertaken
   })

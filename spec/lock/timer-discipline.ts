@@ -48,7 +48,7 @@ export type AnswerVariables = {
  *
  * @category Timers
  */
-export const answersAreDue = (
+export const waitersHaveMessageInFlight = (
   system: Pick<LockSystem, "definition"> & Pick<Language<AnswerVariables>, "always">,
 ): Always =>
   system.always(

@@ -13,21 +13,21 @@ export type Rules<S> = { readonly [rule: string]: (step: GhostStep<S>) => boolea
 const Broken = Schema.Array(Schema.String)
 
 /** The variable that these properties read: the rules that each process has broken. */
-export type ConductVariables = { readonly conduct: RecordOf<string, typeof Broken> }
+export type StepRuleVariables = { readonly conduct: RecordOf<string, typeof Broken> }
 
 /** A ghost that records the rules that each of these processes has violated. It must be registered as `conduct`. */
-export const conduct = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
+export const ruleViolations = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
   ghost({
     of,
     schema: Broken,
     initial: [],
     next: (broken, step: GhostStep<S>) =>
-      Object.entries(rules).flatMap(([rule, isKept]) => broken.includes(rule) || !isKept(step) ? [rule] : []),
+      Object.entries(rules).flatMap(([rule, isObeyed]) => broken.includes(rule) || !isObeyed(step) ? [rule] : []),
   })
 
 /** One invariant per rule, for a system with the ghost {@link ruleViolations}: no process has broken it. */
-export const keeping = <S>(
-  { always }: Pick<Language<ConductVariables>, "always">,
+export const ruleInvariants = <S>(
+  { always }: Pick<Language<StepRuleVariables>, "always">,
   rules: Rules<S>,
 ): Properties =>
   Object.fromEntries(
@@ -38,13 +38,13 @@ export const keeping = <S>(
   )
 
 /** The message that a step handles, if any. */
-export const heardIn = <M>({ event }: GhostStep<unknown>): M | undefined =>
+export const receivedIn = <M>({ event }: GhostStep<unknown>): M | undefined =>
   event._tag === "Message" ? event.message as M : undefined
 
 /** The messages that are sent in a step. */
-export const saidIn = <M>({ reaction }: GhostStep<unknown>): ReadonlyArray<M> =>
+export const sentIn = <M>({ reaction }: GhostStep<unknown>): ReadonlyArray<M> =>
   reaction.commands.flatMap((command) => command._tag === "Send" ? [command.message as M] : [])
 
 /** The timers that are set in a step. */
-export const setIn = ({ reaction }: GhostStep<unknown>): ReadonlyArray<string> =>
+export const timersSetIn = ({ reaction }: GhostStep<unknown>): ReadonlyArray<string> =>
   reaction.commands.flatMap((command) => command._tag === "SetTimer" ? [command.timer] : [])

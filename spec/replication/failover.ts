@@ -77,7 +77,7 @@ export const mayTakeOver = (
  *
  * @category Failover
  */
-export const regainsCopies = (
+export const restoresRedundancy = (
   { deadlockFree }: Pick<Language<PrimaryBackupVariables>, "deadlockFree">,
   servers: ReadonlyArray<string>,
   views = "manager",
@@ -91,7 +91,7 @@ export const regainsCopies = (
  *
  * @category Failover
  */
-export const leadsUndisturbed = (
+export const noSpuriousFailover = (
   { always }: Pick<Language<PrimaryBackupVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always => always((s) => lastView(s).number === 1 || servers.some((server) => s.status[server] !== "up"))
@@ -105,7 +105,7 @@ export const leadsUndisturbed = (
  *
  * @category Failover
  */
-export const watchesItsOwn = (
+export const monitorsOwnView = (
   { always }: Pick<Language<PrimaryBackupVariables & TimerVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always =>
@@ -122,7 +122,7 @@ export const watchesItsOwn = (
  *
  * @category Failover
  */
-export const leadMoves = (
+export const mayChangePrimary = (
   { reachable }: Pick<Language<PrimaryBackupVariables>, "reachable">,
   times: number,
 ): Reachable => reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0]!))

@@ -5,6 +5,7 @@
  */
 export * from "./abd-register.ts"
 export * from "./chain-replication.ts"
+export * from "./deprecated.ts"
 export * from "./failover.ts"
 export * from "./heartbeat.ts"
 export {
@@ -14,13 +15,13 @@ export {
   viewsChange,
 } from "./primary-backup.ts"
 export {
-  achievesWhileLed,
-  asksOnce,
   catchUp,
   changingMembers,
   leaseIsExclusive,
+  mayReadInOneRound,
   raftClusterProperties,
   type RaftClusterVariables,
+  raftMakesProgress,
   seekingClients,
 } from "./raft-cluster.ts"
 export * from "./raft-elections.ts"
@@ -29,7 +30,7 @@ export * from "./raft.ts"
 export * from "./redundant-workers.ts"
 export {
   clientsFinish,
-  nobodyWaits,
+  noPendingOperations,
   replicatedService,
   serviceAnswers,
   type ServiceVariables,

@@ -83,12 +83,13 @@ export const backupsAreCopies = (
   servers: ReadonlyArray<string>,
 ): Properties => ({
   copiesAreTrue: always({ primary: servers, backup: servers }, (s, { backup, primary }) => {
-    const [own, its] = [s.state[primary] as Server, s.state[backup] as Server]
-    if (!leads(s, primary) || s.status[backup] !== "up" || its.sessions === null) return true
-    const { [backup]: confirmed } = own.copied
-    if (its.view.number !== own.view.number || confirmed === undefined) return true
-    return confirmed <= its.count &&
-      (its.count < own.count || (its.count === own.count && encode(its.sessions) === encode(own.sessions)))
+    const [primaryState, backupState] = [s.state[primary] as Server, s.state[backup] as Server]
+    if (!leads(s, primary) || s.status[backup] !== "up" || backupState.sessions === null) return true
+    const { [backup]: confirmed } = primaryState.copied
+    if (backupState.view.number !== primaryState.view.number || confirmed === undefined) return true
+    return confirmed <= backupState.count &&
+      (backupState.count < primaryState.count ||
+        (backupState.count === primaryState.count && encode(backupState.sessions) === encode(primaryState.sessions)))
   }),
   waitsForBackups: always({ primary: servers }, (s, { primary }) => {
     const { copied, unanswered, view } = s.state[primary] as Server

@@ -59,8 +59,8 @@ export const termAt = (server: Server, index: number): number | undefined =>
 
 /** Whether the log of one server is at least as up to date as that of another: section 5.4.1 of the paper. */
 export const isUpToDate = (one: Server, other: Server): boolean => {
-  const [own = 0, its = 0] = [one, other].map((server) => termAt(server, lastIndex(server)))
-  return own > its || (own === its && lastIndex(one) >= lastIndex(other))
+  const [own = 0, otherTerm = 0] = [one, other].map((server) => termAt(server, lastIndex(server)))
+  return own > otherTerm || (own === otherTerm && lastIndex(one) >= lastIndex(other))
 }
 
 /** Whether some servers include a majority of a server's configuration. */
@@ -210,7 +210,7 @@ const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
  * @param definition - the `clients` and `servers`; per server, the last term in which it may be a candidate (`terms`).
  * @category Raft
  */
-export const achievesWhileLed = (
+export const raftMakesProgress = (
   { deadlockFree }: Pick<Language<RaftClusterVariables>, "deadlockFree">,
   { clients, servers, terms }: {
     readonly clients: ReadonlyArray<string>
@@ -304,10 +304,10 @@ export const leaseIsExclusive = (
   always({ one: servers, other: servers }, ({ state, timers }, { one, other }) => {
     const [holder, rival] = [state[one] as Server, state[other] as Server]
     if (holder.role._tag !== "Leader" || holder.role.lease !== "held" || rival.role._tag !== "Leader") return true
-    const isOver = timers.where({ _tag: "Timer", process: one, timer: "lease" satisfies Timer }).some(({ at }) =>
+    const isExpired = timers.where({ _tag: "Timer", process: one, timer: "lease" satisfies Timer }).some(({ at }) =>
       at !== null && at <= 0
     )
-    return isOver || rival.currentTerm <= holder.currentTerm
+    return isExpired || rival.currentTerm <= holder.currentTerm
   })
 
 /**
@@ -315,7 +315,7 @@ export const leaseIsExclusive = (
  *
  * @category Raft
  */
-export const asksOnce = (
+export const mayReadInOneRound = (
   { reachable }: Pick<Language<RaftClusterVariables>, "reachable">,
   { reads, servers }: { readonly reads: number; readonly servers: ReadonlyArray<string> },
 ): Reachable =>

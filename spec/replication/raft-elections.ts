@@ -92,7 +92,7 @@ export const RaftElections = (
   const isMajority = (some: ReadonlyArray<Server>): boolean => 2 * some.length > servers
 
   /** Whether a server is a leader, or has a link to a leader whose term is at least its own. */
-  const isLed = ({ leads, term }: State<RaftElections>, server: Server): boolean =>
+  const hasLeader = ({ leads, term }: State<RaftElections>, server: Server): boolean =>
     reached(server).some((other) => leads[other] && term[other] >= term[server])
 
   const elections = model({
@@ -102,8 +102,8 @@ export const RaftElections = (
       /** A server without a leader requests votes from its neighbours in a new term. It wins if they are a majority. */
       ask: fair(
         action({ s: Server }, (state, { s }) => {
-          if (isLed(state, s)) return false
-          if (preVote && !isMajority(reached(s).filter((voter) => !isLed(state, voter)))) return false
+          if (hasLeader(state, s)) return false
+          if (preVote && !isMajority(reached(s).filter((voter) => !hasLeader(state, voter)))) return false
           const term = 1 + Math.max(...Server.map((server) => state.term[server]))
           return {
             term: Object.fromEntries(reached(s).map((voter) => [voter, term])),

@@ -21,7 +21,7 @@ import {
   type StateOf,
 } from "../../src/index.ts"
 import type { raftClient, RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
-import { heardIn, type Rules, saidIn, setIn } from "./conduct.ts"
+import { receivedIn, type Rules, sentIn, timersSetIn } from "./conduct.ts"
 import {
   entryAt,
   isMajorityOf,
@@ -107,13 +107,13 @@ export const raftLemmas = (
 })
 
 /** Whether a message is a positive response. */
-const agrees = (message: Message): boolean =>
+const isPositiveResponse = (message: Message): boolean =>
   message._tag === "Confirmed" || message._tag === "ChunkReceived" ||
   ("voteGranted" in message && message.voteGranted) ||
   (message._tag === "Appended" && message.success)
 
 /** The terms of the leader's entries that a message names, by index. */
-const givenBy = (message: Message | undefined): ReadonlyMap<number, number> | undefined => {
+const entryTermsOf = (message: Message | undefined): ReadonlyMap<number, number> | undefined => {
   if (message?._tag === "InstallSnapshot") {
     return new Map([[message.snapshot.lastIncludedIndex, message.snapshot.lastIncludedTerm]])
   }
@@ -140,36 +140,36 @@ const givenBy = (message: Message | undefined): ReadonlyMap<number, number> | un
  */
 export const raftRules: Rules<Server> = {
   fencesThePast: (step) => {
-    const heard = heardIn<Message>(step)
-    if (heard === undefined || !("term" in heard) || heard.term >= step.before.currentTerm) return true
-    return encode(step.reaction.state) === encode(step.before) && setIn(step).length === 0 &&
-      !saidIn<Message>(step).some(agrees)
+    const received = receivedIn<Message>(step)
+    if (received === undefined || !("term" in received) || received.term >= step.before.currentTerm) return true
+    return encode(step.reaction.state) === encode(step.before) && timersSetIn(step).length === 0 &&
+      !sentIn<Message>(step).some(isPositiveResponse)
   },
   speaksInItsTerm: (step) =>
-    saidIn<Message>(step).every((said) => !("term" in said) || said.term === step.reaction.state.currentTerm),
+    sentIn<Message>(step).every((sent) => !("term" in sent) || sent.term === step.reaction.state.currentTerm),
   followsItsLeader: (step) => {
     const { commands, state } = step.reaction
-    const heard = heardIn<Message>(step)
-    const isLed = heard !== undefined && "term" in heard && heard.term === state.currentTerm &&
-      givenBy(heard) !== undefined
-    if (!isLed && !saidIn<Message>(step).some((said) => said._tag === "Vote" && said.voteGranted)) return true
+    const received = receivedIn<Message>(step)
+    const isFromLeader = received !== undefined && "term" in received && received.term === state.currentTerm &&
+      entryTermsOf(received) !== undefined
+    if (!isFromLeader && !sentIn<Message>(step).some((sent) => sent._tag === "Vote" && sent.voteGranted)) return true
     return state.role._tag === "Follower" && commands.some((one) => "timer" in one && one.timer === "election")
   },
   confirmsWhatItHas: (step) => {
     const { state } = step.reaction
-    const heard = heardIn<Message>(step)
-    const given = givenBy(heard)
-    if (given === undefined || (heard as { readonly term: number }).term < state.currentTerm) return true
-    const last = Math.max(...given.keys())
-    const has = last < state.snapshot.lastIncludedIndex || termAt(state, last) === given.get(last)
-    const confirmed = saidIn<Message>(step).flatMap((said) =>
-      said._tag === "Appended" && said.success ? said.index : []
+    const received = receivedIn<Message>(step)
+    const entryTerms = entryTermsOf(received)
+    if (entryTerms === undefined || (received as { readonly term: number }).term < state.currentTerm) return true
+    const last = Math.max(...entryTerms.keys())
+    const has = last < state.snapshot.lastIncludedIndex || termAt(state, last) === entryTerms.get(last)
+    const confirmed = sentIn<Message>(step).flatMap((sent) =>
+      sent._tag === "Appended" && sent.success ? sent.index : []
     )
     return encode(confirmed) === encode(has ? [last] : [])
   },
   keepsWhatAgrees: (step) => {
     const { before, reaction: { state } } = step
-    const conflicts = [...givenBy(heardIn<Message>(step)) ?? []].flatMap(([index, term]) =>
+    const conflicts = [...entryTermsOf(receivedIn<Message>(step)) ?? []].flatMap(([index, term]) =>
       index > before.snapshot.lastIncludedIndex && termAt(before, index) !== term ? [index - 1] : []
     )
     const kept = Math.min(lastIndex(before), ...conflicts)
@@ -184,8 +184,8 @@ export const raftRules: Rules<Server> = {
       encode(members) === encode(membersOf({ ...before, log: applied }))
   },
   tellsCommitted: (step) =>
-    saidIn<Message>(step).every((said) =>
-      said._tag !== "AppendEntries" || said.leaderCommit >= step.before.commitIndex
+    sentIn<Message>(step).every((sent) =>
+      sent._tag !== "AppendEntries" || sent.leaderCommit >= step.before.commitIndex
     ),
   leadsUntilRemoved: ({ before, event, reaction: { state } }) => {
     const { role } = before
@@ -195,7 +195,7 @@ export const raftRules: Rules<Server> = {
   },
   answersAsLeader: (step) =>
     [step.before, step.reaction.state].some(({ role }) => role._tag === "Leader") ||
-    saidIn<Message>(step).every(({ _tag }) => _tag !== "Response"),
+    sentIn<Message>(step).every(({ _tag }) => _tag !== "Response"),
 }
 
 /**
@@ -246,17 +246,17 @@ export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof ra
  */
 export const leaseRules = (hasLeases: boolean): Rules<Server> => ({
   promisesWhatItConfirms: (step) =>
-    saidIn<Message>(step).every(({ _tag }) => _tag !== "Confirmed") ||
-    (step.reaction.state.isLoyal === hasLeases && (!hasLeases || setIn(step).includes("election"))),
+    sentIn<Message>(step).every(({ _tag }) => _tag !== "Confirmed") ||
+    (step.reaction.state.isLoyal === hasLeases && (!hasLeases || timersSetIn(step).includes("election"))),
   keepsItsPromise: (step) =>
-    !step.before.isLoyal || heardIn<Message>(step)?._tag !== "RequestVote" ||
-    (encode(step.reaction.state) === encode(step.before) && !saidIn<Message>(step).some(agrees)),
+    !step.before.isLoyal || receivedIn<Message>(step)?._tag !== "RequestVote" ||
+    (encode(step.reaction.state) === encode(step.before) && !sentIn<Message>(step).some(isPositiveResponse)),
 })
 
 type Timed = State<Pick<CommonVariables<Processes>, "timers">>
 
 /** The ticks until a timer fires, on its server's clock, if it is set. */
-const leftOf = ({ timers }: Timed, process: string, timer: "election" | "heartbeat" | "lease"): number | undefined =>
+const ticksLeft = ({ timers }: Timed, process: string, timer: "election" | "heartbeat" | "lease"): number | undefined =>
   timers.where({ _tag: "Timer", process, timer }).map(({ at }) => at ?? Infinity)[0]
 
 /**
@@ -301,13 +301,13 @@ export const readLemmas = (
     }),
     leaseIsTimed: always({ server: servers }, (s, { server }) => {
       const { role } = s.state[server] as Server
-      const isTimed = leftOf(s, server, "lease") !== undefined
+      const isTimed = ticksLeft(s, server, "lease") !== undefined
       return (hasLeases || !isTimed) && (role._tag !== "Leader" || role.lease === "over" || isTimed)
     }),
     ...hasLeases && {
       leaseIsPromised: always({ leader: servers }, (s, { leader }) => {
         const { role } = s.state[leader] as Server
-        if (role._tag !== "Leader" || role.lease !== "held" || (leftOf(s, leader, "lease") ?? Infinity) <= 0) {
+        if (role._tag !== "Leader" || role.lease !== "held" || (ticksLeft(s, leader, "lease") ?? Infinity) <= 0) {
           return true
         }
         return isMajority(servers.filter((name) => name === leader || (s.state[name] as Server).isLoyal))
@@ -327,9 +327,9 @@ export const sizeRules = (
   { batchBytes = Infinity, batchEntries = Infinity }: RaftLimits,
 ): Rules<Server> => ({
   messagesAreBounded: (step) =>
-    saidIn<Message>(step).every((said) =>
-      said._tag === "AppendEntries"
-        ? said.entries.length <= batchEntries
-        : JSON.stringify("snapshot" in said ? said.snapshot : "data" in said ? said.data : "").length <= batchBytes
+    sentIn<Message>(step).every((sent) =>
+      sent._tag === "AppendEntries"
+        ? sent.entries.length <= batchEntries
+        : JSON.stringify("snapshot" in sent ? sent.snapshot : "data" in sent ? sent.data : "").length <= batchBytes
     ),
 })

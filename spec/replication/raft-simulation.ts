@@ -154,15 +154,15 @@ export const refinesRaft = (
 ): Properties => {
   const [first] = servers
   const abstract = Raft({ servers: servers.length, members: servers.length, terms, entries, changes: false })
-  const entriesThere = ({ leaders }: Simulated, log: Server["log"]) =>
+  const abstractEntries = ({ leaders }: Simulated, log: Server["log"]) =>
     log.map(({ term }) => ({ term: 1 + leaders.findIndex((leader) => leader.term === term), members: null }))
   return {
     refinesRaft: refines(abstract, {
       term: ({ simulated }) => (server) => simulated[first!]!.terms[server]!,
-      log: ({ simulated, state }) => (server) => entriesThere(simulated[first!]!, (state[server] as Server).log),
+      log: ({ simulated, state }) => (server) => abstractEntries(simulated[first!]!, (state[server] as Server).log),
       leaders: ({ simulated }) =>
         simulated[first!]!.leaders.map(({ server }, index) => ({ term: index + 1, server: server as `s${number}` })),
-      committed: ({ simulated }) => entriesThere(simulated[first!]!, simulated[first!]!.committed),
+      committed: ({ simulated }) => abstractEntries(simulated[first!]!, simulated[first!]!.committed),
     }),
     committedThere: always({ server: servers }, ({ simulated, state }, { server }) => {
       const { commitIndex, log } = state[server] as Server

@@ -53,15 +53,15 @@ export const doneOnce = (
 export const supervised = (
   language: Pick<Language<TimerVariables>, "always">,
   workers: ReadonlyArray<string>,
-  most: number,
+  maxAttempts: number,
 ): Properties => {
   type Worker = StateOf<ReturnType<typeof supervisedWorker>>
   return {
-    startedSoOften: language.always({ w: workers }, ({ state }, { w }) => (state[w] as Worker).attempts <= most),
+    startedSoOften: language.always({ w: workers }, ({ state }, { w }) => (state[w] as Worker).attempts <= maxAttempts),
     startsAgain: waits(
       language,
       workers,
-      ({ attempts, isDone }: Worker) => isDone || attempts === most ? [] : ["restart"],
+      ({ attempts, isDone }: Worker) => isDone || attempts === maxAttempts ? [] : ["restart"],
     ),
   }
 }
@@ -71,7 +71,7 @@ export const supervised = (
  *
  * @category Redundant workers
  */
-export const doneInTheEnd = (
+export const taskEventuallyDone = (
   { eventually }: Pick<Language<TaskVariables>, "eventually">,
   workers: ReadonlyArray<string>,
 ) => eventually({ w: workers }, ({ isDone, status }, { w }) => isDone[w] === true || status[w] === "stopped")

@@ -62,7 +62,7 @@ export const replicatedService = (
  *
  * @category Replicated services
  */
-export const nobodyWaits = (
+export const noPendingOperations = (
   { deadlockFree }: Pick<Language<ServiceVariables>, "deadlockFree">,
   clients: ReadonlyArray<string>,
 ): DeadlockFree => deadlockFree(({ history }) => !clients.some((client) => isWaiting(history, client)))

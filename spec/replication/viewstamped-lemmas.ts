@@ -15,7 +15,7 @@ import {
   viewstampedView,
 } from "../../src/replication/index.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
-import { heardIn, type Rules, saidIn } from "./conduct.ts"
+import { receivedIn, type Rules, sentIn } from "./conduct.ts"
 
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
@@ -35,38 +35,38 @@ type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
  */
 export const viewstampedRules: Rules<Replica> = {
   fencesThePast: (step) => {
-    const heard = heardIn<Message>(step)
-    if (heard === undefined || !("view" in heard) || heard.view >= step.before.view) return true
+    const received = receivedIn<Message>(step)
+    if (received === undefined || !("view" in received) || received.view >= step.before.view) return true
     return encode(step.reaction.state) === encode(step.before) && step.reaction.commands.length === 0
   },
   speaksInItsView: (step) =>
     step.before.status._tag === "Recovering" ||
-    saidIn<Message>(step).every((said) =>
-      !("view" in said) || typeof said.view !== "number" || said.view === step.reaction.state.view
+    sentIn<Message>(step).every((sent) =>
+      !("view" in sent) || typeof sent.view !== "number" || sent.view === step.reaction.state.view
     ),
   saysWhatItHas: (step) => {
     const { committed, log } = step.reaction.state
-    return saidIn<Message>(step).every((said) => {
-      if (said._tag === "PrepareOk") return said.number <= log.length
-      const told = said._tag === "RecoveryResponse" ? said.state : "committed" in said ? said : null
-      return told === null || told.committed === committed
+    return sentIn<Message>(step).every((sent) => {
+      if (sent._tag === "PrepareOk") return sent.number <= log.length
+      const reported = sent._tag === "RecoveryResponse" ? sent.state : "committed" in sent ? sent : null
+      return reported === null || reported.committed === committed
     })
   },
   executesWhatIsTold: (step) => {
-    const heard = heardIn<Message>(step)
-    if (heard === undefined || !("committed" in heard) || heard._tag === "DoViewChange") return true
+    const received = receivedIn<Message>(step)
+    if (received === undefined || !("committed" in received) || received._tag === "DoViewChange") return true
     const { committed, log } = step.reaction.state
-    return committed === Math.max(step.before.committed, Math.min(heard.committed, log.length))
+    return committed === Math.max(step.before.committed, Math.min(received.committed, log.length))
   },
   abstains: (step) => {
     const { _tag } = step.before.status
-    const heard = heardIn<Message>(step)
+    const received = receivedIn<Message>(step)
     if (_tag === "Recovering") {
-      const onlyAsks = step.reaction.state.status._tag === "Recovering" &&
-        saidIn<Message>(step).every((said) => said._tag === "Recovery")
-      return heard === undefined || heard._tag === "RecoveryResponse" || onlyAsks
+      const onlyRequestsRecovery = step.reaction.state.status._tag === "Recovering" &&
+        sentIn<Message>(step).every((sent) => sent._tag === "Recovery")
+      return received === undefined || received._tag === "RecoveryResponse" || onlyRequestsRecovery
     }
-    return _tag === "Normal" || saidIn<Message>(step).every((said) => said._tag !== "RecoveryResponse")
+    return _tag === "Normal" || sentIn<Message>(step).every((sent) => sent._tag !== "RecoveryResponse")
   },
   goesForward: ({ before, event, reaction: { state } }) =>
     state.status._tag === "Recovering" ||
@@ -93,22 +93,22 @@ export const viewstampedLemmas = (
   const timersOf = ({ timers }: State<TimerVariables>, process: string) =>
     timers.where({ _tag: "Timer", process }).map(({ timer }) => timer)
   /** An invariant of each replica that is up and not recovering. */
-  const ofEach = (holds: (own: Replica, name: string, s: State<TimerVariables>) => boolean) =>
+  const forEachReplica = (holds: (own: Replica, name: string, s: State<TimerVariables>) => boolean) =>
     always({ replica: replicas }, (s, { replica }) => {
       const own = s.state[replica] as Replica
       return s.status[replica] !== "up" || own.status._tag === "Recovering" || holds(own, replica, s)
     })
   return {
-    watchesPrimary: ofEach((own, name, s) =>
+    watchesPrimary: forEachReplica((own, name, s) =>
       timersOf(s, name).filter((timer) => timer !== "commit").join() === (primaryOf(own) === name ? "" : primaryOf(own))
     ),
-    primaryCommits: ofEach((own, name, s) =>
+    primaryCommits: forEachReplica((own, name, s) =>
       !timersOf(s, name).includes("commit") || (own.status._tag === "Normal" && primaryOf(own) === name)
     ),
-    remembersUncommitted: ofEach(({ committed, log, status }) =>
+    remembersUncommitted: forEachReplica(({ committed, log, status }) =>
       status._tag !== "Normal" || Object.values(status.prepared).every((upTo) => committed < upTo && upTo <= log.length)
     ),
-    crashesAreTrue: ofEach(({ crashes }, _, { state }) =>
+    crashesAreTrue: forEachReplica(({ crashes }, _, { state }) =>
       Object.entries(crashes).every(([name, times]) =>
         recovery === "crashVectors" && times <= (state[name] as Replica).recoveries
       )

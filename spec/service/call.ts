@@ -83,11 +83,11 @@ export type FallibleVariables = {
  *
  * @category Calls
  */
-export const failsNowAndThen = (
+export const boundedOutages = (
   { always, infinitelyOften }: Pick<Language<FallibleVariables>, "always" | "infinitelyOften">,
-  most: number,
+  maxOutages: number,
 ): Properties => ({
-  fewOutages: always(({ state: { service: { outages } } }) => 0 <= outages && outages <= most),
+  fewOutages: always(({ state: { service: { outages } } }) => 0 <= outages && outages <= maxOutages),
   outagesEnd: infinitelyOften(({ isWell }) => isWell.service),
 })
 

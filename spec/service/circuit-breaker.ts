@@ -23,7 +23,7 @@ import { type TimerLanguage, waits } from "../timer-discipline.ts"
 import { openCalls } from "./call.ts"
 
 /** The ghost state of a breaker. */
-const Passed = Schema.Struct({
+const Forwarded = Schema.Struct({
   /**
    * The outstanding calls forwarded since the circuit last changed state, by caller. A completed probe stays in the
    * list, because it must change the circuit's state.
@@ -40,15 +40,15 @@ const Passed = Schema.Struct({
  */
 export type BreakerVariables = Pick<CommonVariables<Processes>, "status"> & {
   readonly circuit: RecordOf<"breaker", Schema.Schema<BreakerState["circuit"]>>
-  readonly passed: RecordOf<"breaker", typeof Passed>
+  readonly passed: RecordOf<"breaker", typeof Forwarded>
   readonly isWell: RecordOf<"service", Schema.Schema<boolean>>
 }
 
-const callsIn = ({ calls }: typeof Passed.Type): number => Object.values(calls).flat().length
+const callsIn = ({ calls }: typeof Forwarded.Type): number => Object.values(calls).flat().length
 
 const passed = ghost({
   of: ["breaker"],
-  schema: Passed,
+  schema: Forwarded,
   initial: { calls: {}, failed: 0 },
   next: ({ calls, failed }, { before, reaction: { commands, state } }: GhostStep<BreakerState>) => {
     const sent = commands.flatMap((command) =>
@@ -61,7 +61,9 @@ const passed = ghost({
     }
     for (const { _tag, caller, id } of sent) if (_tag === "Call") left.set(caller, [...left.get(caller) ?? [], { id }])
     return {
-      calls: before.circuit !== state.circuit ? {} : Object.fromEntries([...left].filter(([, its]) => its.length > 0)),
+      calls: before.circuit !== state.circuit
+        ? {}
+        : Object.fromEntries([...left].filter(([, pending]) => pending.length > 0)),
       failed: ended.some(({ _tag }) => _tag === "Answer")
         ? 0
         : failed + (before.circuit === "closed" ? ended.length : 0),
@@ -74,7 +76,7 @@ const passed = ghost({
  *
  * @category Circuit breaker
  */
-export const rememberingCalls = ({ definition }: Pick<ReturnType<typeof callsThroughBreaker>, "definition">) =>
+export const withCallGhosts = ({ definition }: Pick<ReturnType<typeof callsThroughBreaker>, "definition">) =>
   system({ ...definition, ghosts: { passed, open: openCalls(definition.processes) } })
 
 /**
@@ -123,7 +125,7 @@ export const breakerWaits = (language: TimerLanguage): Always =>
  *
  * @category Circuit breaker
  */
-export const opensForAReason = ({ always }: Pick<Language<BreakerVariables>, "always">): Always =>
+export const opensOnlyDuringOutage = ({ always }: Pick<Language<BreakerVariables>, "always">): Always =>
   always(({ circuit, isWell, status }) => circuit.breaker !== "open" || !isWell.service || status["service"] !== "up")
 
 /**
@@ -131,7 +133,7 @@ export const opensForAReason = ({ always }: Pick<Language<BreakerVariables>, "al
  *
  * @category Circuit breaker
  */
-export const closesInTheEnd = (
+export const eventuallyCloses = (
   { infinitelyOften }: Pick<Language<BreakerVariables>, "infinitelyOften">,
 ) =>
   infinitelyOften(({ circuit, isWell, status }) =>

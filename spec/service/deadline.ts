@@ -29,7 +29,7 @@ export type DeadlineVariables = {
  *
  * @category Deadlines
  */
-export const nobodyWorksInVain = (
+export const noOrphanedCalls = (
   { always }: Pick<Language<DeadlineVariables>, "always">,
   services: ReadonlyArray<string>,
 ) =>

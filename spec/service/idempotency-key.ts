@@ -62,9 +62,9 @@ export const effectOnce = (
     ({ object }, { value }) => timesDone(object.service, value) <= 1,
   ),
   toldIsDone: always({ request: requests }, ({ answer, object }, { request: { client, value } }) => {
-    const told = answer[client]
-    if (told?._tag !== "Completed") return true
-    const { offset } = told.result as { readonly offset: number }
+    const response = answer[client]
+    if (response?._tag !== "Completed") return true
+    const { offset } = response.result as { readonly offset: number }
     return (object.service as ReadonlyArray<string>)[offset] === value
   }),
   mayAnswerAll: reachable(({ answer }) => requests.every(({ client }) => isAnswered(answer[client]))),
@@ -87,8 +87,8 @@ export const effectPerClient = (
 ): Properties => ({
   ownResult: always(({ answer }) => {
     const offsets = clients.flatMap((client) => {
-      const told = answer[client]
-      return told?._tag === "Completed" ? [(told.result as { readonly offset: number }).offset] : []
+      const response = answer[client]
+      return response?._tag === "Completed" ? [(response.result as { readonly offset: number }).offset] : []
     })
     return new Set(offsets).size === offsets.length
   }),
@@ -124,7 +124,7 @@ export const keyedTimers = (
  *
  * @category Idempotency keys
  */
-export const answeredInTheEnd = (
+export const clientsEventuallyGetResults = (
   { eventually }: Pick<Language<KeyedVariables>, "eventually">,
   clients: ReadonlyArray<string>,
 ) =>

@@ -6,6 +6,7 @@
 export * from "./call.ts"
 export * from "./circuit-breaker.ts"
 export * from "./deadline.ts"
+export * from "./deprecated.ts"
 export * from "./idempotency-key.ts"
 export * from "./reservations.ts"
 export * from "./retry-budget.ts"
@@ -13,12 +14,12 @@ export { isolated } from "./saga-isolation.ts"
 export * from "./saga-shop.ts"
 export {
   type Journaled,
-  type Kept,
   orchestratorsWait,
   sagaEnds,
   sagaProperties,
   type Sagas,
   type SagaVariables,
+  type ServiceData,
   withJournal,
 } from "./saga.ts"
 export * from "./shop.ts"

@@ -51,7 +51,7 @@ export const AnyRequests = (definition: {
     told: record(transactions, Schema.NullOr(Schema.Boolean)),
   })
   const { apply, initial } = reservations(stock)
-  const ask = (before: Reservations, transaction: string, operation: Reservation) => {
+  const execute = (before: Reservations, transaction: string, operation: Reservation) => {
     const [store, result] = apply(before, operation)
     return { store, told: { [transaction]: result as boolean } }
   }
@@ -74,15 +74,15 @@ export const AnyRequests = (definition: {
         if (known == null) return false
         // A transaction that read an empty stock cannot reserve at that version, so it asks only for stock to be left.
         const condition: StockCondition = sees && known.stock.left > 0 ? { version: known.stock.version } : "left"
-        return ask(store, transaction, { _tag: "Prepare", transaction, item: known.item, condition })
+        return execute(store, transaction, { _tag: "Prepare", transaction, item: known.item, condition })
       }),
       commit: action(
         transaction,
-        ({ store }, { transaction }) => ask(store, transaction, { _tag: "Commit", transaction }),
+        ({ store }, { transaction }) => execute(store, transaction, { _tag: "Commit", transaction }),
       ),
       abort: action(
         transaction,
-        ({ store }, { transaction }) => ask(store, transaction, { _tag: "Abort", transaction }),
+        ({ store }, { transaction }) => execute(store, transaction, { _tag: "Abort", transaction }),
       ),
     },
     properties: {
@@ -99,8 +99,9 @@ export const AnyRequests = (definition: {
         return told[transaction] === null || told[transaction] === (state === "prepared" || state === "committed")
       }),
       decided: step(transaction, (before, after, { transaction }) => {
-        const [was, is] = [stateOf(before.store, transaction), stateOf(after.store, transaction)]
-        return was === is || (was === "prepared" ? is !== undefined : was === undefined && is !== "committed")
+        const [oldState, newState] = [stateOf(before.store, transaction), stateOf(after.store, transaction)]
+        return oldState === newState ||
+          (oldState === "prepared" ? newState !== undefined : oldState === undefined && newState !== "committed")
       }),
       mayAllTake: reachable(({ store }) =>
         transactions.every((transaction) => stateOf(store, transaction) === "committed")

@@ -7,7 +7,7 @@
  */
 import { Schema } from "effect"
 import { ghost, type GhostStep, type Language, type Properties, type RecordOf, system } from "../../src/index.ts"
-import { mostCalls, type Retries, type retriesInChain } from "../../src/service/index.ts"
+import { maxCalls, type Retries, type retriesInChain } from "../../src/service/index.ts"
 import { openCalls } from "./call.ts"
 
 /**
@@ -44,15 +44,15 @@ export const countingCalls = ({ definition }: Pick<ReturnType<typeof retriesInCh
  *
  * @category Retries
  */
-export const loadIsKnown = (
+export const tightLoadBound = (
   { always, reachable }: Pick<Language<LoadVariables>, "always" | "reachable">,
   calls: number,
   chain: ReadonlyArray<Retries>,
 ): Properties => {
-  const most = mostCalls(calls, chain)
+  const bound = maxCalls(calls, chain)
   return {
-    bounded: always((s) => s.asked.service <= most),
-    reached: reachable((s) => s.asked.service === most),
+    bounded: always((s) => s.asked.service <= bound),
+    reached: reachable((s) => s.asked.service === bound),
   }
 }
 
@@ -70,6 +70,6 @@ export const retriesAddUp = (
   calls: number,
   chain: ReadonlyArray<Retries>,
 ) => {
-  const most = chain.reduce((all, { attempts }) => all + attempts - 1, calls)
-  return always((s) => s.asked.service <= most)
+  const bound = chain.reduce((all, { attempts }) => all + attempts - 1, calls)
+  return always((s) => s.asked.service <= bound)
 }

@@ -7,13 +7,17 @@
  */
 import { type Always, defer, encode, type Language, type State } from "../../src/index.ts"
 import type { SagaStep } from "../../src/service/index.ts"
-import { isTold, type Kept, keptBy, type Sagas, type SagaVariables } from "./saga.ts"
+import { dataOf, hasReported, type Sagas, type SagaVariables, type ServiceData } from "./saga.ts"
 
 /** The services' data after running a saga in isolation, or `undefined` if it would not complete. */
-const after = (kept: Kept, saga: string, [step, ...others]: ReadonlyArray<SagaStep>): Kept | undefined => {
-  if (step === undefined) return kept
-  const value = step.does(kept[step.service], saga)
-  return value === undefined || value === defer ? undefined : after({ ...kept, [step.service]: value }, saga, others)
+const runAlone = (
+  data: ServiceData,
+  saga: string,
+  [step, ...others]: ReadonlyArray<SagaStep>,
+): ServiceData | undefined => {
+  if (step === undefined) return data
+  const value = step.does(data[step.service], saga)
+  return value === undefined || value === defer ? undefined : runAlone({ ...data, [step.service]: value }, saga, others)
 }
 
 /**
@@ -32,18 +36,18 @@ const after = (kept: Kept, saga: string, [step, ...others]: ReadonlyArray<SagaSt
 export const isolated = (
   { always }: Pick<Language<SagaVariables>, "always">,
   sagas: Sagas,
-  services: Kept,
+  services: ServiceData,
 ): Always => {
-  const isSerial = (s: State<SagaVariables>, kept: Kept, done: ReadonlyArray<string>): boolean =>
+  const isSerial = (s: State<SagaVariables>, data: ServiceData, done: ReadonlyArray<string>): boolean =>
     done.length === 0
-      ? Object.keys(services).every((service) => encode(keptBy(s, service).value) === encode(kept[service]))
+      ? Object.keys(services).every((service) => encode(dataOf(s, service).value) === encode(data[service]))
       : done.some((saga) => {
-        const next = after(kept, saga, sagas[saga] ?? [])
+        const next = runAlone(data, saga, sagas[saga] ?? [])
         return next !== undefined && isSerial(s, next, done.filter((other) => other !== saga))
       })
   const all = Object.keys(sagas)
   return always((s) => {
-    const done = all.filter((saga) => isTold(s, saga, "done"))
-    return !all.every((saga) => done.includes(saga) || isTold(s, saga, "undone")) || isSerial(s, services, done)
+    const done = all.filter((saga) => hasReported(s, saga, "done"))
+    return !all.every((saga) => done.includes(saga) || hasReported(s, saga, "undone")) || isSerial(s, services, done)
   })
 }

@@ -17,7 +17,7 @@ const taken = ({ state }: any, services: Services): ReadonlyArray<number> =>
 
 const isCommitted = ({ state }: any): boolean => state["outbox.service"].committed.length > 0
 
-const isTold = ({ replies }: any, outcome: "done" | "undone"): boolean =>
+const hasReported = ({ replies }: any, outcome: "done" | "undone"): boolean =>
   replies.some({ _tag: "Reply", value: { saga: "order", outcome } })
 
 /**
@@ -38,8 +38,8 @@ export const sagaShopProperties = (
   takenOnce: always((s) => taken(s, services).every((count) => count === 0 || count === 1)),
   onlyCommitted: always((s) => isCommitted(s) || taken(s, services).every((count) => count === 0)),
   toldTheTruth: always((s) =>
-    (!isTold(s, "done") || taken(s, services).every((count) => count === 1)) &&
-    (!isTold(s, "undone") || taken(s, services).every((count) => count === 0))
+    (!hasReported(s, "done") || taken(s, services).every((count) => count === 1)) &&
+    (!hasReported(s, "undone") || taken(s, services).every((count) => count === 0))
   ),
 })
 
@@ -49,4 +49,4 @@ export const sagaShopProperties = (
  * @category Shop
  */
 export const sagaShopEnds = ({ leadsTo }: Pick<Language<Variables>, "leadsTo">) =>
-  leadsTo(isCommitted, (s) => isTold(s, "done") || isTold(s, "undone"))
+  leadsTo(isCommitted, (s) => hasReported(s, "done") || hasReported(s, "undone"))

@@ -46,12 +46,12 @@ type Observed = State<SagaVariables>
 export type Sagas = { readonly [saga: string]: ReadonlyArray<SagaStep> }
 
 /** The number of executions of a saga step, and of its compensation. */
-interface Times {
+interface ExecutionCounts {
   readonly done: number
   readonly undone: number
 }
 
-type Journal = { readonly [step: string]: Times }
+type Journal = { readonly [step: string]: ExecutionCounts }
 
 /**
  * A service's data, with a journal of the steps that have changed it.
@@ -60,16 +60,16 @@ type Journal = { readonly [step: string]: Times }
  */
 export type Journaled<S> = { readonly value: S; readonly journal: Journal }
 
-const NEVER: Times = { done: 0, undone: 0 }
+const NEVER: ExecutionCounts = { done: 0, undone: 0 }
 
 const entry = (saga: string, { name }: SagaStep): string => `${saga}: ${name}`
 
 /** A step that also writes into a journal, in the same transaction. */
 const journaled = <S>(step: SagaStep<S>): SagaStep<Journaled<S>> => {
   const name = (saga: string): string => entry(saga, step)
-  const noted = (journal: Journal, saga: string, what: keyof Times): Journal => {
+  const noted = (journal: Journal, saga: string, kind: keyof ExecutionCounts): Journal => {
     const { [name(saga)]: times = NEVER } = journal
-    return { ...journal, [name(saga)]: { ...times, [what]: times[what] + 1 } }
+    return { ...journal, [name(saga)]: { ...times, [kind]: times[kind] + 1 } }
   }
   const { does, undoes, ...others } = step
   return {
@@ -88,7 +88,7 @@ const journaled = <S>(step: SagaStep<S>): SagaStep<Journaled<S>> => {
  *
  * @category Sagas
  */
-export type Kept = { readonly [service: string]: Schema.Json }
+export type ServiceData = { readonly [service: string]: Schema.Json }
 
 /**
  * Instruments sagas and the services' initial data, so that each step also writes to a journal in the same transaction.
@@ -106,8 +106,8 @@ export type Kept = { readonly [service: string]: Schema.Json }
  * @category Sagas
  */
 export const withJournal = (
-  { sagas, services }: { readonly sagas: Sagas; readonly services: Kept },
-): { readonly sagas: Sagas; readonly services: Kept } => {
+  { sagas, services }: { readonly sagas: Sagas; readonly services: ServiceData },
+): { readonly sagas: Sagas; readonly services: ServiceData } => {
   // Instrument each step once, so that sagas still share their common steps.
   const steps = new Map(Object.values(sagas).flat().map((step) => [step, journaled(step)]))
   return {
@@ -128,7 +128,7 @@ const isJournaled = (kept: unknown): kept is Journaled<Schema.Json> =>
  *
  * @throws InvalidDefinition when it has no journal, which is needed to count the executions of a step.
  */
-export const keptBy = (s: Observed, service: string): Journaled<Schema.Json> => {
+export const dataOf = (s: Observed, service: string): Journaled<Schema.Json> => {
   const kept: unknown = s.kept[service]
   if (isJournaled(kept)) return kept
   throw new InvalidDefinition({
@@ -136,8 +136,8 @@ export const keptBy = (s: Observed, service: string): Journaled<Schema.Json> => 
   })
 }
 
-const times = (s: Observed, saga: string, step: SagaStep): Times =>
-  keptBy(s, step.service).journal[entry(saga, step)] ?? NEVER
+const times = (s: Observed, saga: string, step: SagaStep): ExecutionCounts =>
+  dataOf(s, step.service).journal[entry(saga, step)] ?? NEVER
 
 /** Whether a step has been executed and not compensated. */
 const isInEffect = (s: Observed, saga: string, step: SagaStep): boolean => {
@@ -146,7 +146,7 @@ const isInEffect = (s: Observed, saga: string, step: SagaStep): boolean => {
 }
 
 /** Whether a saga has reported this outcome to its client. */
-export const isTold = ({ replies }: Observed, saga: string, outcome: SagaOutcome["outcome"]): boolean =>
+export const hasReported = ({ replies }: Observed, saga: string, outcome: SagaOutcome["outcome"]): boolean =>
   replies.some({ _tag: "Reply", value: { saga, outcome } })
 
 /**
@@ -176,8 +176,8 @@ export const sagaProperties = ({ always }: Pick<Language<SagaVariables>, "always
     whole: always(
       each,
       (s, { saga }) =>
-        (!isTold(s, saga, "done") || stepsOf(saga).every((step) => isInEffect(s, saga, step))) &&
-        (!isTold(s, saga, "undone") || !stepsOf(saga).some((step) => isInEffect(s, saga, step))),
+        (!hasReported(s, saga, "done") || stepsOf(saga).every((step) => isInEffect(s, saga, step))) &&
+        (!hasReported(s, saga, "undone") || !stepsOf(saga).some((step) => isInEffect(s, saga, step))),
     ),
   }
 }
@@ -197,7 +197,7 @@ export const sagaEnds = (
   leadsTo(
     { saga: Object.keys(sagas) },
     (s, { saga }) => (sagas[saga] ?? []).some((step) => s.steps[step.service]?.[entry(saga, step)] !== undefined),
-    (s, { saga }) => outcomes(saga).some((outcome) => isTold(s, saga, outcome)),
+    (s, { saga }) => outcomes(saga).some((outcome) => hasReported(s, saga, outcome)),
   )
 
 /**
@@ -212,6 +212,6 @@ export const orchestratorsWait = (system: TimerLanguage, sagas: Sagas, hasDeadli
   waits(system, Object.keys(sagas), ({ at, phase }: StateOf<ReturnType<typeof sagaOrchestrator>>, saga) => {
     if (phase === "undoing") return ["retry"]
     if (phase !== "doing") return []
-    const asked = sagas[saga]?.slice(0, at + 1) ?? []
-    return hasDeadline && asked.every(({ undoes }) => undoes !== undefined) ? ["retry", "deadline"] : ["retry"]
+    const requested = sagas[saga]?.slice(0, at + 1) ?? []
+    return hasDeadline && requested.every(({ undoes }) => undoes !== undefined) ? ["retry", "deadline"] : ["retry"]
   })

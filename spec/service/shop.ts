@@ -30,7 +30,7 @@ type Orders = ReadonlyArray<ShopOrder>
 type Outcome = typeof OrderResult.Type
 
 /** The initial quantity of each item, and the initial balance of each card. */
-type AtFirst = { readonly [item: string]: number }
+type InitialQuantities = { readonly [item: string]: number }
 
 /** The fields of an order service that hold its latest request to each store. */
 type OrderService = Record<"inventory.asked" | "payment.asked", { readonly sequence: number } | null>
@@ -38,7 +38,7 @@ type OrderService = Record<"inventory.asked" | "payment.asked", { readonly seque
 const keyOf = (customer: string) => `order of ${customer}`
 
 /** The result that a customer has received, if any. */
-const toldTo = ({ state }: any, customer: string): Outcome | undefined => {
+const resultOf = ({ state }: any, customer: string): Outcome | undefined => {
   const answer: KeyedAnswer | null = state[customer].answer
   return answer?._tag === "Completed" ? answer.result as Outcome : undefined
 }
@@ -74,7 +74,7 @@ const stateOf = (copy: Reservations | undefined, transaction: string) => copy?.t
  *
  * @category Shop
  */
-export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): Properties => {
+export const shopProperties = (system: Shop, orders: Orders, initial: InitialQuantities): Properties => {
   const { always } = system
   const [inventory, payment] = [serversOf(system, "inventory"), serversOf(system, "payment")]
   const customer = orders.map((_, index) => `c${index + 1}`)
@@ -94,7 +94,7 @@ export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): 
       const { items = {}, transactions = {} } = copyOf(s, server) ?? {}
       const reserved = (item: string) =>
         Object.values(transactions).filter((taken) => taken.item === item && taken.state !== "aborted").length
-      return Object.entries(items).every(([item, { left }]) => left + reserved(item) === atFirst[item])
+      return Object.entries(items).every(([item, { left }]) => left + reserved(item) === initial[item])
     }),
     agree: always({ customer, goods: inventory, money: payment }, (s, { customer, goods, money }) => {
       const states = new Set([goods, money].map((server) => stateOf(copyOf(s, server), keyOf(customer))))
@@ -103,13 +103,13 @@ export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): 
     keepsOrders: always(
       { customer, store: [inventory, payment] },
       (s, { customer, store }) =>
-        toldTo(s, customer) !== "ordered" ||
+        resultOf(s, customer) !== "ordered" ||
         store.some((server) => stateOf(copyOf(s, server), keyOf(customer)) === "committed"),
     ),
     refusedIsFree: always(
       { customer, server: payment },
       (s, { customer, server }) =>
-        toldTo(s, customer) !== "refused" || stateOf(copyOf(s, server), keyOf(customer)) !== "committed",
+        resultOf(s, customer) !== "refused" || stateOf(copyOf(s, server), keyOf(customer)) !== "committed",
     ),
   }
 }
@@ -120,11 +120,11 @@ export const shopProperties = (system: Shop, orders: Orders, atFirst: AtFirst): 
  *
  * @category Shop
  */
-export const refusedIsGivenBack = (system: Shop, orders: Orders) =>
+export const rejectionReleasesStock = (system: Shop, orders: Orders) =>
   system.always(
     { customer: orders.map((_, index) => `c${index + 1}`), server: serversOf(system, "inventory") },
     (s, { customer, server }) =>
-      toldTo(s, customer) !== "refused" || stateOf(copyOf(s, server), keyOf(customer)) === "aborted",
+      resultOf(s, customer) !== "refused" || stateOf(copyOf(s, server), keyOf(customer)) === "aborted",
   )
 
 /**
@@ -146,13 +146,13 @@ export const orderProperties = (
   },
 ): Properties => ({
   fewRequests: always({ service: services }, ({ state }, { service }) => {
-    const asked = (store: "inventory" | "payment"): number =>
+    const requestCount = (store: "inventory" | "payment"): number =>
       (state[service] as OrderService)[`${store}.asked`]?.sequence ?? 0
-    return asked("inventory") <= 3 * orders.length && asked("payment") <= 2 * orders.length
+    return requestCount("inventory") <= 3 * orders.length && requestCount("payment") <= 2 * orders.length
   }),
   mayBeTold: reachable(
     { customer: orders.map((_, index) => `c${index + 1}`) },
-    (s, { customer }) => toldTo(s, customer) === outcome,
+    (s, { customer }) => resultOf(s, customer) === outcome,
   ),
 })
 
@@ -164,7 +164,7 @@ export const orderProperties = (
 export const ordersAnswered = ({ eventually }: Shop, orders: Orders) =>
   eventually(
     { customer: orders.map((_, index) => `c${index + 1}`) },
-    (s, { customer }) => toldTo(s, customer) !== undefined,
+    (s, { customer }) => resultOf(s, customer) !== undefined,
   )
 
 /**

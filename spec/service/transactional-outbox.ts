@@ -93,7 +93,7 @@ export const numberedOnce = (
  *
  * @category Transactional outbox
  */
-export const eventsInTheEnd = (
+export const outboxLiveness = (
   { infinitelyOften, leadsTo }: Pick<Language<EventVariables & OutboxVariables>, "infinitelyOften" | "leadsTo">,
   orders: ReadonlyArray<string>,
 ): Properties => ({

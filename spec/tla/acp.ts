@@ -167,8 +167,8 @@ const protocol = ({ participants }: ACPConstants) => {
   /** A participant adopts the coordinator's decision. */
   const decide = fair(
     action({ i: P }, (s, { i }) => {
-      const told = s.coordinator.broadcast[i]
-      return s.alive[i] && s.decision[i] === "undecided" && told !== "notsent" && { decision: { [i]: told } }
+      const received = s.coordinator.broadcast[i]
+      return s.alive[i] && s.decision[i] === "undecided" && received !== "notsent" && { decision: { [i]: received } }
     }),
     "weak",
   )
@@ -176,10 +176,10 @@ const protocol = ({ participants }: ACPConstants) => {
   const abortOnTimeout = fair(
     action({ i: P }, (s, { i }) => {
       const living = P.filter((k) => s.alive[k])
-      const isTold = living.some((k) =>
+      const isInformed = living.some((k) =>
         s.coordinator.broadcast[k] !== "notsent" || P.some((j) => !s.alive[j] && s.forward[j][k] !== "notsent")
       )
-      return s.alive[i] && s.decision[i] === "undecided" && !s.coordinator.alive && !isTold &&
+      return s.alive[i] && s.decision[i] === "undecided" && !s.coordinator.alive && !isInformed &&
         { decision: { [i]: "abort" } }
     }),
     "weak",
@@ -259,9 +259,9 @@ export const ACP_NB = (constants: ACPConstants): Model<ACP> => {
         },
     ),
     decideNB: action({ i: P }, (s, { i }) => {
-      const told = s.forward[i][i]
-      return s.alive[i] && told !== "notsent" && P.every((j) => s.forward[i][j] !== "notsent") &&
-        { decision: { [i]: told } }
+      const received = s.forward[i][i]
+      return s.alive[i] && received !== "notsent" && P.every((j) => s.forward[i][j] !== "notsent") &&
+        { decision: { [i]: received } }
     }),
   }
   return model({
@@ -293,8 +293,9 @@ export const ACP_NB_WRONG = (constants: ACPConstants): Model<ACP> => {
       { forward: { [i]: { [j]: decided } } }
   })
   const decideOnForward = action({ i: P, j: P }, (s, { i, j }) => {
-    const told = s.forward[j][i]
-    return i !== j && s.alive[i] && s.decision[i] === "undecided" && told !== "notsent" && { decision: { [i]: told } }
+    const received = s.forward[j][i]
+    return i !== j && s.alive[i] && s.decision[i] === "undecided" && received !== "notsent" &&
+      { decision: { [i]: received } }
   })
   return model({
     name: "ACP_NB_WRONG",

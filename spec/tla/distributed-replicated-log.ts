@@ -52,8 +52,8 @@ export interface DistributedReplicatedLogConstants {
 }
 
 /** All logs with at most `max` entries. */
-const logsUpTo = (values: Log, most: number): ReadonlyArray<Log> =>
-  most === 0 ? [[]] : [[], ...logsUpTo(values, most - 1).flatMap((log) => values.map((value) => [value, ...log]))]
+const logsUpTo = (values: Log, max: number): ReadonlyArray<Log> =>
+  max === 0 ? [[]] : [[], ...logsUpTo(values, max - 1).flatMap((log) => values.map((value) => [value, ...log]))]
 
 /**
  * The servers and their logs.

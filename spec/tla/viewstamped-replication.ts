@@ -167,7 +167,7 @@ export const VR_INC_RESEND = (
    * Stores a `DoViewChange` for this view or a later one. It replaces earlier ones from the same sender, and those of
    * earlier views.
    */
-  const given = (s: S, r: number, message: DoViewChange, view: number) => {
+  const storeDvc = (s: S, r: number, message: DoViewChange, view: number) => {
     const dropped = [...s.rep_recv_dvc[r]!].filter(({ source, view_number }) =>
       view_number < view || source === message.source
     )
@@ -177,7 +177,7 @@ export const VR_INC_RESEND = (
   const hasOp = (s: S, r: number, v: Value): boolean => s.rep_log[r]!.some(({ operation }) => operation === v)
 
   /** Makes the actions weakly fair. */
-  const inTheEnd = <A extends object>(actions: A): A =>
+  const weaklyFair = <A extends object>(actions: A): A =>
     Object.fromEntries(Object.entries(actions).map(([name, one]) => [name, fair(one, "weak", [])])) as A
 
   return model({
@@ -199,7 +199,7 @@ export const VR_INC_RESEND = (
       aux_client_asked: [],
       aux_client_acked: [],
     },
-    actions: inTheEnd({
+    actions: weaklyFair({
       ReceiveClientRequest: action({ r: Replicas, v: Values }, (s, { r, v }) => {
         if (!isPrimary(s, r) || !isNormal(s, r) || s.aux_client_asked.has(v)) return false
         const view_number = s.rep_view_number[r]!
@@ -289,20 +289,20 @@ export const VR_INC_RESEND = (
         })
         return {
           rep_sent_dvc: { [r]: true },
-          ...isPrimary(s, r) ? { sent: add(message), ...given(s, r, message, view_number) } : sending(message),
+          ...isPrimary(s, r) ? { sent: add(message), ...storeDvc(s, r, message, view_number) } : sending(message),
         }
       }),
       ReceiveHigherDVC: action({ m: each("messages", { _tag: "DoViewChange" }) }, (s, { m }) => {
         const { dest: r, view_number } = m
         if (view_number <= s.rep_view_number[r]!) return false
         const { said, update } = nextView(s, r)
-        return { ...update, ...given(s, r, m, s.rep_view_number[r]! + 1), ...receiving(m, ...said) }
+        return { ...update, ...storeDvc(s, r, m, s.rep_view_number[r]! + 1), ...receiving(m, ...said) }
       }),
       ReceiveMatchingDVC: action(
         { m: each("messages", { _tag: "DoViewChange" }) },
         (s, { m }) =>
           m.view_number === s.rep_view_number[m.dest] &&
-          { ...given(s, m.dest, m, m.view_number), ...receiving(m) },
+          { ...storeDvc(s, m.dest, m, m.view_number), ...receiving(m) },
       ),
       /** The new primary adopts the longest log of the latest view, and sends it to the others. */
       SendSV: action({ r: Replicas }, (s, { r }) => {

@@ -136,7 +136,7 @@ export class InvalidBackends extends Data.TaggedError("InvalidBackends")<{ reado
  */
 export const CERTAIN: ReadonlyArray<Chance<null>> = [{ choice: null, probability: { numerator: 1, denominator: 1 } }]
 
-const refuse = (reason: string): never => {
+const reject = (reason: string): never => {
   throw new InvalidBackends({ reason })
 }
 
@@ -144,9 +144,9 @@ const validate = (backends: ReadonlyArray<Backend>): void => {
   const names = new Set<string>()
   for (const { name, weight } of backends) {
     if (!Number.isSafeInteger(weight) || weight < 0) {
-      refuse(`the weight of ${name} is ${weight}; give a whole number from 0`)
+      reject(`the weight of ${name} is ${weight}; give a whole number from 0`)
     }
-    if (names.has(name)) refuse(`${name} is given twice; give each backend once`)
+    if (names.has(name)) reject(`${name} is given twice; give each backend once`)
     names.add(name)
   }
 }
@@ -218,10 +218,10 @@ export const balancer = <S extends Membership, C = null>(
     ...state,
     members: state.members.filter((member) => member !== backend),
   }))
-  const able = (state: S, { candidates, key }: RoutedRequest): RoutedRequest => {
+  const validatedRequest = (state: S, { candidates, key }: RoutedRequest): RoutedRequest => {
     validate(candidates)
-    const stranger = candidates.find(({ name }) => !state.members.includes(name))
-    if (stranger !== undefined) refuse(`${stranger.name} is a candidate but not a member; let it join first`)
+    const nonMember = candidates.find(({ name }) => !state.members.includes(name))
+    if (nonMember !== undefined) reject(`${nonMember.name} is a candidate but not a member; let it join first`)
     return { key, candidates: candidates.filter(({ weight }) => weight > 0) }
   }
   return {
@@ -229,30 +229,30 @@ export const balancer = <S extends Membership, C = null>(
     state: algorithm.state,
     ignoresWeights: algorithm.ignoresWeights ?? false,
     start: (backends) => {
-      if (backends.length === 0) refuse("there is no backend; give at least one")
+      if (backends.length === 0) reject("there is no backend; give at least one")
       validate(backends)
-      if (backends.every(({ weight }) => weight === 0)) refuse("all weights are 0; let some backend take requests")
+      if (backends.every(({ weight }) => weight === 0)) reject("all weights are 0; let some backend take requests")
       return start(backends.map(({ name }) => name))
     },
     join: (state, backend) =>
       state.members.includes(backend)
-        ? refuse(`${backend} cannot join, because it is already a member; add each backend once`)
+        ? reject(`${backend} cannot join, because it is already a member; add each backend once`)
         : join(state, backend),
     leave: (state, backend) =>
       state.members.includes(backend)
         ? leave(state, backend)
-        : refuse(`${backend} cannot leave, because it is not a member; remove each backend once`),
-    chances: (state, asked) => {
-      const request = able(state, asked)
+        : reject(`${backend} cannot leave, because it is not a member; remove each backend once`),
+    chances: (state, rawRequest) => {
+      const request = validatedRequest(state, rawRequest)
       return request.candidates.length === 0 ? [] : chances(state, request)
     },
-    choose: (state, asked, choice) => {
-      const request = able(state, asked)
+    choose: (state, rawRequest, choice) => {
+      const request = validatedRequest(state, rawRequest)
       if (request.candidates.length === 0) return { state, backend: null }
       const chosen = choose(state, request, choice)
       return request.candidates.some(({ name }) => name === chosen.backend)
         ? chosen
-        : refuse(`${chosen.backend} was chosen but is not a candidate; give a choice that is among the chances`)
+        : reject(`${chosen.backend} was chosen but is not a candidate; give a choice that is among the chances`)
     },
     release: algorithm.release ?? ((state) => state),
   }

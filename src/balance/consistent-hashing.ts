@@ -103,7 +103,7 @@ export const consistentHashing = (
     throw new InvalidDefinition({ reason: `a bound of ${percent} % of the average; give a whole number from 100` })
   }
   // Points at the same position are ordered by name, regardless of the order of joining.
-  const circleOf = (members: ReadonlyArray<string>): State["circle"] =>
+  const ringOf = (members: ReadonlyArray<string>): State["circle"] =>
     members.toSorted().flatMap((backend) =>
       Array.from({ length: points }, (_, index) => ({ at: hashOf(`${backend} ${index}`), backend }))
     ).toSorted((one, other) => one.at - other.at)
@@ -111,8 +111,8 @@ export const consistentHashing = (
     name: percent === undefined ? "consistent hashing" : "consistent hashing with bounded loads",
     ignoresWeights: true,
     state: ConsistentHashingState,
-    start: (members) => ({ ...idle(members), circle: circleOf(members) }),
-    join: (state, backend) => ({ ...countJoin(state, backend), circle: circleOf([...state.members, backend]) }),
+    start: (members) => ({ ...idle(members), circle: ringOf(members) }),
+    join: (state, backend) => ({ ...countJoin(state, backend), circle: ringOf([...state.members, backend]) }),
     leave: (state, backend) => ({
       ...countLeave(state, backend),
       circle: state.circle.filter((point) => point.backend !== backend),
@@ -122,9 +122,9 @@ export const consistentHashing = (
       const { circle, connections } = state
       const load = (backend: string): number => connections[backend] as number
       const requests = candidates.reduce((sum, { name }) => sum + load(name), 1)
-      const most = percent === undefined ? Infinity : capacity(percent, requests, candidates.length)
-      const hasRoom = new Set(candidates.map(({ name }) => name).filter((name) => load(name) < most))
-      const firstFrom = (place: number) => circle.find(({ at, backend }) => at >= place && hasRoom.has(backend))
+      const maxLoad = percent === undefined ? Infinity : capacity(percent, requests, candidates.length)
+      const hasRoom = new Set(candidates.map(({ name }) => name).filter((name) => load(name) < maxLoad))
+      const firstFrom = (position: number) => circle.find(({ at, backend }) => at >= position && hasRoom.has(backend))
       // Wrap around after the last point of the ring.
       const { backend } = (firstFrom(hashOf(key)) ?? firstFrom(0)) as typeof Point.Type
       return { state: { ...countRequest(state, backend), circle }, backend }

@@ -67,10 +67,10 @@ const dueAt = (state: State, { candidates }: RoutedRequest, { name }: Backend, a
   if (at >= Math.min(state.length, state.scale * totalOf(candidates))) return { ...state, over: [...state.over, name] }
   const left = (of: string): number =>
     (candidates.find(({ name }) => name === of) as Backend).weight - (state.rest[of] as number)
-  const behind = state.due.findLastIndex((other) =>
+  const predecessor = state.due.findLastIndex((other) =>
     other.at < at || (other.at === at && left(other.name) >= left(name))
   )
-  return { ...state, due: state.due.toSpliced(behind + 1, 0, { name, at }) }
+  return { ...state, due: state.due.toSpliced(predecessor + 1, 0, { name, at }) }
 }
 
 /** Removes the backends that are no longer candidates, and schedules each new candidate within one of its turns. */
@@ -83,9 +83,9 @@ const withCandidates = (state: State, request: RoutedRequest): State => {
     over: state.over.filter(stays),
   }
   const known = new Set([...left.waiting, ...left.due.map(({ name }) => name), ...left.over])
-  return request.candidates.filter(({ name }) => !known.has(name)).reduce<State>((state, come) => {
-    const turn = (state.scale * totalOf(request.candidates) - state.now) / (state.scale * come.weight)
-    return dueAt(state, request, come, state.now + Math.floor(turn))
+  return request.candidates.filter(({ name }) => !known.has(name)).reduce<State>((state, added) => {
+    const turn = (state.scale * totalOf(request.candidates) - state.now) / (state.scale * added.weight)
+    return dueAt(state, request, added, state.now + Math.floor(turn))
   }, left)
 }
 

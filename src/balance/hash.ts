@@ -40,7 +40,7 @@ export const fnv1a = (text: string): number => {
  * mixed(1) // => 0x514e28b7
  * ```
  */
-export const mixed = (number: number): number => {
+export const fmix32 = (number: number): number => {
   let hash = number ^ (number >>> 16)
   hash = Math.imul(hash, 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
@@ -60,4 +60,4 @@ export const mixed = (number: number): number => {
  * hashOf("a") === hashOf("a", 1) // => false
  * ```
  */
-export const hashOf = (text: string, seed = 0): number => mixed(fnv1a(text) ^ mixed(seed))
+export const hashOf = (text: string, seed = 0): number => fmix32(fnv1a(text) ^ fmix32(seed))

@@ -113,7 +113,7 @@ export const filledMaglevTable = (
       reason: `the weight of ${invalid.name} is ${invalid.weight}; give a whole number from 1`,
     })
   }
-  const most = Math.max(...preferences.map(({ weight = 1 }) => weight))
+  const maxWeight = Math.max(...preferences.map(({ weight = 1 }) => weight))
   const turns = preferences.map(({ name, offset, skip, weight = 1 }) => ({
     name,
     place: offset,
@@ -123,7 +123,7 @@ export const filledMaglevTable = (
   }))
   const table = Array.from<string | undefined>({ length: size })
   for (let filled = 0, round = 1; filled < size; round++) {
-    const takers = turns.filter(({ taken, weight }) => taken * most <= round * weight).slice(0, size - filled)
+    const takers = turns.filter(({ taken, weight }) => taken * maxWeight <= round * weight).slice(0, size - filled)
     for (const turn of takers) {
       for (let steps = 0; table[turn.place] !== undefined; steps++) {
         if (steps === size) {

@@ -100,11 +100,11 @@ export const outlierEjection = (
     start: (members) => ({ failures: Object.fromEntries(members.map((member) => [member, 0])), ejected: [] }),
     answered: ({ ejected, failures }, backend, succeeded) => {
       // The count saturates at the threshold: while the cap prevents ejection, further failures change nothing.
-      const inARow = succeeded ? 0 : Math.min(threshold, (failures[backend] as number) + 1)
-      const next = { ...failures, [backend]: inARow }
-      const isOut = inARow === threshold && !ejected.includes(backend) &&
+      const consecutive = succeeded ? 0 : Math.min(threshold, (failures[backend] as number) + 1)
+      const next = { ...failures, [backend]: consecutive }
+      const shouldEject = consecutive === threshold && !ejected.includes(backend) &&
         ejected.length < mostEjected(Object.keys(failures).length)
-      return { failures: next, ejected: isOut ? [...ejected, backend].toSorted() : ejected }
+      return { failures: next, ejected: shouldEject ? [...ejected, backend].toSorted() : ejected }
     },
     readmit: ({ ejected, failures }, backend) => ({
       failures: { ...failures, [backend]: 0 },

@@ -46,7 +46,7 @@ export const panicBelow = (
     throw new InvalidDefinition({ reason: `a panic below ${percent} %; give a whole number from 0 to 100` })
   }
   return (members, healthy) => {
-    const able = members.filter(({ name }) => healthy.includes(name))
-    return able.length * 100 < percent * members.length ? members : able
+    const healthyMembers = members.filter(({ name }) => healthy.includes(name))
+    return healthyMembers.length * 100 < percent * members.length ? members : healthyMembers
   }
 }

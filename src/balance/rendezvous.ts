@@ -27,11 +27,11 @@
  * @module
  */
 import { balancer, type Membership } from "./balancer.ts"
-import { hashOf, mixed } from "./hash.ts"
+import { fmix32, hashOf } from "./hash.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
 /** The score of a backend with a key. */
-const score = (key: number, backend: string): number => mixed(key ^ hashOf(backend))
+const score = (key: number, backend: string): number => fmix32(key ^ hashOf(backend))
 
 /**
  * Rendezvous hashing.

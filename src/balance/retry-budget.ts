@@ -46,7 +46,7 @@ import { knownOptions } from "../model/options.ts"
  */
 export const retryBudget = (
   budget: { readonly percent: number; readonly minimum: number },
-): (atWork: { readonly requests: number; readonly retries: number }) => boolean => {
+): (active: { readonly requests: number; readonly retries: number }) => boolean => {
   knownOptions("retryBudget", budget, ["percent", "minimum"])
   for (const [name, number] of Object.entries(budget)) {
     if (!Number.isSafeInteger(number) || number < 0) {

@@ -33,7 +33,7 @@ export interface ParticipantState {
 }
 
 /** The protocol-specific messages of a participant, each as a list of commands. */
-export interface Speech<C extends Command> {
+export interface ParticipantCommands<C extends Command> {
   /** Sends a yes vote. Repeated after recovering in the uncertain state, before the decision request. */
   readonly voteYes: ReadonlyArray<C>
   /** Sends a no vote, also after a unilateral abort. Repeated after a recovery. */
@@ -47,31 +47,31 @@ export interface Speech<C extends Command> {
  * @param machine - the constructors of its reactions.
  * @param waitsFor - the process that requests the vote and announces the decision. The timer is named after it.
  * @param maxDecisionRequests - the maximum number of decision requests; `unbounded` retries until the decision arrives.
- * @param speech - the protocol's messages.
+ * @param commands - the protocol's messages.
  * @returns the behaviour, and `abort`, the reaction for a unilateral abort.
  */
 export const participantBehaviour = <M extends Tagged>(
   { cancelTimer, due, input, next, setTimer }: Machine<ParticipantState, M, string, never>,
   waitsFor: string,
   maxDecisionRequests: Budget,
-  speech: Speech<Command<M, string, never>>,
+  commands: ParticipantCommands<Command<M, string, never>>,
 ) => {
   type State = ParticipantState
 
   /** Aborts unilaterally, which is safe because the participant has not voted yes. */
-  const abort = (state: State) => next({ ...state, decision: "aborted" }, cancelTimer(waitsFor), speech.voteNo)
+  const abort = (state: State) => next({ ...state, decision: "aborted" }, cancelTimer(waitsFor), commands.voteNo)
   const requestDecision = (state: State) => {
     if (state.decisionRequests === maxDecisionRequests) return next(state)
     const decisionRequests = maxDecisionRequests === "unbounded" ? 0 : state.decisionRequests + 1
     return next(
       { ...state, decisionRequests },
-      speech.requestDecision,
+      commands.requestDecision,
       decisionRequests === maxDecisionRequests ? [] : [setTimer(waitsFor)],
     )
   }
   const learn = (state: State, decision: TransactionOutcome) =>
     state.decision === "none" ? next({ ...state, decision }, cancelTimer(waitsFor)) : ignore
-  const recoverUncertain = (state: State) => andThen(next(state, speech.voteYes), requestDecision)
+  const recoverUncertain = (state: State) => andThen(next(state, commands.voteYes), requestDecision)
 
   const behaviour = {
     initial: { vote: "none", decision: "none", asked: false, decisionRequests: 0 },
@@ -80,7 +80,7 @@ export const participantBehaviour = <M extends Tagged>(
       vote: due(input({ yes: [true, false] }, (state, { yes }) => {
         if (!state.asked || state.vote !== "none" || state.decision !== "none") return ignore
         return yes
-          ? next({ ...state, vote: "yes" }, speech.voteYes, maxDecisionRequests !== 0 ? [setTimer(waitsFor)] : [])
+          ? next({ ...state, vote: "yes" }, commands.voteYes, maxDecisionRequests !== 0 ? [setTimer(waitsFor)] : [])
           : abort({ ...state, vote: "no" })
       })),
     },

@@ -133,10 +133,10 @@ export const tutorialCoordinator = (
     tells: (state: State) => end(state, callAll("Commit"), reply("committed")),
   }
   /** Continues once all participants have responded, whatever the responses are. */
-  const gather = (state: State, from: string, refuses: boolean) => {
+  const gather = (state: State, from: string, isNo: boolean) => {
     if (!state.awaited.includes(from)) return ignore
     const awaited = state.awaited.filter((name) => name !== from)
-    const after = { ...state, awaited, refused: state.refused || refuses }
+    const after = { ...state, awaited, refused: state.refused || isNo }
     if (awaited.length > 0) return next(after)
     if (state.gathers === "commits") return end(after, reply(after.refused ? "aborted" : "committed"))
     return after.refused ? rollBack(after) : commits[commit](after)
@@ -197,17 +197,17 @@ export const tutorialParticipant = (options: TutorialCommitRules = {}) => {
   const { due, input, next, process, send } = participant
   type State = MachineState<typeof participant>
 
-  const isMeant = (state: State, from: string) => identifier === "none" || state.coordinator === from
+  const obeys = (state: State, from: string) => identifier === "none" || state.coordinator === from
   return process({
     initial: { coordinator: null, asked: false, vote: "none", isAskedAgain: false, decision: "none" },
     receive: {
       Prepare: (state, _, { from }) =>
         state.asked ? next(state, send(from, { _tag: "No" })) : next({ ...state, coordinator: from, asked: true }),
       Commit: (state, _, { from }) => {
-        if (!isMeant(state, from)) return ignore
+        if (!obeys(state, from)) return ignore
         return next(commit === "asksAgain" ? { ...state, isAskedAgain: true } : { ...state, decision: "committed" })
       },
-      Rollback: (state, _, { from }) => isMeant(state, from) ? next({ ...state, decision: "aborted" }) : ignore,
+      Rollback: (state, _, { from }) => obeys(state, from) ? next({ ...state, decision: "aborted" }) : ignore,
     },
     inputs: {
       answer: due(input({ answer: ["Yes", "No", "Exception"] }, (state, { answer }) => {

@@ -216,7 +216,7 @@ export const interchangeable = ({ members, phase1, phase2 }: QuorumSystem): Read
     quorums.map((quorum) =>
       JSON.stringify(quorum.map((name) => name === one ? other : name === other ? one : name).toSorted())
     ).toSorted().join()
-  const isAlike = (one: string, other: string) =>
+  const areSymmetric = (one: string, other: string) =>
     [phase1, phase2].every((quorums) => textOf(quorums, one, other) === textOf(quorums, one, one))
-  return [...groupBy(members, (name) => members.find((first) => isAlike(first, name))).values()]
+  return [...groupBy(members, (name) => members.find((first) => areSymmetric(first, name))).values()]
 }

@@ -174,21 +174,21 @@ const proposer = machine({
 export const paxosAcceptor = (definition: { readonly negativeAnswers?: boolean } = {}) => {
   const { negativeAnswers = true } = knownOptions("paxosAcceptor", definition, ["negativeAnswers"])
   const { next, process, send } = acceptor
-  const refuse = (state: MachineState<typeof acceptor>, proposer: string) =>
+  const nack = (state: MachineState<typeof acceptor>, proposer: string) =>
     negativeAnswers ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
   // A repeated request gets a new response, because the first one may have been lost.
   return process({
     initial: { promised: -1, vote: null },
     receive: {
       Prepare: (state, { ballot }, { from }) => {
-        if (ballot < state.promised) return refuse(state, from)
+        if (ballot < state.promised) return nack(state, from)
         // If it has voted in this ballot, the proposer is past phase 1.
         if (ballot === state.vote?.ballot) return ignore
         return next({ ...state, promised: ballot }, send(from, { _tag: "Promise", ballot, vote: state.vote }))
       },
       Accept: (state, { ballot, value }, { from }) =>
         ballot < state.promised
-          ? refuse(state, from)
+          ? nack(state, from)
           : next({ promised: ballot, vote: { ballot, value } }, send(from, { _tag: "Accepted", ballot })),
     },
     observed: ["promised"],
@@ -228,24 +228,24 @@ export const paxosProposer = (definition: {
     "quorums",
     "rounds",
   ])
-  const most = atMost("rounds", rounds)
+  const maxRounds = atMost("rounds", rounds)
   const { broadcast, cancelTimer, next, process, reply, setTimer } = proposer
   type State = MachineState<typeof proposer>
 
-  const begin = (state: State): Next<State> => {
-    if (state.begun >= most) return next({ ...state, phase: { _tag: "Idle" } })
+  const startBallot = (state: State): Next<State> => {
+    if (state.begun >= maxRounds) return next({ ...state, phase: { _tag: "Idle" } })
     const ballot = index + Math.ceil((state.highest + 1 - index) / proposers) * proposers
     const begun = state.begun + 1
     return next(
       { ...state, begun, highest: ballot, phase: { _tag: "Preparing", ballot, promised: [], highest: null } },
       broadcast(quorums.members, { _tag: "Prepare", ballot }),
-      begun < most ? setTimer("retry") : [],
+      begun < maxRounds ? setTimer("retry") : [],
     )
   }
 
   return process({
     initial: { begun: 0, highest: -1, decided: null, phase: { _tag: "Idle" } },
-    start: begin,
+    start: startBallot,
     receive: {
       Promise: (state, { ballot, vote }, { from }) => {
         const { phase } = state
@@ -289,13 +289,13 @@ export const paxosProposer = (definition: {
           ? ignore
           : next({ ...state, highest: ballot, phase: { _tag: "Idle" } }),
     },
-    timers: { retry: begin },
+    timers: { retry: startBallot },
     // It repeats its decision, because it may have crashed before the reply was sent.
     restart: (state) =>
       state.decided === null
-        ? begin(state)
+        ? startBallot(state)
         : next({ ...state, phase: { _tag: "Idle" } }, reply({ _tag: "Decided", value: state.decided })),
-    exhausted: ({ begun, decided }) => decided === null && begun === most,
+    exhausted: ({ begun, decided }) => decided === null && begun === maxRounds,
     observed: ["decided", "begun", "highest"],
   })
 }

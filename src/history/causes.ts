@@ -12,7 +12,7 @@
  * @module
  */
 import type { SequentialObject } from "./sequential-object.ts"
-import { AT_FIRST, sourcesOf } from "./sources.ts"
+import { INITIAL_WRITE, readsFrom } from "./sources.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
@@ -34,7 +34,7 @@ interface Step {
 }
 
 /** Finds, by binary search, the last of one process's writes that has reached a replica. */
-const lastOf = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | undefined => {
+const lastReceived = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | undefined => {
   let [low, high] = [0, writes.length]
   while (low < high) {
     const middle = (low + high) >> 1
@@ -51,15 +51,15 @@ const lastOf = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | unde
  * @param writes - the writes of each process.
  * @returns whether any of those clocks advanced; `undefined` if the constraints are unsatisfiable.
  */
-const followsAt = (
+const saturateReplica = (
   process: number,
   steps: ReadonlyArray<Step>,
   writes: ReadonlyArray<ReadonlyArray<Write>>,
   hasTime: () => boolean,
 ): boolean | undefined => {
   /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
-  const here = new Map<Write, Int32Array>()
-  const before = (write: Write): Int32Array => here.get(write) ?? write.before
+  const localClocks = new Map<Write, Int32Array>()
+  const before = (write: Write): Int32Array => localClocks.get(write) ?? write.before
   /** The number of writes of `process` among `write` and its predecessors. */
   const countWith = (write: Write, process: number): number => {
     const count = before(write)[process] as number
@@ -68,39 +68,39 @@ const followsAt = (
   const add = (vector: Int32Array, write: Write): void => {
     for (let of = 0; of < vector.length; of++) vector[of] = Math.max(vector[of] as number, countWith(write, of))
   }
-  let isNewToOthers = false
+  let hasAdvanced = false
   while (hasTime()) {
     const reached = new Int32Array(writes.length)
     /** The writes that gained predecessors in this round. */
     let changed = new Set<Write>()
-    const follows = (write: Write, earlier: Write): void => {
+    const addEdge = (write: Write, earlier: Write): void => {
       const known = before(write)
       let of = 0
       while (of < known.length && countWith(earlier, of) <= (known[of] as number)) of++
       if (of === known.length) return
       changed.add(write)
-      if (write.process === process) isNewToOthers = true
-      else here.set(write, known.slice())
+      if (write.process === process) hasAdvanced = true
+      else localClocks.set(write, known.slice())
       add(before(write), earlier)
     }
     for (const { others, seen, write } of steps) {
       if (write !== undefined) {
         for (const [of, writes_] of writes.entries()) {
           const last = writes_[(reached[of] as number) - 1]
-          if (last !== undefined) follows(write, last)
+          if (last !== undefined) addEdge(write, last)
         }
         add(reached, write)
       } else {
         if (seen !== undefined) add(reached, seen)
         for (const writes of others) {
-          const last = lastOf(writes, reached)
+          const last = lastReceived(writes, reached)
           if (last === undefined || last === seen) continue
           if (seen === undefined) return undefined
-          follows(seen, last)
+          addEdge(seen, last)
         }
       }
     }
-    if (changed.size === 0) return isNewToOthers
+    if (changed.size === 0) return hasAdvanced
     while (changed.size > 0) {
       const earlier = changed
       changed = new Set()
@@ -109,7 +109,7 @@ const followsAt = (
           const write = writes[process]?.[rank] as Write
           for (let of = 0; of < writes.length; of++) {
             const last = writes[of]?.[(before(write)[of] as number) - 1]
-            if (last !== undefined && earlier.has(last)) follows(write, last)
+            if (last !== undefined && earlier.has(last)) addEdge(write, last)
           }
           if ((before(write)[process] as number) > rank) return undefined
         }
@@ -120,7 +120,7 @@ const followsAt = (
 }
 
 /** Sorts all operations topologically, in causal order. */
-const orderOf = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<number> => {
+const causalOrder = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<number> => {
   const order: Array<number> = []
   const next = steps.map(() => 0)
   const made = new Int32Array(steps.length)
@@ -150,17 +150,17 @@ const orderOf = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<numbe
  * @returns `undefined` if it does not apply, or time runs out.
  * @throws KeepsState
  */
-export const judgeByCauses = (
+export const checkCausalRegisters = (
   object: SequentialObject<any, any, any>,
   threads: ReadonlyArray<ReadonlyArray<Entry>>,
   hasTime: () => boolean = () => true,
 ): ZoneVerdict | undefined => {
   const entries = threads.flat()
-  const sources = sourcesOf(object, entries)
+  const sources = readsFrom(object, entries)
   if (sources === undefined || "wrong" in sources) return sources
   const seen = new Set(sources.values())
   const writes = threads.map((): Array<Write> => [])
-  const made = new Map<number, Write>()
+  const writeByEntry = new Map<number, Write>()
   const parts = new Map<string | undefined, ReadonlyArray<Array<Write>>>()
   const partOf = ({ operation }: Entry): ReadonlyArray<Array<Write>> => {
     const name = object.part?.(operation)
@@ -179,7 +179,7 @@ export const judgeByCauses = (
       write.before[process] = own.length
       own.push(write)
       partOf(recorded)[process]?.push(write)
-      made.set(number, write)
+      writeByEntry.set(number, write)
     }
   }
   entry = 0
@@ -187,20 +187,20 @@ export const judgeByCauses = (
     thread.flatMap((recorded): ReadonlyArray<Step> => {
       const number = entry++
       const source = sources.get(number)
-      const write = made.get(number)
+      const write = writeByEntry.get(number)
       if (source === undefined && write === undefined) return []
-      return [{ entry: number, write, seen: made.get(source ?? AT_FIRST), others: partOf(recorded) }]
+      return [{ entry: number, write, seen: writeByEntry.get(source ?? INITIAL_WRITE), others: partOf(recorded) }]
     })
   )
   for (let isNew = true; isNew;) {
     isNew = false
     for (const [process, own] of steps.entries()) {
-      const follows = followsAt(process, own, writes, hasTime)
+      const follows = saturateReplica(process, own, writes, hasTime)
       if (follows === undefined) {
         return { wrong: entries.flatMap(({ answer }, entry) => answer === undefined ? [] : [entry]) }
       }
       isNew ||= follows
     }
   }
-  return hasTime() ? { order: orderOf(steps) } : undefined
+  return hasTime() ? { order: causalOrder(steps) } : undefined
 }

@@ -11,9 +11,9 @@
 export class Configurations {
   readonly #bits: Int32Array
   /** The number of words used for completed operations. */
-  readonly #answered: number
+  readonly #completedWords: number
   /** The Zobrist key of each bit. */
-  readonly #random: Int32Array
+  readonly #zobristKeys: Int32Array
   #hash = 0
   /** All words before this index are full. */
   low = 0
@@ -30,16 +30,16 @@ export class Configurations {
 
   /** @param answered - the number of completed operations; `open` is the number of pending ones. */
   constructor(answered: number, open: number) {
-    this.#answered = Math.ceil(answered / 32)
-    this.#bits = new Int32Array(this.#answered + Math.ceil(open / 32))
-    this.#random = new Int32Array(32 * this.#answered)
+    this.#completedWords = Math.ceil(answered / 32)
+    this.#bits = new Int32Array(this.#completedWords + Math.ceil(open / 32))
+    this.#zobristKeys = new Int32Array(32 * this.#completedWords)
     // A fixed seed keeps the search deterministic (Marsaglia, *Xorshift RNGs*, 2003).
     let random = 0x9e3779b9
     for (let bit = 0; bit < answered; bit++) {
       random ^= random << 13
       random ^= random >>> 17
       random ^= random << 5
-      this.#random[bit] = random
+      this.#zobristKeys[bit] = random
     }
   }
 
@@ -49,18 +49,18 @@ export class Configurations {
   }
 
   /** The bit of an operation, by its index among the completed or the pending operations. */
-  bitOf(place: number, isAnswered: boolean): number {
-    return isAnswered ? place : 32 * this.#answered + place
+  bitOf(index: number, isCompleted: boolean): number {
+    return isCompleted ? index : 32 * this.#completedWords + index
   }
 
   /** Marks an operation as linearized, or undoes that. */
   flip(bit: number): void {
     const word = bit >>> 5
     ;(this.#bits[word] as number) ^= 1 << (bit & 31)
-    if (word >= this.#answered) return
-    this.#hash ^= this.#random[bit] as number
+    if (word >= this.#completedWords) return
+    this.#hash ^= this.#zobristKeys[bit] as number
     if (word >= this.high) this.high = word + 1
-    while (this.low < this.#answered && this.#bits[this.low] === -1) this.low++
+    while (this.low < this.#completedWords && this.#bits[this.low] === -1) this.low++
   }
 
   /**
@@ -77,10 +77,10 @@ export class Configurations {
       if (this.#isSame(last, hash, state)) break
       slot = slot + 1 & mask
     }
-    for (let at = last; at !== 0; at = this.#records[at + 4] as number) if (this.#hasFewerOpen(at)) return false
+    for (let at = last; at !== 0; at = this.#records[at + 4] as number) if (this.#isSubsumedBy(at)) return false
     const at = this.#length
     const answered = high - low
-    this.#length += 5 + answered + this.#bits.length - this.#answered
+    this.#length += 5 + answered + this.#bits.length - this.#completedWords
     if (this.#length > this.#records.length) {
       const records = new Int32Array(2 * this.#length)
       records.set(this.#records)
@@ -94,7 +94,7 @@ export class Configurations {
     records[at + 4] = last
     let to = at + 5
     for (let word = low; word < high; word++) records[to++] = this.#bits[word] as number
-    for (let word = this.#answered; word < this.#bits.length; word++) records[to++] = this.#bits[word] as number
+    for (let word = this.#completedWords; word < this.#bits.length; word++) records[to++] = this.#bits[word] as number
     this.#table[slot] = at
     if (last === 0 && 2 * ++this.#count > this.#table.length) this.#grow()
     return true
@@ -110,8 +110,8 @@ export class Configurations {
     return true
   }
 
-  #hasFewerOpen(at: number): boolean {
-    for (let word = this.#answered, of = at + 5 + this.high - this.low; word < this.#bits.length; word++) {
+  #isSubsumedBy(at: number): boolean {
+    for (let word = this.#completedWords, of = at + 5 + this.high - this.low; word < this.#bits.length; word++) {
       if (((this.#records[of++] as number) & ~(this.#bits[word] as number)) !== 0) return false
     }
     return true

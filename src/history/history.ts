@@ -17,7 +17,7 @@ import { type Entry, WitnessSearch } from "./witness.ts"
  *
  * @category Histories
  */
-export type Answered = { readonly [client: string]: number }
+export type CompletedCounts = { readonly [client: string]: number }
 
 /**
  * An operation that was invoked and has not returned.
@@ -27,7 +27,7 @@ export type Answered = { readonly [client: string]: number }
 export interface Pending {
   readonly operation: unknown
   /** Its real-time predecessors: for each other client, the number of operations completed at the invocation. */
-  readonly after: Answered
+  readonly after: CompletedCounts
 }
 
 /**
@@ -87,7 +87,7 @@ const clientOf = (history: History, client: string): ClientHistory =>
 export const invoked = (history: History, client: string, operation: unknown): History => {
   const { abandoned = [], pending, ...answered } = clientOf(history, client)
   const own = answered.completed.length
-  const given = pending === null
+  const allAbandoned = pending === null
     ? abandoned
     : [...abandoned, { ...pending, after: { ...pending.after, ...(own > 0 && { [client]: own }) } }]
   const after = Object.fromEntries(
@@ -97,7 +97,11 @@ export const invoked = (history: History, client: string, operation: unknown): H
   )
   return {
     ...history,
-    [client]: { ...answered, pending: { operation, after }, ...(given.length > 0 && { abandoned: given }) },
+    [client]: {
+      ...answered,
+      pending: { operation, after },
+      ...(allAbandoned.length > 0 && { abandoned: allAbandoned }),
+    },
   }
 }
 
@@ -116,9 +120,9 @@ export const invoked = (history: History, client: string, operation: unknown): H
  * @category Histories
  */
 export const returned = (history: History, client: string, result: unknown): History => {
-  const { completed, pending, ...given } = clientOf(history, client)
+  const { completed, pending, ...rest } = clientOf(history, client)
   if (pending === null) return history
-  return { ...history, [client]: { ...given, completed: [...completed, { ...pending, result }], pending: null } }
+  return { ...history, [client]: { ...rest, completed: [...completed, { ...pending, result }], pending: null } }
 }
 
 type Operation = Pending | Completed
@@ -126,23 +130,23 @@ type Operation = Pending | Completed
 const isCompleted = (operation: Operation): operation is Completed => "result" in operation
 
 /** An operation, with the number of its own client's operations that had completed when it was invoked. */
-type Placed = readonly [operation: Operation, own: number]
+type IndexedOperation = readonly [operation: Operation, own: number]
 
 const placed = (client: string, { abandoned = [], completed, pending }: ClientHistory) => ({
-  answered: completed.map((operation, index): Placed => [operation, index]),
-  open: pending === null ? [] : [[pending, completed.length] as Placed],
-  givenUp: abandoned.map((operation): Placed => [operation, operation.after[client] ?? 0]),
+  answered: completed.map((operation, index): IndexedOperation => [operation, index]),
+  open: pending === null ? [] : [[pending, completed.length] as IndexedOperation],
+  givenUp: abandoned.map((operation): IndexedOperation => [operation, operation.after[client] ?? 0]),
 })
 
 /** The logical time of an invocation: the number of operations completed before it. */
-const invokedAt = ([{ after }, own]: Placed, client: string): number =>
+const invokedAt = ([{ after }, own]: IndexedOperation, client: string): number =>
   Object.entries(after).reduce((sum, [other, answers]) => other === client ? sum : sum + answers, own)
 
 /**
  * The latest possible response time of each client's operations, on the scale of `invokedAt`. An invocation that
  * follows n responses bounds their times by n - 1; a response that no invocation follows gets `Infinity`.
  */
-const answeredAt = (history: History): ReadonlyMap<string, ReadonlyArray<number>> => {
+const responseTimes = (history: History): ReadonlyMap<string, ReadonlyArray<number>> => {
   const clients = Object.entries(history)
   const latest = new Map(clients.map(([client, { completed }]) => [client, completed.map(() => Infinity)]))
   for (const [client, own] of clients) {
@@ -169,10 +173,10 @@ const answeredAt = (history: History): ReadonlyMap<string, ReadonlyArray<number>
  * program order.
  */
 const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyArray<Entry>> => {
-  const times = realTime ? answeredAt(history) : undefined
+  const times = realTime ? responseTimes(history) : undefined
   return Object.entries(history).flatMap(([client, own]) => {
     const { answered, givenUp, open } = placed(client, own)
-    const entry = (operation: Placed, returned = Infinity): Entry => ({
+    const entry = (operation: IndexedOperation, returned = Infinity): Entry => ({
       operation: operation[0].operation,
       answer: isCompleted(operation[0]) ? { result: operation[0].result } : undefined,
       invoked: realTime ? invokedAt(operation, client) : 0,

@@ -9,7 +9,7 @@
  * @module
  */
 import type { SequentialObject } from "./sequential-object.ts"
-import { AT_FIRST, sourcesOf } from "./sources.ts"
+import { INITIAL_WRITE, readsFrom } from "./sources.ts"
 import { type Entry, predecessorsIn } from "./witness.ts"
 
 /** The search gives up after this many dead ends without progress. */
@@ -39,7 +39,7 @@ const accessesOf = (
   const entries = threads.flat()
   const accesses = Array<Access>(entries.length)
   for (const own of Map.groupBy(entries.keys(), (entry) => object.part?.(entries[entry].operation)).values()) {
-    const sources = sourcesOf(object, own.map((entry) => entries[entry]))
+    const sources = readsFrom(object, own.map((entry) => entries[entry]))
     if (sources === undefined || "wrong" in sources) return undefined
     const register: Register = { readers: new Set() }
     for (const entry of own) {
@@ -49,7 +49,7 @@ const accessesOf = (
     }
     for (const [index, source] of sources) {
       const read = accesses[own[index]]
-      if (source === AT_FIRST) register.readers.add(read)
+      if (source === INITIAL_WRITE) register.readers.add(read)
       else {
         read.after.push(accesses[own[source]])
         accesses[own[source]].reads.push(read)

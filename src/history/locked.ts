@@ -5,9 +5,9 @@
  * @module
  */
 import type { Answer, NondeterministicObject } from "./sequential-object.ts"
-import { SOME_ANSWER } from "./transitions.ts"
+import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
-import { type Block, orderOf, type ZoneVerdict } from "./zones.ts"
+import { type Block, orderBlocks, type ZoneVerdict } from "./zones.ts"
 
 /**
  * Checks the history of a lock without a search. It applies if each owner's operations are sequential, and only the
@@ -15,7 +15,7 @@ import { type Block, orderOf, type ZoneVerdict } from "./zones.ts"
  *
  * @returns `undefined` if it does not apply, or if an owner was denied the lock and nothing else is wrong.
  */
-export const judgeLock = (
+export const checkLockHistory = (
   { initial, locked, step }: NondeterministicObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
 ): ZoneVerdict | undefined => {
@@ -23,7 +23,7 @@ export const judgeLock = (
   const owners = new Map<string, Array<number>>()
   const changes: Array<ReturnType<typeof locked>> = []
   for (const [index, { answer, operation }] of entries.entries()) {
-    const change = answer === SOME_ANSWER ? undefined : locked(operation, answer as Answer<unknown>)
+    const change = answer === ANY_RESULT ? undefined : locked(operation, answer as Answer<unknown>)
     if (change === undefined) return undefined
     changes.push(change)
     const own = owners.get(change.owner)
@@ -32,7 +32,7 @@ export const judgeLock = (
   }
   const blocks: Array<Block> = []
   /** Whether an acquire was denied, or a non-holder released. Such operations change nothing and belong to no block. */
-  let isAnyRefused = false
+  let hasNoOps = false
   for (const own of owners.values()) {
     own.sort((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked)
     let held: Block | undefined
@@ -40,17 +40,17 @@ export const judgeLock = (
       const { invoked, returned } = entries[index] as Entry
       const next = own[at + 1]
       if (next !== undefined && returned >= (entries[next] as Entry).invoked) return undefined
-      const { _tag: what } = changes[index] as { readonly _tag: string }
-      if (what === "Taken" || (["NotHeld", "Left"].includes(what) && held === undefined)) isAnyRefused = true
-      else if (what === "Locked") {
+      const { _tag: tag } = changes[index] as { readonly _tag: string }
+      if (tag === "Taken" || (["NotHeld", "Left"].includes(tag) && held === undefined)) hasNoOps = true
+      else if (tag === "Locked") {
         if (held !== undefined) return { wrong: own }
         const { answer, operation } = entries[index] as Entry
         // Leave an invalid result to the general search.
         if (step(initial, operation, answer as Answer<unknown>).length === 0) return undefined
         held = { write: index, reads: [], answered: returned, first: index, invoked, last: index }
         blocks.push(held)
-      } else if (what === "NotHeld" || (what === "Unlocked" && held === undefined)) return { wrong: own }
-      else if (what !== "Asked" && held !== undefined) {
+      } else if (tag === "NotHeld" || (tag === "Unlocked" && held === undefined)) return { wrong: own }
+      else if (tag !== "Asked" && held !== undefined) {
         held.reads.push(index)
         held.invoked = invoked
         held.last = index
@@ -60,7 +60,7 @@ export const judgeLock = (
     // The lock is never released, so no block can follow this one.
     if (held !== undefined) held.invoked = Infinity
   }
-  const found = orderOf(blocks, entries)
-  if ("order" in found) return isAnyRefused ? undefined : found
+  const found = orderBlocks(blocks, entries)
+  if ("order" in found) return hasNoOps ? undefined : found
   return { wrong: [...owners.values()].filter((own) => own.some((index) => found.wrong.includes(index))).flat() }
 }

@@ -4,20 +4,20 @@
  * @module
  */
 import { encode } from "../model/encoding.ts"
-import { Names } from "../model/names.ts"
+import { HashConser } from "../model/names.ts"
 import type { NumberStore } from "../model/number-lists.ts"
 
 /** The estimated overhead of one value or map entry, in bytes. */
-const VALUE = 64
+const ENTRY_BYTES = 64
 
 /** Assigns IDs to values, starting at 0. Equal values get the same ID, and shared parts are read once. */
-export class Numbered {
+export class ValueInterner {
   readonly values: Array<unknown> = []
   /** The approximate bytes used by the values and by everything else in their store. */
   bytes = 0
 
   readonly store: NumberStore = {
-    entry: (_, bytes) => void (this.bytes += VALUE + bytes),
+    entry: (_, bytes) => void (this.bytes += ENTRY_BYTES + bytes),
     words: (length) => {
       this.bytes += 4 * length
       return new Int32Array(length)
@@ -31,16 +31,16 @@ export class Numbered {
     },
     free: ({ byteLength }) => void (this.bytes -= byteLength),
   }
-  readonly #names = new Names(this.store)
-  readonly #numbers = new Map<number, number>()
+  readonly #names = new HashConser(this.store)
+  readonly #ids = new Map<number, number>()
 
   of(value: unknown): number {
     const name = this.#names.name(value, encode)
-    const known = this.#numbers.get(name)
+    const known = this.#ids.get(name)
     if (known !== undefined) return known
-    this.bytes += VALUE
+    this.bytes += ENTRY_BYTES
     const number = this.values.push(value) - 1
-    this.#numbers.set(name, number)
+    this.#ids.set(name, number)
     return number
   }
 }

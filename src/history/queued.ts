@@ -8,9 +8,9 @@
  *
  * @module
  */
-import { Numbered } from "./numbered.ts"
+import { ValueInterner } from "./numbered.ts"
 import type { Answer, SequentialObject } from "./sequential-object.ts"
-import { SOME_ANSWER } from "./transitions.ts"
+import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
@@ -28,7 +28,7 @@ interface Item {
 }
 
 /** A dequeue that found the queue empty, and its linearization point. */
-interface Empty {
+interface EmptyDequeue {
   readonly entry: number
   readonly at: number
 }
@@ -40,18 +40,18 @@ const entriesOf = (items: ReadonlyArray<Item>): ReadonlyArray<number> =>
  * Sorts the items topologically into queue order. An item follows those that were certainly enqueued or dequeued before
  * it, and its `after`. Returns `undefined` if there is a cycle.
  */
-const inOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined => {
+const queueOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined => {
   /**
    * Releases an item once no remaining item precedes it in one interval order: that of the enqueues, or of the
    * dequeues.
    */
   const gate = (from: (item: Item) => number, until: (item: Item) => number) => {
     const waiting = items.toSorted((one, other) => from(one) - from(other))
-    const over = items.toSorted((one, other) => until(one) - until(other))
+    const byEnd = items.toSorted((one, other) => until(one) - until(other))
     let [next, first] = [0, 0]
-    return (isGone: (item: Item) => boolean, pass: (item: Item) => void): void => {
-      while (first < over.length && isGone(over[first] as Item)) first++
-      const limit = first === over.length ? Infinity : until(over[first] as Item)
+    return (isEmitted: (item: Item) => boolean, pass: (item: Item) => void): void => {
+      while (first < byEnd.length && isEmitted(byEnd[first] as Item)) first++
+      const limit = first === byEnd.length ? Infinity : until(byEnd[first] as Item)
       for (; next < waiting.length && from(waiting[next] as Item) <= limit; next++) pass(waiting[next] as Item)
     }
   }
@@ -61,7 +61,7 @@ const inOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined =>
   ]
   const passed = new Map<Item, number>()
   const ready: Array<Item> = []
-  const gone = new Set<Item>()
+  const emitted = new Set<Item>()
   const found: Array<Item> = []
   const pass = (item: Item): void => {
     const count = (passed.get(item) ?? 0) + 1
@@ -75,10 +75,10 @@ const inOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined =>
     else pass(item)
   }
   while (found.length < items.length) {
-    for (const open of gates) open((item) => gone.has(item), pass)
+    for (const open of gates) open((item) => emitted.has(item), pass)
     const next = ready.pop()
     if (next === undefined) return undefined
-    gone.add(next)
+    emitted.add(next)
     found.push(next)
     const follower = next.taken === undefined ? undefined : followers.get(next.taken)
     if (follower !== undefined) pass(follower)
@@ -107,31 +107,31 @@ const operationsOn = (items: ReadonlyArray<Item>): ReadonlyArray<number> => {
 }
 
 /** Finds a linearization point for each empty dequeue, or the items that kept the queue non-empty throughout one. */
-const whenEmpty = (
+const placeEmptyDequeues = (
   items: ReadonlyArray<Item>,
   empty: ReadonlyArray<number>,
   entries: ReadonlyArray<Entry>,
-): ReadonlyArray<Empty> | { readonly wrong: ReadonlyArray<Item>; readonly look: number } => {
+): ReadonlyArray<EmptyDequeue> | { readonly wrong: ReadonlyArray<Item>; readonly look: number } => {
   /** The maximal intervals in which the queue was certainly non-empty. */
-  const full: Array<{ readonly start: number; end: number; readonly items: Array<Item> }> = []
+  const nonEmpty: Array<{ readonly start: number; end: number; readonly items: Array<Item> }> = []
   const inside = items.filter(({ takenFrom, until }) => until < takenFrom)
   for (const item of inside.toSorted((one, other) => one.until - other.until)) {
-    const last = full.at(-1)
+    const last = nonEmpty.at(-1)
     if (last === undefined || last.end <= item.until) {
-      full.push({ start: item.until, end: item.takenFrom, items: [item] })
+      nonEmpty.push({ start: item.until, end: item.takenFrom, items: [item] })
     } else {
       last.end = Math.max(last.end, item.takenFrom)
       last.items.push(item)
     }
   }
-  const found: Array<Empty> = []
+  const found: Array<EmptyDequeue> = []
   let next = 0
   for (
     const look of empty.toSorted((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked)
   ) {
     const { invoked, returned } = entries[look] as Entry
-    while (next < full.length && (full[next]?.end as number) <= invoked) next++
-    const { end = invoked, items = [], start = invoked } = full[next] ?? {}
+    while (next < nonEmpty.length && (nonEmpty[next]?.end as number) <= invoked) next++
+    const { end = invoked, items = [], start = invoked } = nonEmpty[next] ?? {}
     const at = start < invoked ? end : invoked
     if (at > returned) return { wrong: items, look }
     found.push({ entry: look, at })
@@ -147,13 +147,13 @@ const whenEmpty = (
  *   same value.
  * @returns `undefined` if there are none.
  */
-export const takenFromNowhere = (
+export const unmatchedDequeues = (
   { part, queued }: Pick<SequentialObject<any, any, any>, "part" | "queued">,
   threads: ReadonlyArray<ReadonlyArray<Entry>>,
   isShared: boolean,
 ): ReadonlyArray<number> | undefined => {
   if (queued === undefined) return undefined
-  const numbered = new Numbered()
+  const interner = new ValueInterner()
   const put = new Map<number, Array<number>>()
   /** The dequeues by value, and also by process if each has a replica. */
   const taken = new Map<number | string, Array<{ readonly entry: number; readonly until: number }>>()
@@ -166,10 +166,10 @@ export const takenFromNowhere = (
   for (const [thread, own] of threads.entries()) {
     for (const { answer, invoked, operation, returned } of own) {
       entry++
-      const what = queued(operation, answer === SOME_ANSWER ? undefined : answer as Answer<unknown>)
-      if (what?._tag !== "Put" && what?._tag !== "Taken") continue
-      const value = numbered.of(part === undefined ? what.value : [part(operation), what.value])
-      if (what._tag === "Put") add(put, value, invoked)
+      const effect = queued(operation, answer === ANY_RESULT ? undefined : answer as Answer<unknown>)
+      if (effect?._tag !== "Put" && effect?._tag !== "Taken") continue
+      const value = interner.of(part === undefined ? effect.value : [part(operation), effect.value])
+      if (effect._tag === "Put") add(put, value, invoked)
       else add(taken, isShared ? value : `${value} ${thread}`, { entry, until: returned })
     }
   }
@@ -191,40 +191,41 @@ export const takenFromNowhere = (
  * @param follows - whether an entry follows the previous one although their times are equal.
  * @returns `undefined` if it does not apply.
  */
-export const judgeQueue = (
+export const checkQueueHistory = (
   { apply, initial, queued }: SequentialObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
   follows: (entry: number) => boolean = () => false,
 ): ZoneVerdict | undefined => {
   if (queued === undefined) return undefined
-  const numbered = new Numbered()
+  const interner = new ValueInterner()
   const put = new Map<number, number>()
   const taken = new Map<number, number>()
   const empty: Array<number> = []
   let isAnyUnknown = false
   for (const [index, { answer, operation }] of entries.entries()) {
-    const what = answer === SOME_ANSWER ? undefined : queued(operation, answer as Answer<unknown>)
-    if (what === undefined) return undefined
-    if (what._tag === "Put") {
-      const value = numbered.of(what.value)
+    const effect = answer === ANY_RESULT ? undefined : queued(operation, answer as Answer<unknown>)
+    if (effect === undefined) return undefined
+    if (effect._tag === "Put") {
+      const value = interner.of(effect.value)
       if (put.has(value)) return undefined
       put.set(value, index)
-    } else if (what._tag === "Taken") {
-      taken.set(numbered.of(what.value), index)
-    } else if (what._tag === "Empty") empty.push(index)
+    } else if (effect._tag === "Taken") {
+      taken.set(interner.of(effect.value), index)
+    } else if (effect._tag === "Empty") empty.push(index)
     else isAnyUnknown = true
   }
   /** Whether a result is valid for its operation. Invalid results are left to the general search. */
-  const isAnswer = (index: number, state: unknown): boolean => {
+  const isValidResult = (index: number, state: unknown): boolean => {
     const { answer, operation } = entries[index] as Entry
-    return answer === undefined || numbered.of(apply(state, operation)[1]) === numbered.of(answer.result)
+    return answer === undefined || interner.of(apply(state, operation)[1]) === interner.of(answer.result)
   }
-  const areAnswers = empty.every((index) => isAnswer(index, initial)) && Array.from(put).every(([value, index]) => {
-    const out = taken.get(value)
-    const { operation } = entries[index] as Entry
-    return isAnswer(index, initial) && (out === undefined || isAnswer(out, apply(initial, operation)[0]))
-  })
-  if (!areAnswers) return undefined
+  const areValidResults = empty.every((index) => isValidResult(index, initial)) &&
+    Array.from(put).every(([value, index]) => {
+      const out = taken.get(value)
+      const { operation } = entries[index] as Entry
+      return isValidResult(index, initial) && (out === undefined || isValidResult(out, apply(initial, operation)[0]))
+    })
+  if (!areValidResults) return undefined
   const items = Array.from(put).flatMap(([value, index]): ReadonlyArray<Item> => {
     const { answer, invoked, returned } = entries[index] as Entry
     const out = taken.get(value)
@@ -244,23 +245,23 @@ export const judgeQueue = (
   // A pending dequeue may have taken any of the remaining items.
   if (isAnyUnknown && items.some(({ taken }) => taken === undefined)) return undefined
   const all = entries.flatMap(({ answer }, index) => answer === undefined ? [] : [index])
-  const looks = whenEmpty(items, empty, entries)
+  const emptyDequeues = placeEmptyDequeues(items, empty, entries)
   const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
     wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
   })
-  if ("wrong" in looks) return wrong(looks.wrong, looks.look)
+  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.look)
   /** The items of each segment between two empty dequeues. Each is enqueued and dequeued within its segment. */
-  const between = Array.from({ length: looks.length + 1 }, (): Array<Item> => [])
+  const segments = Array.from({ length: emptyDequeues.length + 1 }, (): Array<Item> => [])
   for (const item of items) {
     const time = Math.min(item.until, item.takenFrom)
-    let [low, high] = [0, looks.length]
+    let [low, high] = [0, emptyDequeues.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((looks[middle] as Empty).at <= time) low = middle + 1
+      if ((emptyDequeues[middle] as EmptyDequeue).at <= time) low = middle + 1
       else high = middle
     }
-    const [start, end] = [looks[low - 1]?.at ?? -Infinity, looks[low]?.at ?? Infinity]
-    between[low]?.push({
+    const [start, end] = [emptyDequeues[low - 1]?.at ?? -Infinity, emptyDequeues[low]?.at ?? Infinity]
+    segments[low]?.push({
       ...item,
       from: Math.max(item.from, start),
       until: Math.min(item.until, end),
@@ -269,16 +270,16 @@ export const judgeQueue = (
     })
   }
   // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
-  const mayBeElsewhere = looks.length > 0 && items.some(({ after }) => after !== undefined)
+  const isSplitAmbiguous = emptyDequeues.length > 0 && items.some(({ after }) => after !== undefined)
   const order: Array<number> = []
-  for (const [index, items] of between.entries()) {
-    const ordered = inOrder(items)
-    if (ordered === undefined) return mayBeElsewhere ? undefined : wrong(items)
+  for (const [index, items] of segments.entries()) {
+    const ordered = queueOrder(items)
+    if (ordered === undefined) return isSplitAmbiguous ? undefined : wrong(items)
     for (const entry of operationsOn(ordered)) order.push(entry)
-    const look = looks[index]
+    const look = emptyDequeues[index]
     if (look !== undefined) order.push(look.entry)
   }
-  if (mayBeElsewhere) {
+  if (isSplitAmbiguous) {
     const places = new Map(order.map((entry, place) => [entry, place]))
     const place = (entry: number | undefined): number => places.get(entry as number) as number
     if (items.some(({ after, taken }) => after !== undefined && place(after) > place(taken))) return undefined

@@ -40,9 +40,9 @@ const NONE = -1
 
 /** Each response that is reached for the first time earns this many steps of backtracking, up to a maximum. */
 const CREDIT = 64
-const MOST_CREDIT = 1 << 18
+const MAX_CREDIT = 1 << 18
 /** The number of responses between two checks of the time limit. */
-const SLICE = 1 << 14
+const TIME_CHECK_INTERVAL = 1 << 14
 
 /**
  * Operations grouped by value, with two times each. A group is sorted by the *key* time, and knows the minimum of the *other*
@@ -128,7 +128,7 @@ class RegisterSearch {
   /** A ring of the recent decisions, by depth, and the least depth that it still holds. */
   readonly #decisions: Int32Array
   #floor = 0
-  #credit = MOST_CREDIT
+  #credit = MAX_CREDIT
 
   constructor(history: RegisterHistory) {
     const { invoked, isWrite, responses, returned, values } = this.#history = history
@@ -152,9 +152,9 @@ class RegisterSearch {
     for (let response = 0, furthest = 0, steps = 1; response < responses.length; response++, steps++) {
       if (response > furthest) {
         furthest = response
-        this.#credit = Math.min(this.#credit + CREDIT, MOST_CREDIT)
+        this.#credit = Math.min(this.#credit + CREDIT, MAX_CREDIT)
       }
-      if (--this.#credit < 0 || (steps % SLICE === 0 && !hasTime())) return false
+      if (--this.#credit < 0 || (steps % TIME_CHECK_INTERVAL === 0 && !hasTime())) return false
       const operation = responses[response]
       const isExplained = isWrite[operation] === 1
         ? this.#isLinearized[operation] === 1

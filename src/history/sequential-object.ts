@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { encode } from "../model/encoding.ts"
 import { withRegisters } from "./registers.ts"
-import { withWords } from "./words.ts"
+import { withOperationSchemas } from "./words.ts"
 
 /**
  * A deterministic sequential specification (a *model* in Knossos and Porcupine), against which histories are checked.
@@ -197,6 +197,6 @@ export const register = (initial: unknown): SequentialObject<unknown, RegisterOp
         ? [state, { _tag: "ReadOk", value: state }]
         : [operation.value, { _tag: "WriteOk" }],
   }
-  withWords({ operations: { Read, Write }, results: { ReadOk, WriteOk } }, object)
+  withOperationSchemas({ operations: { Read, Write }, results: { ReadOk, WriteOk } }, object)
   return withRegisters({ keys: [], read: "Read", write: "Write", initial: () => initial }, object)
 }

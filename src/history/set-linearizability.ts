@@ -10,7 +10,7 @@
 import { encode } from "../model/encoding.ts"
 import { maximum, minimum } from "../model/extremes.ts"
 import { groupBy } from "../model/runtime-support.ts"
-import { SOME_ANSWER } from "./transitions.ts"
+import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
 
@@ -28,7 +28,7 @@ const classified = (entries: ReadonlyArray<Entry>) => {
   const reads: Array<Read> = []
   for (const [entry, { answer, operation }] of entries.entries()) {
     const [{ _tag: tag, value }, result] = [Object(operation), Object(answer?.result)]
-    if (answer !== undefined && answer !== SOME_ANSWER && result._tag !== `${tag}Ok`) return undefined
+    if (answer !== undefined && answer !== ANY_RESULT && result._tag !== `${tag}Ok`) return undefined
     if (tag === "Add") {
       const key = encode(value)
       if (!adds.has(key)) adds.set(key, [])
@@ -41,7 +41,7 @@ const classified = (entries: ReadonlyArray<Entry>) => {
 }
 
 /** A linearization by the times of the entries, or conflicting entries; `undefined` if the fast path does not apply. */
-export const judgeGrowOnlySet = (object: object, entries: ReadonlyArray<Entry>): ZoneVerdict | undefined => {
+export const checkGrowOnlySetHistory = (object: object, entries: ReadonlyArray<Entry>): ZoneVerdict | undefined => {
   const history = growOnlySets.has(object) ? classified(entries) : undefined
   if (history === undefined) return undefined
   const { adds: unread, reads } = history

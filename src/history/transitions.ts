@@ -5,14 +5,14 @@
  * @module
  */
 import { Data } from "effect"
-import { Children } from "../model/children.ts"
+import { ChildTable } from "../model/children.ts"
 import { minimum } from "../model/extremes.ts"
 import { show } from "../model/show.ts"
-import { Numbered } from "./numbered.ts"
+import { ValueInterner } from "./numbered.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
 
 /** The placeholder result of an operation that must take effect, but may return anything. */
-export const SOME_ANSWER = { result: undefined }
+export const ANY_RESULT = { result: undefined }
 
 /** An operation, and its result if it has one. */
 export interface Recorded {
@@ -52,52 +52,52 @@ type PartStates = { readonly [part: string]: number }
  */
 export class Transitions {
   readonly #object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
-  readonly #numbered = new Numbered()
+  readonly #interner = new ValueInterner()
   readonly #kinds: Array<Recorded> = []
   readonly #isQuery: Array<boolean> = []
   /** By kind: the ID of the result, or `NONE`. */
-  readonly #answers: Array<number> = []
+  readonly #resultIds: Array<number> = []
   readonly #kindOf = new Map<string, number>()
   /** Caches `kindOf` by object identity. */
-  readonly #known = new Map<Recorded, number>()
+  readonly #kindCache = new Map<Recorded, number>()
 
   /** Maps (state + 1, kind) to successor + 1, to `NONE`, or to -2 - i for the successors in `#lists[i]`. */
-  readonly #next = new Children(this.#numbered.store)
+  readonly #next = new ChildTable(this.#interner.store)
   readonly #lists: Array<ReadonlyArray<number>> = []
   /** The initial state of each partition. */
-  readonly #first: number
+  readonly #initialPart: number
 
   /** The initial state. */
   readonly initial: number
 
   constructor(object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>) {
     this.#object = object
-    this.#first = this.#numbered.of(object.initial)
-    this.initial = object.part === undefined ? this.#first : this.#numbered.of({})
+    this.#initialPart = this.#interner.of(object.initial)
+    this.initial = object.part === undefined ? this.#initialPart : this.#interner.of({})
   }
 
   /** The bytes used by the transitions and the states. */
   get bytes(): number {
-    return this.#numbered.bytes
+    return this.#interner.bytes
   }
 
   /** The ID shared by equal operations with equal results and, for timed objects, equal intervals. */
   kindOf(recorded: Recorded): number {
-    let kind = this.#known.get(recorded)
+    let kind = this.#kindCache.get(recorded)
     if (kind !== undefined) return kind
     const { answer, during, operation } = recorded
-    const expected = answer === undefined || answer === SOME_ANSWER ? NONE : this.#numbered.of(answer.result)
-    const key = `${this.#numbered.of(operation)} ${answer === SOME_ANSWER ? "some" : expected}${
+    const expected = answer === undefined || answer === ANY_RESULT ? NONE : this.#interner.of(answer.result)
+    const key = `${this.#interner.of(operation)} ${answer === ANY_RESULT ? "some" : expected}${
       during === undefined ? "" : ` ${during.from} ${during.until}`
     }`
     kind = this.#kindOf.get(key)
     if (kind === undefined) {
       kind = this.#kinds.push(recorded) - 1
       this.#kindOf.set(key, kind)
-      this.#answers.push(expected)
+      this.#resultIds.push(expected)
       this.#isQuery.push(this.#object.isQuery?.(operation) ?? false)
     }
-    this.#known.set(recorded, kind)
+    this.#kindCache.set(recorded, kind)
     return kind
   }
 
@@ -115,24 +115,24 @@ export class Transitions {
   isTooLate(state: number, kind: number): boolean {
     if (!("apply" in this.#object) || this.#object.isTooLate === undefined) return false
     const { answer, operation } = this.#kinds[kind] as Recorded
-    return answer !== undefined && answer !== SOME_ANSWER &&
-      this.#object.isTooLate(this.#numbered.values[this.#partOf(state, operation)], operation, answer.result)
+    return answer !== undefined && answer !== ANY_RESULT &&
+      this.#object.isTooLate(this.#interner.values[this.#partOf(state, operation)], operation, answer.result)
   }
 
   /** The state of the partition that an operation touches. */
   #partOf(state: number, operation: unknown): number {
     const part = this.#object.part?.(operation)
     if (part === undefined) return state
-    const states = this.#numbered.values[state] as PartStates
-    return Object.hasOwn(states, part) ? states[part] as number : this.#first
+    const states = this.#interner.values[state] as PartStates
+    return Object.hasOwn(states, part) ? states[part] as number : this.#initialPart
   }
 
   /** The object's state after the operation's partition has changed to `after`. */
   #withPart(state: number, operation: unknown, after: number): number {
     const part = this.#object.part?.(operation)
     if (part === undefined) return after
-    const { [part]: _, ...others } = this.#numbered.values[state] as PartStates
-    return this.#numbered.of(after === this.#first ? others : { ...others, [part]: after })
+    const { [part]: _, ...others } = this.#interner.values[state] as PartStates
+    return this.#interner.of(after === this.#initialPart ? others : { ...others, [part]: after })
   }
 
   /**
@@ -142,7 +142,7 @@ export class Transitions {
    * @returns its number, or {@link NONE} if there are fewer.
    */
   after(state: number, kind: number, alternative: number): number {
-    const next = this.#next.get(state + 1, kind) || this.#learn(state, kind)
+    const next = this.#next.get(state + 1, kind) || this.#memoize(state, kind)
     if (next > 0) return alternative === 0 ? next - 1 : NONE
     return next === NONE ? NONE : this.#lists[-2 - next]?.[alternative] ?? NONE
   }
@@ -156,13 +156,13 @@ export class Transitions {
     return states
   }
 
-  #learn(state: number, kind: number): number {
+  #memoize(state: number, kind: number): number {
     const { answer, during, operation } = this.#kinds[kind] as Recorded
     const next = this.#nextOf(
       state,
       operation,
-      answer === SOME_ANSWER ? undefined : answer,
-      this.#answers[kind] as number,
+      answer === ANY_RESULT ? undefined : answer,
+      this.#resultIds[kind] as number,
       during,
     )
     if (this.isQuery(kind) && next !== NONE && next !== state) throw new QueryChangesState({ operation })
@@ -179,8 +179,8 @@ export class Transitions {
     expected: number,
     during: During | undefined,
   ): number {
-    const value = this.#numbered.values[this.#partOf(state, operation)]
-    const numberOf = (after: unknown): number => this.#withPart(state, operation, this.#numbered.of(after))
+    const value = this.#interner.values[this.#partOf(state, operation)]
+    const numberOf = (after: unknown): number => this.#withPart(state, operation, this.#interner.of(after))
     if ("step" in this.#object) {
       const next = new Set(this.#object.step(value, operation, answer, during).map(numberOf))
       const [first = NONE] = next
@@ -189,7 +189,7 @@ export class Transitions {
     const applied: unknown = this.#object.apply(value, operation)
     if (!Array.isArray(applied)) throw new NoAnswer({ operation, returned: applied })
     const [after, result] = applied as [unknown, unknown]
-    return answer === undefined || this.#numbered.of(result) === expected ? numberOf(after) : NONE
+    return answer === undefined || this.#interner.of(result) === expected ? numberOf(after) : NONE
   }
 
   /**
@@ -205,27 +205,29 @@ export class Transitions {
       const suspects = new Map<number, number>()
       /** Maps the kind of each update to the kind of the same operation without a result. */
       const changes = new Map<number, number>()
-      let most = 0
+      let updateCount = 0
       for (const entry of part.toReversed()) {
         const recorded = entries[entry] as Recorded
         const kind = this.kindOf(recorded)
         if (recorded.answer !== undefined) suspects.set(kind, entry)
         if (this.isQuery(kind)) continue
         changes.set(kind, changes.get(kind) ?? this.kindOf({ operation: recorded.operation, answer: undefined }))
-        most++
+        updateCount++
       }
       // Breadth-first search. Each update takes effect at most once, so their number bounds the depth.
       const seen = new Set([this.initial])
       let last = [this.initial]
-      for (let made = 0; made <= most && last.length > 0 && suspects.size > 0; made++) {
+      for (let depth = 0; depth <= updateCount && last.length > 0 && suspects.size > 0; depth++) {
         const next: Array<number> = []
         for (const state of last) {
           left -= suspects.size + changes.size
           if (left < 0) return undefined
           for (const kind of suspects.keys()) {
-            if ((made < most || this.isQuery(kind)) && this.after(state, kind, 0) !== NONE) suspects.delete(kind)
+            if ((depth < updateCount || this.isQuery(kind)) && this.after(state, kind, 0) !== NONE) {
+              suspects.delete(kind)
+            }
           }
-          for (const change of made < most ? new Set(changes.values()) : []) {
+          for (const change of depth < updateCount ? new Set(changes.values()) : []) {
             for (const after of this.statesAfter(state, change)) {
               if (seen.has(after)) continue
               seen.add(after)

@@ -44,7 +44,7 @@ export const predecessorsIn = (entries: ReadonlyArray<Entry>): ReadonlyMap<numbe
 }
 
 /** How a search ended: a witness was `found`, there is `none`, or it ran out of `memory`. */
-export type SearchEnding = "found" | "none" | "memory"
+export type SearchOutcome = "found" | "none" | "memory"
 
 /** Marks a step that has no alternative to backtrack to. */
 const FORCED = -1
@@ -60,7 +60,7 @@ export class WitnessSearch {
   /** The operations of all threads, concatenated. */
   readonly entries: ReadonlyArray<Entry>
   readonly #transitions: Transitions
-  readonly #most: number
+  readonly #maxBytes: number
 
   // By thread: the index after its last entry, and the index of its next entry.
   readonly #end: Int32Array
@@ -72,7 +72,7 @@ export class WitnessSearch {
   /** Its position in response order. */
   readonly #rank: Int32Array
   /** The first completed entry at or after it in its thread, or else the thread's last entry. */
-  readonly #answered: Int32Array
+  readonly #nextCompleted: Int32Array
   readonly #kind: Int32Array
   readonly #bit: Int32Array
   readonly #parts: ReadonlyArray<unknown> | undefined
@@ -82,14 +82,14 @@ export class WitnessSearch {
    */
   readonly #twin: Int32Array
   /** The blind writes, by partition if partitions are given. */
-  readonly #overwriting: ReadonlyMap<unknown, ReadonlyArray<number>>
+  readonly #blindWrites: ReadonlyMap<unknown, ReadonlyArray<number>>
   /** If partitions are given: the entries of each, in invocation order. */
   readonly #members: ReadonlyMap<unknown, ReadonlyArray<number>> | undefined
   /**
    * By kind: where in `#blindWrites` the last write was found that made its result possible. The next scan starts
    * there.
    */
-  readonly #rescuer = new Map<number, number>()
+  readonly #scanStart = new Map<number, number>()
   /** By rank: the earliest invocation time among the entries of that rank or higher. */
   readonly #earliest: Float64Array
 
@@ -101,7 +101,7 @@ export class WitnessSearch {
   // The current search position.
   readonly #configurations: Configurations
   #state: number
-  #left: number
+  #remaining: number
   #depth = 0
   /** The entry to try next; the sentinel if all were tried, or -1 in a configuration that was just entered. */
   #pick = -1
@@ -114,7 +114,7 @@ export class WitnessSearch {
   readonly #lowBefore: Int32Array
   readonly #highBefore: Int32Array
 
-  #fewestLeft = Infinity
+  #minRemaining = Infinity
   readonly #longest: Array<number> = []
   /** The length of the prefix that the current order shares with the longest. Only the rest is copied at a dead end. */
   #shared = 0
@@ -122,7 +122,7 @@ export class WitnessSearch {
   /** How many operations have been tried. */
   steps = 0
   /** How the search ended, once it has. */
-  ending: SearchEnding | undefined
+  ending: SearchOutcome | undefined
 
   /**
    * @param transitions - the object's transition table.
@@ -139,14 +139,14 @@ export class WitnessSearch {
   ) {
     this.#parts = parts
     this.#transitions = transitions
-    this.#most = bytes
+    this.#maxBytes = bytes
     const entries = threads.flat()
     const count = entries.length
     this.entries = entries
     this.#end = new Int32Array(threads.length)
     this.#done = new Int32Array(threads.length)
     this.#thread = new Int32Array(count)
-    this.#answered = new Int32Array(count)
+    this.#nextCompleted = new Int32Array(count)
     this.#kind = new Int32Array(count)
     this.#invoked = new Float64Array(count)
     this.#returned = new Float64Array(count + 1).fill(Infinity)
@@ -165,7 +165,7 @@ export class WitnessSearch {
           this.#returned[entry] = returned
         }
         this.#thread[entry] = thread
-        this.#answered[entry] = answered
+        this.#nextCompleted[entry] = answered
         this.#invoked[entry] = invoked
         this.#kind[entry] = transitions.kindOf(entries[entry] as Entry)
         isFree[entry] = entry === end - 1 || later > (this.#returned[entry] as number) ? 1 : 0
@@ -182,16 +182,16 @@ export class WitnessSearch {
       const [first, second] = [this.#returned[one] as number, this.#returned[other] as number]
       return first === second ? 0 : first - second
     })
-    this.#left = entries.reduce((answered, { answer }) => answer === undefined ? answered : answered + 1, 0)
-    this.#configurations = new Configurations(this.#left, count - this.#left)
+    this.#remaining = entries.reduce((answered, { answer }) => answer === undefined ? answered : answered + 1, 0)
+    this.#configurations = new Configurations(this.#remaining, count - this.#remaining)
     this.#bit = new Int32Array(count)
     let [answered, open] = [0, 0]
     for (const entry of byInvocation) {
-      const isAnswered = entries[entry]?.answer !== undefined
-      this.#bit[entry] = this.#configurations.bitOf(isAnswered ? answered++ : open++, isAnswered)
+      const isCompleted = entries[entry]?.answer !== undefined
+      this.#bit[entry] = this.#configurations.bitOf(isCompleted ? answered++ : open++, isCompleted)
     }
     const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry] as number))
-    this.#overwriting = Map.groupBy(overwriting, (entry) => parts?.[entry])
+    this.#blindWrites = Map.groupBy(overwriting, (entry) => parts?.[entry])
     this.#members = parts && Map.groupBy(byInvocation, (entry) => parts[entry])
     this.#rank = new Int32Array(count + 1)
     this.#earliest = new Float64Array(count + 1).fill(Infinity)
@@ -205,7 +205,7 @@ export class WitnessSearch {
       const kind = this.#kind[entry] as number
       this.#twin[entry] = isFree[entry] === 1 ? last.get(kind) ?? -1 : -1
       last.set(kind, entry)
-      if (entry <= (this.#answered[this.#done[this.#thread[entry] as number] as number] as number)) {
+      if (entry <= (this.#nextCompleted[this.#done[this.#thread[entry] as number] as number] as number)) {
         this.#insert(entry, count)
       }
     }
@@ -255,34 +255,34 @@ export class WitnessSearch {
   }
 
   #step(): void {
-    if (this.#left === 0) {
+    if (this.#remaining === 0) {
       this.ending = "found"
       return
     }
     if (this.#pick < 0) {
-      const query = this.#query()
-      if (query >= 0) return this.#take(query, this.#state, FORCED)
-      const late = this.#members === undefined ? this.#tooLate() : this.#spoiled(this.#members)
+      const query = this.#matchingQuery()
+      if (query >= 0) return this.#linearize(query, this.#state, FORCED)
+      const late = this.#members === undefined ? this.#infeasibleEntry() : this.#invalidatedEntry(this.#members)
       if (late >= 0) {
-        if (this.#left < this.#fewestLeft) {
-          const lost = this.#possible().filter((entry) => this.#isLost(entry))
-          this.#note(lost.length > 0 ? lost : [late])
+        if (this.#remaining < this.#minRemaining) {
+          const lost = this.#readyEntries().filter((entry) => this.#isInfeasible(entry))
+          this.#recordLongest(lost.length > 0 ? lost : [late])
         }
-        return this.#back()
+        return this.#backtrack()
       }
-      if (!this.#configurations.isNew(this.#state)) return this.#back()
-      if (this.#configurations.bytes + this.#transitions.bytes > this.#most) this.ending = "memory"
+      if (!this.#configurations.isNew(this.#state)) return this.#backtrack()
+      if (this.#configurations.bytes + this.#transitions.bytes > this.#maxBytes) this.ending = "memory"
       this.#pick = this.#candidate(this.#next[this.entries.length] as number)
       this.#alternative = 0
     }
     const pick = this.#pick
-    if (pick === this.entries.length) return this.#back()
+    if (pick === this.entries.length) return this.#backtrack()
     const state = this.#transitions.after(this.#state, this.#kind[pick] as number, this.#alternative)
     if (state === NONE) {
       this.#pick = this.#candidate(this.#next[pick] as number)
       this.#alternative = 0
     } else if (state === this.#state && this.entries[pick]?.answer === undefined) this.#alternative++
-    else this.#take(pick, state, this.#alternative)
+    else this.#linearize(pick, state, this.#alternative)
   }
 
   /** The earliest response time of the remaining entries. An entry invoked after it cannot come next. */
@@ -301,7 +301,7 @@ export class WitnessSearch {
    * A ready read-only entry whose result matches the current state, or -1. It can be moved to the front of any witness,
    * so it needs no backtracking.
    */
-  #query(): number {
+  #matchingQuery(): number {
     const limit = this.#limit()
     const end = this.entries.length
     for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
@@ -309,7 +309,7 @@ export class WitnessSearch {
       const kind = this.#kind[entry] as number
       if (!this.#transitions.isQuery(kind) || !this.#isReady(entry, limit)) continue
       // Skip it while a pending entry earlier in its thread may still take effect.
-      if (this.#done[this.#thread[entry] as number] !== entry || this.#answered[entry] !== entry) continue
+      if (this.#done[this.#thread[entry] as number] !== entry || this.#nextCompleted[entry] !== entry) continue
       if (this.#transitions.after(this.#state, kind, 0) !== NONE) return entry
     }
     return -1
@@ -319,12 +319,12 @@ export class WitnessSearch {
    * A ready entry whose result can no longer occur, or -1. If the history has no blind writes, this also looks just
    * past the ready entries; with blind writes that would rarely prune anything.
    */
-  #tooLate(): number {
+  #infeasibleEntry(): number {
     const limit = this.#limit()
     const end = this.entries.length
     for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
       const isNext = (this.#invoked[entry] as number) <= limit
-      if ((isNext || this.#overwriting.size === 0) && this.#isLost(entry)) return entry
+      if ((isNext || this.#blindWrites.size === 0) && this.#isInfeasible(entry)) return entry
       if (!isNext && (this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
     }
     return -1
@@ -334,31 +334,35 @@ export class WitnessSearch {
    * A nearby entry whose result the latest update has made impossible, or -1. If that showed only when the entry is due,
    * the search would first try all orders of the other partitions in between.
    */
-  #spoiled(members: ReadonlyMap<unknown, ReadonlyArray<number>>): number {
+  #invalidatedEntry(members: ReadonlyMap<unknown, ReadonlyArray<number>>): number {
     let depth = this.#depth - 1
     while (depth >= 0 && this.#alternativeOf[depth] === FORCED) depth--
     if (depth < 0) return -1
     const own = members.get(this.#parts![this.#picked[depth]])!
     const at = own.indexOf(this.#picked[depth])
     return own.slice(Math.max(0, at - LOOKAHEAD), at + LOOKAHEAD)
-      .find((entry) => entry >= this.#done[this.#thread[entry]] && this.#isLost(entry)) ?? -1
+      .find((entry) => entry >= this.#done[this.#thread[entry]] && this.#isInfeasible(entry)) ?? -1
   }
 
   /** Whether an entry's result requires a blind write first, and no remaining write can provide it. */
-  #isLost(entry: number): boolean {
+  #isInfeasible(entry: number): boolean {
     const kind = this.#kind[entry] as number
     if (!this.#transitions.isTooLate(this.#state, kind)) return false
-    const overwriting = this.#overwriting.get(this.#parts?.[entry]) ?? []
+    const overwriting = this.#blindWrites.get(this.#parts?.[entry]) ?? []
     const { length } = overwriting
     // A blind write on the same partition has the same effect in every state, so one memoised transition will do.
     const before = this.#parts === undefined ? this.#state : this.#transitions.initial
-    for (let tried = 0, at = this.#rescuer.get(kind) ?? 0; tried < length; tried++, at = at + 1 < length ? at + 1 : 0) {
+    for (
+      let tried = 0, at = this.#scanStart.get(kind) ?? 0;
+      tried < length;
+      tried++, at = at + 1 < length ? at + 1 : 0
+    ) {
       const change = overwriting[at]
       if (change < this.#done[this.#thread[change]]) continue
       if (this.#parts !== undefined && this.#invoked[change] > this.#returned[entry]) continue
       const overwritten = this.#transitions.after(before, this.#kind[change], 0)
       if (overwritten === NONE || this.#transitions.isTooLate(overwritten, kind)) continue
-      this.#rescuer.set(kind, at)
+      this.#scanStart.set(kind, at)
       return false
     }
     return true
@@ -410,7 +414,7 @@ export class WitnessSearch {
   }
 
   /** Linearizes an operation, and drops the pending operations before it in its thread. */
-  #take(pick: number, state: number, alternative: number): void {
+  #linearize(pick: number, state: number, alternative: number): void {
     const depth = this.#depth++
     const thread = this.#thread[pick] as number
     const done = this.#done[thread] as number
@@ -426,7 +430,7 @@ export class WitnessSearch {
     }
     this.#done[thread] = pick + 1
     if (this.entries[pick]?.answer !== undefined) {
-      this.#left--
+      this.#remaining--
       for (let entry = pick + 1; entry <= this.#lastReady(pick); entry++) {
         let place = this.#next[this.#previous[pick] as number] as number
         while ((this.#rank[place] as number) < (this.#rank[entry] as number)) place = this.#next[place] as number
@@ -439,7 +443,9 @@ export class WitnessSearch {
 
   /** The last entry of its thread that becomes available once the completed entry `pick` is linearized. */
   #lastReady(pick: number): number {
-    return pick + 1 < (this.#end[this.#thread[pick] as number] as number) ? this.#answered[pick + 1] as number : pick
+    return pick + 1 < (this.#end[this.#thread[pick] as number] as number)
+      ? this.#nextCompleted[pick + 1] as number
+      : pick
   }
 
   /**
@@ -453,7 +459,7 @@ export class WitnessSearch {
     const pick = this.#picked[depth] as number
     const thread = this.#thread[pick] as number
     if (this.entries[pick]?.answer !== undefined) {
-      this.#left++
+      this.#remaining++
       for (let entry = this.#lastReady(pick); entry > pick; entry--) this.#remove(entry)
     }
     const done = this.#doneBefore[depth] as number
@@ -492,9 +498,9 @@ export class WitnessSearch {
   /**
    * Backtracks from a dead end. It loops rather than recurses, because the whole history may consist of forced steps.
    */
-  #back(): void {
+  #backtrack(): void {
     do {
-      if (this.#left < this.#fewestLeft) this.#note(this.#possible())
+      if (this.#remaining < this.#minRemaining) this.#recordLongest(this.#readyEntries())
       if (this.#depth === 0) {
         this.ending = "none"
         return
@@ -503,7 +509,7 @@ export class WitnessSearch {
   }
 
   /** The completed entries that are ready. */
-  #possible(): ReadonlyArray<number> {
+  #readyEntries(): ReadonlyArray<number> {
     const possible: Array<number> = []
     const stubborn = this.#stubborn(this.#limit())
     const end = this.entries.length
@@ -515,8 +521,8 @@ export class WitnessSearch {
   }
 
   /** Records the longest order so far, and the entries that cannot follow it. */
-  #note(stuck: ReadonlyArray<number>): void {
-    this.#fewestLeft = this.#left
+  #recordLongest(stuck: ReadonlyArray<number>): void {
+    this.#minRemaining = this.#remaining
     this.#longest.length = this.#shared
     for (; this.#shared < this.#depth; this.#shared++) this.#longest.push(this.#picked[this.#shared])
     this.#stuck = stuck

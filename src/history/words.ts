@@ -5,14 +5,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { meant, nearest } from "../model/nearest.ts"
+import { nearest, typoCandidates } from "../model/nearest.ts"
 import { show } from "../model/show.ts"
 
 /** Schemas by `_tag`. */
 type Cases = { readonly [tag: string]: Schema.Top & { readonly fields: Schema.Struct.Fields } }
 
 /** The operations and results that an object accepts. */
-export interface Words {
+export interface OperationSchemas {
   readonly operations: Cases
   readonly results: Cases
   /** The names that are valid from the start, such as the participants. */
@@ -22,16 +22,16 @@ export interface Words {
 }
 
 /** Keyed by identity, since a copy of an object may accept more operations. */
-const wordsOfObjects = new WeakMap<object, Words>()
+const schemasByObject = new WeakMap<object, OperationSchemas>()
 
 /** Attaches a vocabulary to an object. */
-export const withWords = <O extends object>(words: Words, object: O): O => {
-  wordsOfObjects.set(object, words)
+export const withOperationSchemas = <O extends object>(schemas: OperationSchemas, object: O): O => {
+  schemasByObject.set(object, schemas)
   return object
 }
 
 /** The vocabulary of an object, if it has one. */
-export const wordsOf = (object: object): Words | undefined => wordsOfObjects.get(object)
+export const operationSchemasOf = (object: object): OperationSchemas | undefined => schemasByObject.get(object)
 
 const tagOf = (value: unknown): string | undefined =>
   typeof value === "object" && value !== null && "_tag" in value ? String(value._tag) : undefined
@@ -50,20 +50,20 @@ const missingField = (value: object, fields: Schema.Struct.Fields): string | und
 }
 
 /** An error message if a value has an unknown tag or lacks a required field. Extra fields are ignored. */
-const misnamed = (what: string, value: unknown, cases: Cases): string | undefined => {
+const shapeError = (what: string, value: unknown, cases: Cases): string | undefined => {
   const tag = tagOf(value)
   const fields = tag !== undefined && Object.hasOwn(cases, tag) ? (cases[tag] as Cases[string]).fields : undefined
   const missing = fields && missingField(value as object, fields)
-  return fields !== undefined && missing === undefined ? undefined : whyMisnamed(what, value, cases, missing)
+  return fields !== undefined && missing === undefined ? undefined : shapeErrorMessage(what, value, cases, missing)
 }
 
 /** The message for a value that has an unknown tag, or lacks a field. */
-const whyMisnamed = (what: string, value: unknown, cases: Cases, missing: string | undefined): string => {
+const shapeErrorMessage = (what: string, value: unknown, cases: Cases, missing: string | undefined): string => {
   const tag = tagOf(value)
   const tags = Object.keys(cases)
   if (tag === undefined) return `${what} must be an object with a _tag (${tags.join(", ")}), not ${show(value)}`
   if (missing === undefined) {
-    const [near] = meant(tag.toLowerCase(), tags.map((known) => known.toLowerCase()))
+    const [near] = typoCandidates(tag.toLowerCase(), tags.map((known) => known.toLowerCase()))
     const known = tags.find((known) => known.toLowerCase() === near)
     return `unknown tag ${tag}; ${
       known === undefined ? `expected one of: ${tags.join(", ")}` : `did you mean ${known}?`
@@ -75,11 +75,11 @@ const whyMisnamed = (what: string, value: unknown, cases: Cases, missing: string
 }
 
 /** Says why an operation is not in the vocabulary, or returns undefined if it is. */
-export const unknownOperation = (words: Words, operation: unknown): string | undefined =>
-  misnamed("an operation", operation, words.operations)
+export const unknownOperation = (schemas: OperationSchemas, operation: unknown): string | undefined =>
+  shapeError("an operation", operation, schemas.operations)
 
 /** An error message if a field violates its Schema. A numeric field accepts any number or bigint. */
-const wrongField = (value: object, cases: Cases): string | undefined => {
+const fieldError = (value: object, cases: Cases): string | undefined => {
   const tag = tagOf(value) as string
   const fields = Object.entries((cases[tag] as Cases[string]).fields)
   const wrong = fields.find(([name, schema]) => {
@@ -93,15 +93,15 @@ const wrongField = (value: object, cases: Cases): string | undefined => {
 }
 
 /** An error message if a result is invalid for an operation in every state. */
-const wrongAnswer = (words: Words, operation: object, result: unknown): string | undefined => {
+const resultError = (schemas: OperationSchemas, operation: object, result: unknown): string | undefined => {
   const tag = tagOf(operation) as string
   if (result === undefined) return `${tag} has no result; does its function return one?`
   const expected = `${tag}Ok`
-  const answered = tagOf(result) ?? ""
-  return misnamed("a result", result, words.results) ??
-    (answered !== expected && answered.endsWith("Ok") && Object.hasOwn(words.results, expected)
-      ? `${answered} is not a result of ${tag}; expected ${expected}`
-      : wrongField(result as object, words.results))
+  const resultTag = tagOf(result) ?? ""
+  return shapeError("a result", result, schemas.results) ??
+    (resultTag !== expected && resultTag.endsWith("Ok") && Object.hasOwn(schemas.results, expected)
+      ? `${resultTag} is not a result of ${tag}; expected ${expected}`
+      : fieldError(result as object, schemas.results))
 }
 
 /**
@@ -110,20 +110,20 @@ const wrongAnswer = (words: Words, operation: object, result: unknown): string |
  * @param recorded - the whole history; each operation has passed {@link unknownOperation}.
  * @returns its index, and the reason.
  */
-export const slipIn = (
-  words: Words,
+export const findMalformed = (
+  schemas: OperationSchemas,
   recorded: ReadonlyArray<{ readonly operation: unknown; readonly answer: { readonly result: unknown } | undefined }>,
 ): { readonly index: number; readonly reason: string } | undefined => {
-  const known = new Set(words.known)
+  const known = new Set(schemas.known)
   for (const { answer, operation } of recorded) {
-    const named = words.named?.(operation, answer?.result)
+    const named = schemas.named?.(operation, answer?.result)
     if (named?.isNew === true) known.add(named.name)
   }
   for (const [index, { answer, operation }] of recorded.entries()) {
-    const wrong = wrongField(operation as object, words.operations) ??
-      (answer && wrongAnswer(words, operation as object, answer.result))
+    const wrong = fieldError(operation as object, schemas.operations) ??
+      (answer && resultError(schemas, operation as object, answer.result))
     if (wrong !== undefined) return { index, reason: wrong }
-    const name = words.named?.(operation, answer?.result)?.name
+    const name = schemas.named?.(operation, answer?.result)?.name
     if (name === undefined || known.has(name)) continue
     const others = nearest(name, [...known]).join(", ")
     return {

@@ -9,7 +9,7 @@
  * @module
  */
 import type { SequentialObject } from "./sequential-object.ts"
-import { AT_FIRST, sourcesOf } from "./sources.ts"
+import { INITIAL_WRITE, readsFrom } from "./sources.ts"
 import type { Entry } from "./witness.ts"
 
 /** A linearization, which includes pending entries only if they were observed; or entries whose results conflict. */
@@ -29,37 +29,37 @@ export interface Block {
 }
 
 /** Orders the blocks, or returns the operations of two blocks that must each precede the other. */
-export const orderOf = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Entry>): ZoneVerdict => {
+export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Entry>): ZoneVerdict => {
   const pair = (one: Block, other: Block): ZoneVerdict => ({
     wrong: [...new Set([one.first, one.last, other.first, other.last])].filter((entry) => entry !== undefined),
   })
-  const byAnswer = blocks.toSorted((one, other) => one.answered - other.answered)
+  const byResponse = blocks.toSorted((one, other) => one.answered - other.answered)
   // Forward zones: the block must cover the interval from its first response to its last invocation, so two cannot
   // overlap.
-  const lasting = byAnswer.filter(({ answered, invoked }) => answered < invoked)
-  for (const [index, block] of lasting.entries()) {
-    const before = lasting[index - 1]
+  const forwardZones = byResponse.filter(({ answered, invoked }) => answered < invoked)
+  for (const [index, block] of forwardZones.entries()) {
+    const before = forwardZones[index - 1]
     if (before !== undefined && block.answered < before.invoked) return pair(before, block)
   }
   /** Backward zones, which can take effect at a single instant, by the number of forward zones that precede them. */
-  const between = new Map<number, Array<Block>>()
-  for (const block of byAnswer) {
+  const backwardZones = new Map<number, Array<Block>>()
+  for (const block of byResponse) {
     if (block.answered < block.invoked) continue
-    let [low, high] = [0, lasting.length]
+    let [low, high] = [0, forwardZones.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((lasting[middle] as Block).answered < block.invoked) low = middle + 1
+      if ((forwardZones[middle] as Block).answered < block.invoked) low = middle + 1
       else high = middle
     }
-    const before = lasting[low - 1]
+    const before = forwardZones[low - 1]
     if (before !== undefined && block.answered < before.invoked) return pair(before, block)
-    const there = between.get(low)
-    if (there === undefined) between.set(low, [block])
-    else there.push(block)
+    const group = backwardZones.get(low)
+    if (group === undefined) backwardZones.set(low, [block])
+    else group.push(block)
   }
   const inOrder = Array.from(
-    { length: lasting.length + 1 },
-    (_, index) => [...between.get(index) ?? [], ...lasting.slice(index, index + 1)],
+    { length: forwardZones.length + 1 },
+    (_, index) => [...backwardZones.get(index) ?? [], ...forwardZones.slice(index, index + 1)],
   )
   return {
     order: inOrder.flat().flatMap(({ reads, write }) => [
@@ -77,14 +77,14 @@ export const orderOf = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Ent
  * @returns `undefined` if it does not apply.
  * @throws KeepsState
  */
-export const judgeByZones = (
+export const checkByZones = (
   object: SequentialObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
 ): ZoneVerdict | undefined => {
-  const sources = sourcesOf(object, entries)
+  const sources = readsFrom(object, entries)
   if (sources === undefined || "wrong" in sources) return sources
   const blocks = new Map<number, Block>([
-    [AT_FIRST, {
+    [INITIAL_WRITE, {
       write: undefined,
       reads: [],
       answered: -Infinity,
@@ -108,11 +108,14 @@ export const judgeByZones = (
     const { invoked, returned } = entries[index] as Entry
     const block = blocks.get(source) as Block
     // The read returned before its write was invoked.
-    if (source !== AT_FIRST && returned < (entries[source] as Entry).invoked) return { wrong: [index] }
+    if (source !== INITIAL_WRITE && returned < (entries[source] as Entry).invoked) return { wrong: [index] }
     block.reads.push(index)
     if (returned <= block.answered) [block.answered, block.first] = [returned, index]
     if (invoked > block.invoked) [block.invoked, block.last] = [invoked, index]
   }
   // A pending write that no read observed can be omitted.
-  return orderOf([...blocks.values()].filter(({ first, write }) => write === undefined || first !== undefined), entries)
+  return orderBlocks(
+    [...blocks.values()].filter(({ first, write }) => write === undefined || first !== undefined),
+    entries,
+  )
 }

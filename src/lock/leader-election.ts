@@ -18,7 +18,7 @@
  * |---|---|
  * | `retryPeriod`: the interval at which each candidate polls the record | at least 1 |
  * | `renewDeadline`: how long a leader tries to renew, starting one `retryPeriod` after the last renewal | more than 1.2 × `retryPeriod`, and more than four message delays |
- * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link leastDuration} |
+ * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link minDuration} |
  * | `timeout`: how long a candidate waits for the store before polling again | at least 1; less than a round trip wastes messages |
  *
  * | client-go | result | shown by |
@@ -54,7 +54,7 @@ import { system } from "../system/system.ts"
 import type { Ticks } from "../system/ticks.ts"
 import { leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
 import { leaderElectionStore } from "./leader-election/store.ts"
-import { leastLeaseGranted } from "./semaphore/lease.ts"
+import { minLeaseGranted } from "./semaphore/lease.ts"
 
 export { leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
 export { LeaderElectionMessage } from "./leader-election/message.ts"
@@ -116,14 +116,14 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
  * leastDuration({ renewDeadline: 2, retryPeriod: 1, judgedBy: "stamp" }, { horizon: 9, skew: 1 }, { min: 0, max: 1 }) // => 10
  * ```
  */
-export const leastDuration = (
+export const minDuration = (
   { judgedBy, renewDeadline, retryPeriod = renewDeadline }:
     & Pick<LeaderLease, "judgedBy" | "renewDeadline">
     & Partial<Pick<LeaderLease, "retryPeriod">>,
   clock: Clock,
   delay: Ticks,
 ): number => {
-  const least = leastLeaseGranted(retryPeriod + renewDeadline, clock, delay)
+  const least = minLeaseGranted(retryPeriod + renewDeadline, clock, delay)
   if (judgedBy === "change") return least
   const { horizon = Infinity, rate } = clockOf(clock)
   const drift = rate.max === rate.min ? 0 : (rate.max - rate.min) * horizon
@@ -174,14 +174,14 @@ export const leaderElection = <O extends Order, C extends Clock>(
     definition,
     ["candidates", "lease", "mayOverlap", "strict", "updates", "network", "clock", "faults"],
   )
-  const overlaps = new NoTimeToStepDown({ ...lease, least: leastDuration(lease, clock, network.delay) })
+  const overlaps = new NoTimeToStepDown({ ...lease, least: minDuration(lease, clock, network.delay) })
   // For backward compatibility, a duration that only omits the retry period gets a warning instead of an error.
-  const waitForgotten = lease.duration >= leastDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)
+  const omitsOnlyRetryPeriod = lease.duration >= minDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)
   const tooShort = lease.duration < overlaps.least && !mayOverlap
-  if (tooShort && (strict || !waitForgotten)) throw overlaps
-  const tooHasty = lease.renewDeadline <= 1.2 * lease.retryPeriod
-  const hasty = new NoTimeToRenew(lease)
-  if (tooHasty && strict) throw hasty
+  if (tooShort && (strict || !omitsOnlyRetryPeriod)) throw overlaps
+  const deadlineTooShort = lease.renewDeadline <= 1.2 * lease.retryPeriod
+  const renewalError = new NoTimeToRenew(lease)
+  if (deadlineTooShort && strict) throw renewalError
   return system({
     name: "leader election by lease",
     processes: [
@@ -192,6 +192,6 @@ export const leaderElection = <O extends Order, C extends Clock>(
     clock,
     faults,
     alike: [names("c", candidates)],
-    remarks: [...tooShort ? [overlaps.message] : [], ...tooHasty ? [hasty.message] : []],
+    remarks: [...tooShort ? [overlaps.message] : [], ...deadlineTooShort ? [renewalError.message] : []],
   })
 }

@@ -72,7 +72,7 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
  * leastLease(2, { horizon: 9, jumps: { total: 1, by: [-5, 3] } }) // => 8
  * ```
  */
-export const leastLease = (term: number, clock: Clock): number => {
+export const minLease = (term: number, clock: Clock): number => {
   const { jumps, late, rate, skew } = clockOf(clock)
   const [back, ahead] = [Math.max(0, ...jumps.by.map((by) => -by)), Math.max(0, ...jumps.by)]
   if (jumps.total === "unbounded" && back + ahead > 0) return Infinity
@@ -103,7 +103,7 @@ export const leastLease = (term: number, clock: Clock): number => {
 export const longEnough = (lease: Lease, clock: Clock): Lease => {
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
-  const least = leastLease(lease.term, clock)
+  const least = minLease(lease.term, clock)
   if (lease.lease < least && lease.mayOverlap !== true) throw new LeaseTooShort({ ...lease, least })
   return lease
 }

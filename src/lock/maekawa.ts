@@ -203,10 +203,10 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
       },
       Request: (state, { number }, { from }) => {
         const request = { number, from }
-        const heard = { ...state, highest: Math.max(state.highest, number) }
+        const updated = { ...state, highest: Math.max(state.highest, number) }
         const { lockedFor, queue: [first] } = state
-        if (lockedFor === null) return lockEarliest(heard, [request])
-        const queued = { ...heard, queue: inOrder([...state.queue, request]) }
+        if (lockedFor === null) return lockEarliest(updated, [request])
+        const queued = { ...updated, queue: inOrder([...state.queue, request]) }
         if (isEarlier(lockedFor, request) || (first !== undefined && isEarlier(first, request))) {
           return next(queued, send(from, { _tag: "Failed" }))
         }
@@ -294,18 +294,20 @@ export const maekawa = <N extends Network>(definition: {
     "faults",
   ])
   const all = names("p", requestSets.length)
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
-  if (all.length < 2) throw refuse(`there are ${all.length} request sets; give one for each of at least two nodes`)
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
+  if (all.length < 2) throw invalid(`there are ${all.length} request sets; give one for each of at least two nodes`)
   for (const set of requestSets) {
-    const stranger = set.find((name) => !(all as ReadonlyArray<string>).includes(name))
-    if (stranger !== undefined) throw refuse(`a request set has ${stranger}, which is not among ${all.join(", ")}`)
-    if (new Set(set).size < set.length) throw refuse(`the request set {${set.join(", ")}} has a node twice`)
+    const unknownNode = set.find((name) => !(all as ReadonlyArray<string>).includes(name))
+    if (unknownNode !== undefined) {
+      throw invalid(`a request set has ${unknownNode}, which is not among ${all.join(", ")}`)
+    }
+    if (new Set(set).size < set.length) throw invalid(`the request set {${set.join(", ")}} has a node twice`)
     const other = requestSets.find((other) => !other.some((name) => set.includes(name)))
     if (other !== undefined) throw new RequestSetsDoNotIntersect({ one: set, other })
   }
   const wrong = entries.find((count) => !Number.isSafeInteger(count) || count < 0)
-  if (wrong !== undefined) throw refuse(`entries has ${wrong}; say how often a node enters, or 0`)
-  if (!entries.slice(0, all.length).some((count) => count > 0)) throw refuse("no node may enter; give entries to some")
+  if (wrong !== undefined) throw invalid(`entries has ${wrong}; say how often a node enters, or 0`)
+  if (!entries.slice(0, all.length).some((count) => count > 0)) throw invalid("no node may enter; give entries to some")
   return system({
     name: "Maekawa",
     processes: all.map((name, index) =>

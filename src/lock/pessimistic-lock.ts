@@ -67,11 +67,11 @@ export { pessimisticLockServer } from "./pessimistic-lock/server.ts"
 export const pessimisticLockProcesses = <N extends string>(
   clients: ReadonlyArray<N>,
   { lease, term }: Lease,
-  most: { readonly requests: Budget; readonly extensions: Budget },
+  limits: { readonly requests: Budget; readonly extensions: Budget },
 ) =>
   [
     named("server", pessimisticLockServer(lease)),
-    ...clients.map((name) => named(name, pessimisticLockClient("server", term, most))),
+    ...clients.map((name) => named(name, pessimisticLockClient("server", term, limits))),
   ] as const
 
 /**

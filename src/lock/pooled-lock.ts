@@ -104,8 +104,8 @@ export const PooledLockMessage = Schema.TaggedUnion({
 export type PoolReuse = "first" | "last"
 
 /** The assignment of a session to a client. */
-const Given = Schema.Struct({ client: Schema.String, session: Schema.String })
-type Given = typeof Given.Type
+const Assignment = Schema.Struct({ client: Schema.String, session: Schema.String })
+type Assignment = typeof Assignment.Type
 
 /**
  * A database behind a pool.
@@ -140,42 +140,42 @@ export const pooledDatabase = (
       /** The free sessions, in the order in which they are assigned. */
       free: Schema.Array(Schema.String),
       /** The sessions that clients keep between statements. Only the lock's owner keeps one. */
-      kept: Schema.Array(Given),
+      kept: Schema.Array(Assignment),
       /** The session that holds the lock. */
       owner: Schema.NullOr(Schema.String),
       /** The number of times that it has acquired the lock. */
       holds: Schema.Int,
       /** The waiting sessions, in FIFO order. */
-      queue: Schema.Array(Given),
+      queue: Schema.Array(Assignment),
     },
     messages: PooledLockMessage,
   })
   const { next, process, send } = database
   type State = MachineState<typeof database>
 
-  const isKept = pooling === "session" || (pooling === "transaction" && lock === "transaction")
+  const isPinned = pooling === "session" || (pooling === "transaction" && lock === "transaction")
   /** The session for a client's next statement: its pinned one, or else the next free one, if any. */
-  const given = ({ free, kept }: State, client: string): Given | undefined => {
+  const assignSession = ({ free, kept }: State, client: string): Assignment | undefined => {
     const [session = undefined] = [
       ...kept.filter((one) => one.client === client).map(({ session }) => session),
       ...free,
     ]
     return session === undefined ? undefined : { client, session }
   }
-  const using = (state: State, { session }: Given): State => ({
+  const using = (state: State, { session }: Assignment): State => ({
     ...state,
     free: state.free.filter((one) => one !== session),
     kept: state.kept.filter((one) => one.session !== session),
   })
-  const freeing = (state: State, { session }: Given): State => ({
+  const freeing = (state: State, { session }: Assignment): State => ({
     ...state,
     free: reuse === "first" ? [...state.free, session] : [session, ...state.free],
   })
   /** Grants the lock to a session, and completes its statement. */
-  const locked = (state: State, one: Given) => {
-    const after = isKept ? { ...state, kept: [one] } : freeing(state, one)
+  const locked = (state: State, one: Assignment) => {
+    const after = isPinned ? { ...state, kept: [one] } : freeing(state, one)
     // A statement outside a transaction autocommits, which releases a transaction-scoped lock.
-    const ends = lock === "transaction" && !isKept
+    const ends = lock === "transaction" && !isPinned
     return next(
       ends ? after : { ...after, owner: one.session, holds: state.holds + 1 },
       send(one.client, { _tag: "Locked" }),
@@ -185,14 +185,14 @@ export const pooledDatabase = (
     initial: { free: names("s", sessions), kept: [], owner: null, holds: 0, queue: [] },
     receive: {
       Lock: (state, _, { from }) => {
-        const one = given(state, from)
+        const one = assignSession(state, from)
         if (one === undefined) return defer
         const used = using(state, one)
         if (state.owner !== null && state.owner !== one.session) return next({ ...used, queue: [...state.queue, one] })
         return locked(used, one)
       },
       Unlock: (state, _, { from }) => {
-        const one = given(state, from)
+        const one = assignSession(state, from)
         if (one === undefined) return defer
         const used = freeing(using(state, one), one)
         const wasLocked = state.owner === one.session

@@ -148,14 +148,14 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   /** Deletes nodes, and notifies each of their watchers once. */
   const deleting = (state: State, isDeleted: (node: State["nodes"][number]) => boolean) => {
     const deleted = new Set(state.nodes.filter(isDeleted).map(({ number }) => number))
-    const told = state.watches.filter(({ number }) => deleted.has(number))
+    const triggered = state.watches.filter(({ number }) => deleted.has(number))
     return {
       state: {
         ...state,
         nodes: state.nodes.filter((node) => !isDeleted(node)),
-        watches: state.watches.filter((watch) => !told.includes(watch)),
+        watches: state.watches.filter((watch) => !triggered.includes(watch)),
       },
-      notifications: told.map(({ watcher }) => send(watcher, { _tag: "NodeDeleted" })),
+      notifications: triggered.map(({ watcher }) => send(watcher, { _tag: "NodeDeleted" })),
     }
   }
   const isExpired = (state: State, client: string) => state.expired.includes(client)

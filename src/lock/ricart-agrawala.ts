@@ -125,10 +125,10 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
     },
     receive: {
       Request: (state, { number }, { from }) => {
-        const heard = { ...state, highest: Math.max(state.highest, number) }
+        const updated = { ...state, highest: Math.max(state.highest, number) }
         return state.phase !== "idle" && isEarlier(state, number, from)
-          ? next({ ...heard, deferred: [...state.deferred, from].toSorted() })
-          : next(heard, send(from, { _tag: "Reply" }))
+          ? next({ ...updated, deferred: [...state.deferred, from].toSorted() })
+          : next(updated, send(from, { _tag: "Reply" }))
       },
       Reply: (state, _, { from }) => {
         if (!state.awaited.includes(from)) return ignore

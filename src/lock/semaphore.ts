@@ -48,7 +48,7 @@ import { longEnoughGranted } from "./semaphore/lease.ts"
 import { sharedLockServer } from "./semaphore/server.ts"
 
 export { sharedLockClient } from "./semaphore/client.ts"
-export { leastLeaseGranted, longEnoughGranted } from "./semaphore/lease.ts"
+export { longEnoughGranted, minLeaseGranted } from "./semaphore/lease.ts"
 export { SharedLockMessage, SharedLockMode } from "./semaphore/message.ts"
 export { type Admission, sharedLockServer } from "./semaphore/server.ts"
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Action } from "./action.ts"
-import type { Numbers } from "./counter-scope.ts"
+import type { CounterAbstraction } from "./counter-scope.ts"
 import { isLiveness } from "./liveness.ts"
 import type { Assumption, Model } from "./model.ts"
 
@@ -40,7 +40,7 @@ const fairnessOf = (model: Model<any>): ReadonlyArray<string> => {
   ]
 }
 
-const viewOf = ({ difference = [], multiplesOf = 1, nothing = [], order = [], per }: Numbers): string => {
+const viewOf = ({ difference = [], multiplesOf = 1, nothing = [], order = [], per }: CounterAbstraction): string => {
   const modulo = multiplesOf === 1 ? "" : `, and their remainders modulo ${multiplesOf},`
   const parts = [
     ...order.length === 0 ? [] : [`only the order of ${order.join(", ")} matters`],

@@ -5,20 +5,20 @@
  */
 import type { NumberStore } from "./number-lists.ts"
 
-const SMALLEST_TABLE = 1_024
+const MIN_SLOTS = 1_024
 /** The bytes per child, at a load factor of one half. */
-const CHILD = 24
+const CHILD_BYTES = 24
 
 /** An open-addressing table of children. Node and child numbers are never 0. */
-export class Children {
+export class ChildTable {
   readonly #memory: Pick<NumberStore, "words" | "free">
   #entries: Int32Array<ArrayBuffer>
-  #mask = SMALLEST_TABLE - 1
+  #mask = MIN_SLOTS - 1
   #count = 0
 
   constructor(memory: Pick<NumberStore, "words" | "free">) {
     this.#memory = memory
-    this.#entries = memory.words(3 * SMALLEST_TABLE)
+    this.#entries = memory.words(3 * MIN_SLOTS)
   }
 
   get(node: number, value: number): number {
@@ -40,7 +40,7 @@ export class Children {
 
   /** Adds or replaces a child. Returns the bytes that this takes: 0 if the entry existed. */
   set(node: number, value: number, child: number): number {
-    if (this.#count * 2 > this.#mask) this.#refill(2 * (this.#mask + 1))
+    if (this.#count * 2 > this.#mask) this.#rehash(2 * (this.#mask + 1))
     for (let slot = this.#hash(node, value);; slot = (slot + 1) & this.#mask) {
       const at = 3 * slot
       const isNew = this.#entries[at] === 0
@@ -50,7 +50,7 @@ export class Children {
         this.#count++
       } else if (this.#entries[at] !== node || this.#entries[at + 1] !== value) continue
       this.#entries[at + 2] = child
-      return isNew ? CHILD : 0
+      return isNew ? CHILD_BYTES : 0
     }
   }
 
@@ -60,9 +60,9 @@ export class Children {
     let count = 0
     for (let at = 0; at < old.length; at += 3) if (old[at] !== 0 && isInUse(old[at] as number)) count++
     if (count === this.#count) return
-    let size = SMALLEST_TABLE
+    let size = MIN_SLOTS
     while (2 * count > size) size *= 2
-    this.#refill(size, isInUse)
+    this.#rehash(size, isInUse)
   }
 
   #hash(node: number, value: number): number {
@@ -70,7 +70,7 @@ export class Children {
     return (mixed ^ (mixed >>> 15)) & this.#mask
   }
 
-  #refill(size: number, isInUse: (node: number) => boolean = () => true): void {
+  #rehash(size: number, isInUse: (node: number) => boolean = () => true): void {
     const old = this.#entries
     this.#entries = this.#memory.words(3 * size)
     this.#mask = size - 1

@@ -25,7 +25,7 @@ export interface CounterOwners {
  *
  * @category State-space reduction
  */
-export interface Numbers {
+export interface CounterAbstraction {
   /** Counters of which only the relative order matters. Zero and negative numbers are not renumbered. */
   readonly order?: ReadonlyArray<string>
   /** Counters of which only the differences matter, so a new value may be an existing one plus 1. */
@@ -41,13 +41,13 @@ export interface Numbers {
   readonly per?: CounterOwners
 }
 
-/** The abstractions of counters: see {@link Numbers}. */
+/** The abstractions of counters: see {@link CounterAbstraction}. */
 export const KINDS = ["order", "difference", "nothing"] as const
 /** One of the {@link KINDS}. */
 export type Kind = (typeof KINDS)[number]
 
 /** Signals that a function distinguishes states that a view treats as equivalent. The caller adds the context. */
-export class ToldApart extends Error {}
+export class ViewMismatch extends Error {}
 
 /** Signals a number that must have an owner, and has none. */
 export class Unowned extends Error {}
@@ -55,13 +55,13 @@ export class Unowned extends Error {}
 /** The owner of a number that all processes share. Other owners are indices into {@link CounterOwners.owners}, plus 1. */
 export const SHARED = 0
 /** The owner of a number that must have one, in a scope that names none. */
-export const NOBODY = -1
+export const NO_OWNER = -1
 
 /** The maximum number of child scopes that a scope caches: the keys of a record may be unbounded. */
-const CACHED = 256
+const MAX_CACHED_SCOPES = 256
 
 /** Extends the 20-bit hash of a path by one name. */
-const placeBelow = (place: number, name: string): number => {
+const extendPathHash = (place: number, name: string): number => {
   let hash = place + 1
   for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193)
   return (hash ^ (hash >>> 15)) & 0xf_ffff
@@ -69,29 +69,29 @@ const placeBelow = (place: number, name: string): number => {
 
 /** The position of a part within a state, an update or the arguments of a function. Arrays add no level. */
 export class Scope {
-  readonly numbers: Numbers
+  readonly numbers: CounterAbstraction
   readonly path: ReadonlyArray<string>
   /** The abstraction of the numbers here: that of the outermost counter on the path. */
   readonly kind: Kind | undefined
   /** A hash of the path. A number whose value does not matter is changed differently at each place. */
   readonly place: number
-  /** The owner of the numbers here: {@link SHARED}, {@link NOBODY}, or a process. */
+  /** The owner of the numbers here: {@link SHARED}, {@link NO_OWNER}, or a process. */
   readonly owner: number
 
   readonly #counter: string | undefined
   /** The process that the innermost key or field names. */
   readonly #named: number
-  readonly #below = new Map<string, Scope>()
+  readonly #children = new Map<string, Scope>()
   readonly #byOwner: Array<Scope | undefined> = []
 
   /** By default, the scope of a whole state. */
-  constructor(numbers: Numbers, path: ReadonlyArray<string> = [], named = NOBODY) {
+  constructor(numbers: CounterAbstraction, path: ReadonlyArray<string> = [], named = NO_OWNER) {
     const kindOf = (name: string) => KINDS.find((kind) => numbers[kind]?.includes(name))
     const counter = this.#counter = path.find(kindOf)
     const { per } = this.numbers = numbers
     this.path = path
     this.kind = counter === undefined ? undefined : kindOf(counter)
-    this.place = path.reduce(placeBelow, 0)
+    this.place = path.reduce(extendPathHash, 0)
     this.#named = named
     const isOwned = counter !== undefined && per !== undefined && this.kind !== "nothing" &&
       per.counters?.includes(counter) !== false
@@ -100,13 +100,17 @@ export class Scope {
 
   /** The scope of a variable, field or key. */
   below(name: string): Scope {
-    const known = this.#below.get(name)
+    const known = this.#children.get(name)
     if (known !== undefined) return known
     const owners = this.numbers.per?.owners ?? []
     const ends = new Set(owners.includes(name) ? [name] : name.split(" → ").filter((end) => owners.includes(end)))
-    const named = ends.size === 0 ? this.#named : ends.size > 1 ? NOBODY : 1 + owners.findIndex((one) => ends.has(one))
+    const named = ends.size === 0
+      ? this.#named
+      : ends.size > 1
+      ? NO_OWNER
+      : 1 + owners.findIndex((one) => ends.has(one))
     const scope = new Scope(this.numbers, [...this.path, name], named)
-    if (this.#below.size < CACHED) this.#below.set(name, scope)
+    if (this.#children.size < MAX_CACHED_SCOPES) this.#children.set(name, scope)
     return scope
   }
 
@@ -137,7 +141,7 @@ export class Scope {
    * @throws {@link Unowned}
    */
   requireOwner(): number {
-    if (this.owner !== NOBODY) return this.owner
+    if (this.owner !== NO_OWNER) return this.owner
     const owners = this.numbers.per?.owners.join(", ")
     throw new Unowned(
       `the view cannot tell which of ${owners} owns the number at ${this.path.join(".")}; ` +

@@ -26,8 +26,8 @@ export const distinctNames = (
   names: ReadonlyArray<string>,
 ): ReadonlyArray<string> => {
   const seen = new Set<string>()
-  const twice = names.find((name) => seen.size === seen.add(name).size)
-  if (twice !== undefined) throw new InvalidDefinition({ reason: `two ${named} are named ${twice}; ${remedy}` })
+  const duplicate = names.find((name) => seen.size === seen.add(name).size)
+  if (duplicate !== undefined) throw new InvalidDefinition({ reason: `two ${named} are named ${duplicate}; ${remedy}` })
   return names
 }
 
@@ -76,7 +76,7 @@ export const isParameter = (domain: unknown): domain is Parameter =>
  * @param dependent - whether a domain may be a function of the other arguments.
  * @throws {@link InvalidDefinition}
  */
-export const refuseWithoutDomain = (of: string, parameters: unknown, dependent = false): void => {
+export const validateParameters = (of: string, parameters: unknown, dependent = false): void => {
   if (!isRecord(parameters)) {
     const reason = `the parameters of ${of} are ${
       show(parameters)

@@ -7,24 +7,24 @@ import { Result, Schema, SchemaAST } from "effect"
 import { distinctNames } from "./definition.ts"
 import { encode } from "./encoding.ts"
 import { DomainNotEnumerable, InvalidDefinition, UnencodableValue } from "./errors.ts"
-import { foreign, refuseForeign } from "./foreign-schema.ts"
-import { makingOf } from "./instance.ts"
+import { foreignSchemaError, rejectForeignSchema } from "./foreign-schema.ts"
+import { factoryOf } from "./instance.ts"
 import { show } from "./show.ts"
 
 /** The default size limit of a domain. */
-const LIMIT = 65_536
+const DEFAULT_MAX_SIZE = 65_536
 
 /**
  * The size limit for enumerating a domain.
  *
  * @category Domains
  */
-export interface Largest {
+export interface DomainLimit {
   /** The maximum number of values; 65,536 by default. A larger domain slows down everything that iterates over it. */
   readonly most?: number
 }
 
-const limitOf = ({ most = LIMIT }: Largest): number => {
+const limitOf = ({ most = DEFAULT_MAX_SIZE }: DomainLimit): number => {
   if (Number.isSafeInteger(most) && most >= 0) return most
   throw new InvalidDefinition({
     reason: `the size limit of a domain (most) is ${show(most)}; expected a non-negative integer`,
@@ -32,7 +32,7 @@ const limitOf = ({ most = LIMIT }: Largest): number => {
 }
 
 /** The maximum nesting of suspended Schemas, which may be recursive. */
-const UNFOLDED = 64
+const MAX_SUSPEND_DEPTH = 64
 
 type Check = SchemaAST.Check<never>
 
@@ -62,17 +62,17 @@ const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: numbe
 }
 
 /** An error message if a domain exceeds the size limit. */
-const tooLarge = (size: number, most: number): string | undefined =>
-  size > most
-    ? `it has ${size} values, more than the limit of ${most}; raise the limit with { most: ${size} }`
+const tooLarge = (size: number, maxSize: number): string | undefined =>
+  size > maxSize
+    ? `it has ${size} values, more than the limit of ${maxSize}; raise the limit with { most: ${size} }`
     : undefined
 
 const product = <A>(
   factors: ReadonlyArray<ReadonlyArray<A>>,
-  most: number,
+  maxSize: number,
 ): ReadonlyArray<ReadonlyArray<A>> | string => {
   const size = factors.reduce((n, factor) => n * factor.length, 1)
-  const reason = tooLarge(size, most)
+  const reason = tooLarge(size, maxSize)
   if (reason !== undefined) return reason
   return factors.reduce<ReadonlyArray<ReadonlyArray<A>>>(
     (tuples, factor) => tuples.flatMap((tuple) => factor.map((value) => [...tuple, value])),
@@ -81,13 +81,13 @@ const product = <A>(
 }
 
 /** Concatenates domains, or returns the reason why the result cannot be enumerated. */
-const sum = <A>(parts: ReadonlyArray<ReadonlyArray<A> | string>, most: number): ReadonlyArray<A> | string => {
+const sum = <A>(parts: ReadonlyArray<ReadonlyArray<A> | string>, maxSize: number): ReadonlyArray<A> | string => {
   const union: Array<A> = []
   for (const part of parts) {
     if (typeof part === "string") return part
     for (const value of part) union.push(value)
   }
-  return tooLarge(union.length, most) ?? union
+  return tooLarge(union.length, maxSize) ?? union
 }
 
 /** Stands for an absent optional key. */
@@ -96,12 +96,12 @@ const ABSENT = Symbol("absent")
 /** The values of each part, or the reason why one of them cannot be enumerated. */
 const all = (
   parts: ReadonlyArray<SchemaAST.AST>,
-  most: number,
+  maxSize: number,
   unfolded: number,
 ): ReadonlyArray<ReadonlyArray<unknown>> | string => {
   const domains: Array<ReadonlyArray<unknown>> = []
   for (const part of parts) {
-    const domain = candidates(part, most, unfolded)
+    const domain = candidates(part, maxSize, unfolded)
     if (typeof domain === "string") return domain
     domains.push(domain)
   }
@@ -109,14 +109,14 @@ const all = (
 }
 
 /** The instances of a declared class: one for each plain value that its codec decodes. */
-const instances = (ast: SchemaAST.Declaration, most: number, unfolded: number): ReadonlyArray<unknown> | string => {
+const instances = (ast: SchemaAST.Declaration, maxSize: number, unfolded: number): ReadonlyArray<unknown> | string => {
   const name = String(ast.annotations?.["identifier"] ?? ast.annotations?.["expected"] ?? "an anonymous class")
-  const making = makingOf(ast)
-  if (making === undefined) return `it is ${name}, which has no codec to describe its contents`
-  const parts = candidates(making.from, most, unfolded)
+  const factory = factoryOf(ast)
+  if (factory === undefined) return `it is ${name}, which has no codec to describe its contents`
+  const parts = candidates(factory.from, maxSize, unfolded)
   // Without type parameters, report the class by name rather than by its encoded form.
   if (typeof parts === "string") return ast.typeParameters.length === 0 ? `it is ${name}, which is infinite` : parts
-  const made = Result.try(() => parts.map(making.make).filter(Result.isSuccess).map(({ success }) => success))
+  const made = Result.try(() => parts.map(factory.make).filter(Result.isSuccess).map(({ success }) => success))
   // If no instance can be built, fail: the domain would otherwise appear empty.
   return Result.isSuccess(made) && made.success.length >= Math.min(1, parts.length)
     ? made.success
@@ -132,10 +132,10 @@ const isNumeric = (part: SchemaAST.AST): boolean =>
 /**
  * A finite superset of the values of `ast`, or the reason why there is none. Checks other than bounds are ignored.
  *
- * @param most - the size limit.
+ * @param maxSize - the size limit.
  * @param unfolded - the number of enclosing suspended Schemas.
  */
-const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArray<unknown> | string => {
+const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): ReadonlyArray<unknown> | string => {
   switch (ast._tag) {
     case "Literal":
       return [ast.literal]
@@ -156,43 +156,44 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
       if (!integer || !Number.isFinite(size)) {
         return "a number is finite only if it is an integer with a lower and an upper bound"
       }
-      return tooLarge(size, most) ?? Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
+      return tooLarge(size, maxSize) ??
+        Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
     }
     case "Union": {
-      const members = all(ast.types, most, unfolded)
+      const members = all(ast.types, maxSize, unfolded)
       return typeof members === "string" ? members : members.flat()
     }
     case "Suspend": {
-      if (unfolded === UNFOLDED) return "it is recursive, or nested too deeply"
+      if (unfolded === MAX_SUSPEND_DEPTH) return "it is recursive, or nested too deeply"
       const it = ast.thunk()
-      return foreign(Schema.make(it)) ?? candidates(it, most, unfolded + 1)
+      return foreignSchemaError(Schema.make(it)) ?? candidates(it, maxSize, unfolded + 1)
     }
     case "TemplateLiteral": {
       if (isNumeric(ast)) return "a number in a template literal has many spellings"
-      const domains = all(ast.parts, most, unfolded)
-      const rows = typeof domains === "string" ? domains : product(domains, most)
+      const domains = all(ast.parts, maxSize, unfolded)
+      const rows = typeof domains === "string" ? domains : product(domains, maxSize)
       return typeof rows === "string" ? rows : rows.map((row) => row.join(""))
     }
     case "Declaration":
-      return instances(ast, most, unfolded)
+      return instances(ast, maxSize, unfolded)
     case "Arrays": {
       if (ast.rest.length > 0) return "an array has no maximum length"
-      const domains = all(ast.elements, most, unfolded)
+      const domains = all(ast.elements, maxSize, unfolded)
       if (typeof domains === "string") return domains
       // If an optional element is absent, so are all later ones.
       const required = ast.elements.filter((element) => !SchemaAST.isOptional(element)).length
-      return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), most)), most)
+      return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), maxSize)), maxSize)
     }
     case "Objects": {
       if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
-      const domains = all(ast.propertySignatures.map((property) => property.type), most, unfolded)
+      const domains = all(ast.propertySignatures.map((property) => property.type), maxSize, unfolded)
       if (typeof domains === "string") return domains
       const rows = product(
         ast.propertySignatures.map(({ type }, index) => {
           const present = domains[index] as ReadonlyArray<unknown>
           return SchemaAST.isOptional(type) ? [ABSENT, ...present] : present
         }),
-        most,
+        maxSize,
       )
       return typeof rows === "string" ?
         rows :
@@ -223,7 +224,7 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
  * Values that fail the Schema's checks are omitted. An optional key or element may also be absent.
  *
  * @param schema - the domain.
- * @param largest - the size limit.
+ * @param limit - the size limit.
  * @returns the values, or a failure that says why the domain is infinite or too large.
  * @throws {@link InvalidDefinition} if `most` is not a non-negative integer.
  *
@@ -241,14 +242,14 @@ const candidates = (ast: SchemaAST.AST, most: number, unfolded = 0): ReadonlyArr
  */
 export const values = <A>(
   schema: Schema.Schema<A>,
-  largest: Largest = {},
+  limit: DomainLimit = {},
 ): Result.Result<ReadonlyArray<A>, string> => {
-  const most = limitOf(largest)
-  const found = foreign(schema) ?? candidates(SchemaAST.toType(schema.ast), most)
+  const maxSize = limitOf(limit)
+  const found = foreignSchemaError(schema) ?? candidates(SchemaAST.toType(schema.ast), maxSize)
   if (typeof found === "string") return Result.fail(found)
   try {
     const listed = distinct(found.filter(Schema.is(schema)))
-    const reason = tooLarge(listed.length, most)
+    const reason = tooLarge(listed.length, maxSize)
     return reason === undefined ? Result.succeed(listed) : Result.fail(reason)
   } catch (cause) {
     // An instance that cannot be encoded without this Schema, or does not survive a round trip.
@@ -286,7 +287,7 @@ export const enumerate = (
   of: string,
 ): ReadonlyArray<unknown> => {
   if (Array.isArray(domain)) return distinct(domain)
-  refuseForeign(domain as Schema.Schema<unknown>, of)
+  rejectForeignSchema(domain as Schema.Schema<unknown>, of)
   const found = values(domain as Schema.Schema<unknown>)
   if (Result.isFailure(found)) throw new DomainNotEnumerable({ of, reason: found.failure })
   return found.success
@@ -310,14 +311,14 @@ export const enumerate = (
  *
  * @category Domains
  */
-export const range = (from: number, to: number, largest: Largest = {}): ReadonlyArray<number> => {
-  const reason = tooLarge(to - from + 1, limitOf(largest))
+export const range = (from: number, to: number, limit: DomainLimit = {}): ReadonlyArray<number> => {
+  const reason = tooLarge(to - from + 1, limitOf(limit))
   if (reason !== undefined) throw new DomainNotEnumerable({ of: `range(${from}, ${to})`, reason })
   return Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
 }
 
 /** The maximum count for which `Names` is a tuple type. */
-type Counted = 64
+type MaxTupleNames = 64
 
 /**
  * The type of {@link names}: the tuple `[prefix1, prefix2, …]` if the count is a literal up to 64, otherwise an array.
@@ -327,7 +328,7 @@ type Counted = 64
 export type Names<Prefix extends string, Count extends number, Known extends ReadonlyArray<string> = readonly []> =
   Count extends unknown ? number extends Count ? ReadonlyArray<`${Prefix}${number}`>
     : Known["length"] extends Count ? Known
-    : Known["length"] extends Counted ? ReadonlyArray<`${Prefix}${number}`>
+    : Known["length"] extends MaxTupleNames ? ReadonlyArray<`${Prefix}${number}`>
     : Names<Prefix, Count, readonly [...Known, `${Prefix}${[...Known, ""]["length"] & number}`]>
     : never
 
@@ -384,10 +385,10 @@ export const byName = <const N extends string, A>(
 export const subsets = <A>(
   members: ReadonlyArray<A>,
   size: number,
-  largest: Largest = {},
+  limit: DomainLimit = {},
 ): ReadonlyArray<ReadonlyArray<A>> => {
   const count = range(1, size).reduce((count, index) => (count * (members.length - size + index)) / index, 1)
-  const reason = tooLarge(Math.round(count), limitOf(largest))
+  const reason = tooLarge(Math.round(count), limitOf(limit))
   if (reason !== undefined) {
     throw new DomainNotEnumerable({ of: `subsets of ${size} of ${members.length} members`, reason })
   }
@@ -416,8 +417,8 @@ export const subsets = <A>(
  */
 export const majorities = <A>(
   members: ReadonlyArray<A>,
-  largest: Largest = {},
-): ReadonlyArray<ReadonlyArray<A>> => subsets(members, Math.floor(members.length / 2) + 1, largest)
+  limit: DomainLimit = {},
+): ReadonlyArray<ReadonlyArray<A>> => subsets(members, Math.floor(members.length / 2) + 1, limit)
 
 /**
  * Returns all total functions from `keys` to `domain` as records, like `[K -> V]` in TLA+. Use the result as the domain
@@ -443,11 +444,11 @@ export const majorities = <A>(
 export const functions = <const K extends string | number, const A>(
   keys: ReadonlyArray<K>,
   domain: ReadonlyArray<A> | Schema.Schema<A>,
-  largest: Largest = {},
+  limit: DomainLimit = {},
 ): ReadonlyArray<{ readonly [key in K]: A }> => {
   const of = `functions of ${keys.length} keys`
   distinctNames({ named: `keys of ${of}`, remedy: "list each key once" }, keys.map(String))
-  const rows = product(keys.map(() => enumerate(domain, of) as ReadonlyArray<A>), limitOf(largest))
+  const rows = product(keys.map(() => enumerate(domain, of) as ReadonlyArray<A>), limitOf(limit))
   if (typeof rows === "string") throw new DomainNotEnumerable({ of, reason: rows })
   return rows.map((row) =>
     Object.fromEntries(keys.map((key, index) => [key, row[index]])) as { readonly [key in K]: A }

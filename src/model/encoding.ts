@@ -8,7 +8,7 @@
  * @module
  */
 import { UnencodableValue } from "./errors.ts"
-import { type Instances, knownInstances } from "./instance.ts"
+import { type InstanceConverter, knownInstances } from "./instance.ts"
 import { encodingOf } from "./lasting.ts"
 import { hasOnlyEnumerableStrings } from "./plain.ts"
 import { show } from "./show.ts"
@@ -16,10 +16,10 @@ import { isView } from "./view.ts"
 
 const SYMBOLS = "has a symbol key"
 const HIDDEN = "has non-enumerable properties"
-const MORE = "has own properties besides its contents"
+const EXTRA_PROPERTIES = "has own properties besides its contents"
 
 /** Whether a date, map or set has own data properties. Methods that override inherited ones do not count. */
-const hasOwn = (value: object): boolean =>
+const hasOwnData = (value: object): boolean =>
   Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")
 
 /** Up to this many keys, insertion sort is faster than the built-in sort. */
@@ -37,7 +37,7 @@ const sort = (keys: Array<string>): ReadonlyArray<string> => {
   return keys
 }
 
-const refuse = (value: string, reason: string): never => {
+const throwUnencodable = (value: string, reason: string): never => {
   throw new UnencodableValue({ value, reason })
 }
 
@@ -46,30 +46,30 @@ const refuse = (value: string, reason: string): never => {
  *
  * @param instances - converts an instance to plain data.
  */
-export const encoder = (instances: Instances): (value: unknown) => string => {
+export const encoder = (instances: InstanceConverter): (value: unknown) => string => {
   /** A snapshot is known to have nothing but its contents, and listing an object's keys is slow. */
-  const encodeAnew = (value: object, isSnapshot: boolean): string => {
+  const encodeObject = (value: object, isSnapshot: boolean): string => {
     // A view's string form explains how to get its members.
     if (!isSnapshot && isView(value)) throw new UnencodableValue({ value: String(value) })
     const prototype: unknown = Object.getPrototypeOf(value)
     if (Array.isArray(value) && prototype === Array.prototype) {
       // `length` is the last own key unless the array has extra properties. Holes encode as undefined.
-      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") refuse("an array", MORE)
+      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") throwUnencodable("an array", EXTRA_PROPERTIES)
       let encoded = `a${value.length}:`
       for (let at = 0; at < value.length; at++) encoded += encode(value[at])
       return encoded
     }
     if (prototype === Date.prototype) {
-      if (hasOwn(value)) refuse("a date", MORE)
+      if (hasOwnData(value)) throwUnencodable("a date", EXTRA_PROPERTIES)
       return `d${(value as Date).getTime()};`
     }
     if (prototype === Set.prototype) {
-      if (hasOwn(value)) refuse("a set", MORE)
+      if (hasOwnData(value)) throwUnencodable("a set", EXTRA_PROPERTIES)
       const members = Array.from(value as Set<unknown>, (member) => encode(member))
       return `e${members.length}:${members.toSorted().join("")}`
     }
     if (prototype === Map.prototype) {
-      if (hasOwn(value)) refuse("a map", MORE)
+      if (hasOwnData(value)) throwUnencodable("a map", EXTRA_PROPERTIES)
       const entries = Array.from(value as Map<unknown, unknown>, ([key, item]) => encode(key) + encode(item))
       return `m${entries.length}:${entries.toSorted().join("")}`
     }
@@ -80,7 +80,7 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
     const record = value as Readonly<Record<string, unknown>>
     const keys = Object.keys(record)
     if (!isSnapshot && !hasOnlyEnumerableStrings(record, keys.length)) {
-      refuse("an object", Object.getOwnPropertySymbols(record).length > 0 ? SYMBOLS : HIDDEN)
+      throwUnencodable("an object", Object.getOwnPropertySymbols(record).length > 0 ? SYMBOLS : HIDDEN)
     }
     let encoded = `o${keys.length}:`
     for (const key of sort(keys)) encoded += `s${key.length}:${key}` + encode(record[key])
@@ -99,7 +99,7 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
       case "bigint":
         return `i${value};`
       case "object":
-        return value === null ? "z" : encodingOf(value, encodeAnew)
+        return value === null ? "z" : encodingOf(value, encodeObject)
       default:
         throw new UnencodableValue({ value: String(value) })
     }
@@ -110,7 +110,7 @@ export const encoder = (instances: Instances): (value: unknown) => string => {
     } catch (cause) {
       // A stack overflow reveals a cycle, at no cost for valid values.
       if (!(cause instanceof RangeError)) throw cause
-      return refuse(show(value), "is circular, or nested too deeply")
+      return throwUnencodable(show(value), "is circular, or nested too deeply")
     }
   }
 }

@@ -13,7 +13,7 @@ import type { Trace } from "./trace.ts"
  *
  * @category Errors
  */
-export interface Asked {
+export interface ModelCall {
   /**
    * The kind of function. A `mapping` belongs to a refinement; an `expression` is displayed along a trace; a
    * `declaration` is the `obsolete` of a process, or the domain of a dependent parameter.
@@ -35,16 +35,16 @@ export interface Asked {
 }
 
 /** The verb for error messages: an initial state "has" a value, a function "returns" it. */
-const returns = ({ kind }: Asked): string => kind === "initial state" ? "has" : "returns"
+const returns = ({ kind }: ModelCall): string => kind === "initial state" ? "has" : "returns"
 
-const place = (asked: Asked): string => {
-  if (asked.kind === "constraint") return `the constraint of ${asked.name}`
-  const args = Object.entries(asked.parameters).map(([name, value]) => `${name}: ${show(value)}`).join(", ")
-  return asked.kind !== "initial state"
-    ? `${asked.kind} ${asked.name}${args && `(${args})`}`
-    : asked.number === undefined
+const describeCall = (call: ModelCall): string => {
+  if (call.kind === "constraint") return `the constraint of ${call.name}`
+  const args = Object.entries(call.parameters).map(([name, value]) => `${name}: ${show(value)}`).join(", ")
+  return call.kind !== "initial state"
+    ? `${call.kind} ${call.name}${args && `(${args})`}`
+    : call.number === undefined
     ? "the initial state"
-    : `initial state ${asked.number}`
+    : `initial state ${call.number}`
 }
 
 /**
@@ -60,7 +60,7 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
   /** The variable that the value was assigned to or looked up in, if known. */
   readonly variable?: string
   /** The function that produced the value, if known. */
-  readonly asked?: Asked
+  readonly asked?: ModelCall
   /** Whether the value was looked up rather than assigned. */
   readonly isSought?: boolean
   /** The location in user code as `path:line:column`, if known. */
@@ -74,8 +74,8 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
       : asked === undefined
       ? `invalid value for ${variable}: `
       : this.isSought === true
-      ? `${place(asked)} searches ${variable} for an invalid value: `
-      : `${place(asked)} assigns an invalid value to ${variable}: `
+      ? `${describeCall(asked)} searches ${variable} for an invalid value: `
+      : `${describeCall(asked)} assigns an invalid value to ${variable}: `
     return `${given}${this.value} ${
       this.reason ?? "is not plain data"
     }, so it cannot be part of a state, a message or a parameter`
@@ -89,7 +89,7 @@ export class UnencodableValue extends Data.TaggedError("UnencodableValue")<{
  * @category Errors
  */
 export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** The path of the variable, such as `rmState.rm1`. Empty if the whole update or state is invalid. */
   readonly variable: string
   readonly value: unknown
@@ -106,14 +106,16 @@ export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
     if (this.variable === "") {
       if (this.value instanceof Promise && this.asked.kind === "action") {
         const remedy = "an action is one atomic, synchronous step, so split it into several at each await"
-        return `${place(this.asked)} is async; ${remedy}`
+        return `${describeCall(this.asked)} is async; ${remedy}`
       }
       const is = this.asked.kind === "initial state" ? "is" : "returns"
-      return `${place(this.asked)} ${is} ${value} where ${this.expected} is expected`
+      return `${describeCall(this.asked)} ${is} ${value} where ${this.expected} is expected`
     }
     return this.isSought
-      ? `${place(this.asked)} searches ${this.variable} for ${value}, which is outside its domain: ${this.expected}`
-      : `${place(this.asked)} sets ${this.variable} to ${value}, which is outside its domain: ${this.expected}`
+      ? `${
+        describeCall(this.asked)
+      } searches ${this.variable} for ${value}, which is outside its domain: ${this.expected}`
+      : `${describeCall(this.asked)} sets ${this.variable} to ${value}, which is outside its domain: ${this.expected}`
   }
 }
 
@@ -123,14 +125,14 @@ export class ValueOutsideDomain extends Data.TaggedError("ValueOutsideDomain")<{
  * @category Errors
  */
 export class UnknownVariable extends Data.TaggedError("UnknownVariable")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly variable: string
   /** The names that are declared at that position. */
   readonly known: ReadonlyArray<string>
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} ${
+    return `${describeCall(this.asked)} ${
       returns(this.asked)
     } ${this.variable}, which the model does not declare; expected one of: ${this.known.join(", ")}`
   }
@@ -142,14 +144,14 @@ export class UnknownVariable extends Data.TaggedError("UnknownVariable")<{
  * @category Errors
  */
 export class LostUpdate extends Data.TaggedError("LostUpdate")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** The path of the variable, such as `balance.alice`. */
   readonly variable: string
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
-      place(this.asked)
+      describeCall(this.asked)
     } writes ${this.variable} twice in a sequence, so the first value is lost; make the second update a function of the current value`
   }
 }
@@ -160,12 +162,12 @@ export class LostUpdate extends Data.TaggedError("LostUpdate")<{
  * @category Errors
  */
 export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
-      place(this.asked)
+      describeCall(this.asked)
     } spreads a sequence into an object, which loses updates; combine them with sequence(one, other)`
   }
 }
@@ -176,11 +178,11 @@ export class SpreadSequence extends Data.TaggedError("SpreadSequence")<{
  * @category Errors
  */
 export class MissingVariable extends Data.TaggedError("MissingVariable")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly variable: string
 }> {
   override get message(): string {
-    return `${place(this.asked)} has no value for ${this.variable}; every variable needs one`
+    return `${describeCall(this.asked)} has no value for ${this.variable}; every variable needs one`
   }
 }
 
@@ -190,7 +192,7 @@ export class MissingVariable extends Data.TaggedError("MissingVariable")<{
  * @category Errors
  */
 export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly cause: unknown
   /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
@@ -199,7 +201,9 @@ export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
   override get message(): string {
     const reason = this.cause instanceof Error ? this.cause.message : show(this.cause)
     // A model error comes from the library, so do not say that the user's function threw it.
-    return isModelError(this.cause) ? `${place(this.asked)}: ${reason}` : `${place(this.asked)} threw: ${reason}`
+    return isModelError(this.cause)
+      ? `${describeCall(this.asked)}: ${reason}`
+      : `${describeCall(this.asked)} threw: ${reason}`
   }
 }
 
@@ -209,13 +213,13 @@ export class FunctionThrew extends Data.TaggedError("FunctionThrew")<{
  * @category Errors
  */
 export class NotBoolean extends Data.TaggedError("NotBoolean")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly value: unknown
   readonly trace: Trace
 }> {
   override get message(): string {
     const does = this.value instanceof Promise ? "is async" : `returns ${show(this.value)}`
-    return `${place(this.asked)} ${does}; it must return true or false, synchronously`
+    return `${describeCall(this.asked)} ${does}; it must return true or false, synchronously`
   }
 }
 
@@ -225,7 +229,7 @@ export class NotBoolean extends Data.TaggedError("NotBoolean")<{
  * @category Errors
  */
 export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly variable: string
   /** The names that are declared at that position. */
   readonly known: ReadonlyArray<string>
@@ -234,7 +238,7 @@ export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} reads ${this.variable}, which is not declared; expected one of: ${
+    return `${describeCall(this.asked)} reads ${this.variable}, which is not declared; expected one of: ${
       this.known.join(", ")
     }`
   }
@@ -247,7 +251,7 @@ export class UndeclaredRead extends Data.TaggedError("UndeclaredRead")<{
  * @category Errors
  */
 export class NeverEqual extends Data.TaggedError("NeverEqual")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** The path of the variable, such as `votes.p1`. */
   readonly variable: string
   /** The kind of comparison, and what to write instead. */
@@ -257,7 +261,7 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<{
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} compares ${this.variable} ${this.reason}`
+    return `${describeCall(this.asked)} compares ${this.variable} ${this.reason}`
   }
 }
 
@@ -268,7 +272,7 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<{
  * @category Errors
  */
 export class OrderDependent extends Data.TaggedError("OrderDependent")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** The path of the container, such as `state.server.waiting`. `[]` stands for any item or element. */
   readonly variable: string
   /** Two orders of its keys that give different results. */
@@ -282,7 +286,7 @@ export class OrderDependent extends Data.TaggedError("OrderDependent")<{
   }
 
   override get message(): string {
-    return `${place(this.asked)} ${this.reason}`
+    return `${describeCall(this.asked)} ${this.reason}`
   }
 }
 
@@ -292,14 +296,14 @@ export class OrderDependent extends Data.TaggedError("OrderDependent")<{
  * @category Errors
  */
 export class InputMutated extends Data.TaggedError("InputMutated")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly reason: string
   /** The location in user code as `path:line:column`, if known. */
   readonly at?: string
   readonly trace: Trace
 }> {
   override get message(): string {
-    return `${place(this.asked)} mutates its input (${this.reason}); return an update instead`
+    return `${describeCall(this.asked)} mutates its input (${this.reason}); return an update instead`
   }
 }
 
@@ -309,14 +313,14 @@ export class InputMutated extends Data.TaggedError("InputMutated")<{
  * @category Errors
  */
 export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly first: string
   readonly second: string
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
-      place(this.asked)
+      describeCall(this.asked)
     } is not a pure function: for the same state it returned ${this.first}, then ${this.second}; make each nondeterministic choice a parameter`
   }
 }
@@ -326,15 +330,15 @@ export class ImpureFunction extends Data.TaggedError("ImpureFunction")<{
  *
  * @category Errors
  */
-export class StatesToldApart extends Data.TaggedError("StatesToldApart")<{
-  readonly asked: Asked
+export class UnsoundView extends Data.TaggedError("StatesToldApart")<{
+  readonly asked: ModelCall
   /** How the function behaves differently after renumbering. */
   readonly reason: string
   readonly trace: Trace
 }> {
   override get message(): string {
     return `${
-      place(this.asked)
+      describeCall(this.asked)
     } distinguishes states that the view treats as equivalent: ${this.reason}; use a finer view, or bound these numbers with a constraint instead`
   }
 }
@@ -346,7 +350,7 @@ export class StatesToldApart extends Data.TaggedError("StatesToldApart")<{
  * @category Errors
  */
 export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** The names whose permutation exposed the asymmetry. */
   readonly names: ReadonlyArray<string>
   /** How the result differs under that permutation. */
@@ -355,7 +359,7 @@ export class NotSymmetric extends Data.TaggedError("NotSymmetric")<{
 }> {
   override get message(): string {
     const among = this.names.length === 0 ? "names" : this.names.join(", ")
-    return `${place(this.asked)} is not symmetric in ${among}, which are declared symmetric: ${this.reason}`
+    return `${describeCall(this.asked)} is not symmetric in ${among}, which are declared symmetric: ${this.reason}`
   }
 }
 
@@ -572,7 +576,7 @@ const modelErrors = [
   OrderDependent,
   InputMutated,
   ImpureFunction,
-  StatesToldApart,
+  UnsoundView,
   NotSymmetric,
   NotObsolete,
   NoInitialState,
@@ -595,7 +599,8 @@ const modelErrors = [
  */
 export type ModelError = InstanceType<(typeof modelErrors)[number]>
 
-const tags: ReadonlySet<unknown> = new Set(modelErrors.map(({ name }) => name))
+/** `Data.TaggedError` sets the name on the prototype to the tag, which may differ from the name of the class. */
+const tags: ReadonlySet<unknown> = new Set(modelErrors.map(({ prototype }) => prototype.name))
 
 /**
  * Tests whether a thrown value is a {@link ModelError}, including one from another copy of the library.

@@ -45,17 +45,20 @@ export type FairGroups<A extends string = string, P extends string = string> = {
 }
 
 /** The parts of a model that declare fairness. */
-interface Declaring {
+interface FairnessDeclarations {
   readonly actions: Actions<any>
   readonly fairness?: FairGroups
 }
 
 /** The groups that contain an action, with their names. */
-export const groupsOf = ({ fairness = {} }: Declaring, action: string): ReadonlyArray<readonly [string, FairGroup]> =>
+export const groupsOf = (
+  { fairness = {} }: FairnessDeclarations,
+  action: string,
+): ReadonlyArray<readonly [string, FairGroup]> =>
   Object.entries(fairness).filter(([, { actions }]) => actions.includes(action))
 
 /** Whether a fairness assumption covers an action: its own, or that of a group. */
-export const isFair = (model: Declaring, action: string): boolean =>
+export const isFair = (model: FairnessDeclarations, action: string): boolean =>
   model.actions[action]?.fairness !== undefined || groupsOf(model, action).length > 0
 
 const validateGroup = (model: string, known: Actions<any>, name: string, group: FairGroup): void => {

@@ -45,7 +45,7 @@ const isForeign = (ast: SchemaAST.AST): boolean => {
 }
 
 /** The reason to reject a Schema from another copy of `effect`, or undefined if it is from ours. */
-export const foreign = (schema: Schema.Top): string | undefined =>
+export const foreignSchemaError = (schema: Schema.Top): string | undefined =>
   isForeign(schema.ast) ?
     "its Schema comes from a different copy of effect than Touchstone's; install a single copy (npm ls effect lists them)" :
     undefined
@@ -56,7 +56,7 @@ export const foreign = (schema: Schema.Top): string | undefined =>
  * @param of - what the Schema describes, for the error message.
  * @throws {@link InvalidDefinition}
  */
-export const refuseForeign = (schema: Schema.Top, of: string): void => {
-  const reason = foreign(schema)
+export const rejectForeignSchema = (schema: Schema.Top, of: string): void => {
+  const reason = foreignSchemaError(schema)
   if (reason !== undefined) throw new InvalidDefinition({ reason: `${of} cannot be used: ${reason}` })
 }

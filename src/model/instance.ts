@@ -12,10 +12,10 @@
  */
 import { Equal, HashMap, HashSet, Redacted, Result, Schema, SchemaAST } from "effect"
 import { UnencodableValue } from "./errors.ts"
-import { foreign, parts } from "./foreign-schema.ts"
+import { foreignSchemaError, parts } from "./foreign-schema.ts"
 
 /** The plain representation of an instance. */
-export interface Standing {
+export interface PlainForm {
   /** A name for its class that is unique among the declarations. */
   readonly of: string
   /** Plain data, which may contain other instances. */
@@ -29,10 +29,10 @@ export interface Standing {
  *
  * @throws {@link UnencodableValue} if its class is unknown.
  */
-export type Instances = (instance: object) => Standing
+export type InstanceConverter = (instance: object) => PlainForm
 
 /** The codec of one declared class: `take` encodes an instance one level deep, and `put` decodes it. */
-interface Declared {
+interface ClassCodec {
   readonly name: string
   readonly take: (instance: object) => Result.Result<unknown, string>
   readonly put: (plain: unknown) => object
@@ -63,7 +63,7 @@ const layerOf = (ast: SchemaAST.Declaration, link: SchemaAST.Link | undefined): 
     : undefined
 
 /** How to construct the instances of a declaration. */
-export interface Making {
+export interface InstanceFactory {
   /** The Schema of their plain data, which may contain other instances. */
   readonly from: SchemaAST.AST
   /** Constructs an instance, or fails if the declaration rejects the data. Exceptions of the constructor propagate. */
@@ -74,7 +74,7 @@ export interface Making {
  * How to construct the instances of a declaration, or undefined if it has no codec. This covers every instance that a
  * state can contain, since those must survive a round trip.
  */
-export const makingOf = (ast: SchemaAST.Declaration): Making | undefined => {
+export const factoryOf = (ast: SchemaAST.Declaration): InstanceFactory | undefined => {
   const link = linkOf(ast)
   const layer = layerOf(ast, link)
   if (link === undefined || layer === undefined) return undefined
@@ -86,13 +86,13 @@ const attempt = (take: () => unknown): Result.Result<unknown, string> =>
   Result.try({ try: take, catch: (cause) => cause instanceof Error ? cause.message : String(cause) })
 
 /** The distinct declarations that have a codec, in Schema order, including those nested in encoded forms. */
-const declarationsOf = (schema: Schema.Top): ReadonlyArray<Declared> => {
+const declarationsOf = (schema: Schema.Top): ReadonlyArray<ClassCodec> => {
   const seen = new Set<SchemaAST.AST>()
-  const found: Array<Declared> = []
-  const look = (ast: SchemaAST.AST): void => {
+  const found: Array<ClassCodec> = []
+  const visit = (ast: SchemaAST.AST): void => {
     if (seen.has(ast)) return
     seen.add(ast)
-    if (SchemaAST.isSuspend(ast)) return look(ast.thunk())
+    if (SchemaAST.isSuspend(ast)) return visit(ast.thunk())
     if (SchemaAST.isDeclaration(ast)) {
       const link = linkOf(ast)
       const layer = layerOf(ast, link)
@@ -101,11 +101,11 @@ const declarationsOf = (schema: Schema.Top): ReadonlyArray<Declared> => {
         const take = (instance: object) => attempt(() => encode(instance))
         found.push({ name: nameOf(ast), take, put: Schema.decodeUnknownSync(layer, EXACT) })
       }
-      if (link !== undefined) look(link.to)
+      if (link !== undefined) visit(link.to)
     }
-    parts(ast).forEach(look)
+    parts(ast).forEach(visit)
   }
-  look(schema.ast)
+  visit(schema.ast)
   return found
 }
 
@@ -116,7 +116,7 @@ const once = <A>(make: () => A): () => A => {
 }
 
 /** Effect's data types, which are recognised without a Schema. */
-const ofEffect = once(() =>
+const effectCodecs = once(() =>
   [
     Schema.Option(Schema.Unknown),
     Schema.Result(Schema.Unknown, Schema.Unknown),
@@ -131,17 +131,19 @@ const ofEffect = once(() =>
   ].flatMap(declarationsOf)
 )
 
-const ofClasses = new WeakMap<object, ReadonlyArray<Declared>>()
+const codecsByClass = new WeakMap<object, ReadonlyArray<ClassCodec>>()
 
 /** The declarations of a class that is a Schema itself. */
-const ofClass = (constructor: unknown): ReadonlyArray<Declared> => {
-  if (typeof constructor !== "function" || !Schema.isSchema(constructor) || foreign(constructor) !== undefined) {
+const classCodecs = (constructor: unknown): ReadonlyArray<ClassCodec> => {
+  if (
+    typeof constructor !== "function" || !Schema.isSchema(constructor) || foreignSchemaError(constructor) !== undefined
+  ) {
     return []
   }
-  const known = ofClasses.get(constructor)
+  const known = codecsByClass.get(constructor)
   if (known !== undefined) return known
   const declared = declarationsOf(constructor)
-  ofClasses.set(constructor, declared)
+  codecsByClass.set(constructor, declared)
   return declared
 }
 
@@ -158,7 +160,7 @@ const unordered = (instance: object, plain: unknown): unknown =>
 const labelOf = (value: unknown): unknown => Redacted.isRedacted(value) ? value.label : undefined
 
 /** Describes an instance for error messages. */
-const named = (instance: object): string => {
+const describeInstance = (instance: object): string => {
   const { name } = (instance.constructor ?? {}) as { readonly name?: string }
   const tag = "_tag" in instance ? String(instance._tag) : ""
   return `an instance of ${(name === "Object" ? tag : name) || "an anonymous class"}`
@@ -186,24 +188,24 @@ const isSame = (one: unknown, other: unknown): boolean => {
 /**
  * Whether a round trip preserved an instance. Labels are compared separately, since `Redacted` equality ignores them.
  */
-const isWhole = (instance: object, copy: object): boolean =>
+const survivesRoundTrip = (instance: object, copy: object): boolean =>
   Object.getPrototypeOf(instance) === Object.getPrototypeOf(copy) && labelOf(instance) === labelOf(copy) &&
   isSame(instance, copy)
 
 /** Rebuilds an instance from its plain data. */
-const revive = ({ put }: Declared) => (plain: unknown): object =>
+const revive = ({ put }: ClassCodec) => (plain: unknown): object =>
   put(plain instanceof Map || plain instanceof Set ? [...plain] : plain)
 
 /**
- * Looks up how to rebuild instances by the class name in a {@link Standing}. Undefined if the class itself is needed.
+ * Looks up how to rebuild instances by the class name in a {@link PlainForm}. Undefined if the class itself is needed.
  */
-export type Revival = (of: string) => ((plain: unknown) => object) | undefined
+export type ReviverLookup = (of: string) => ((plain: unknown) => object) | undefined
 
 /**
  * Rebuilds the instances in a Schema's values from plain data alone. Without a Schema, it covers Effect's data types.
  */
-export const revivalOf = (schema?: Schema.Top): Revival => {
-  const declared = once(() => [...schema === undefined ? [] : declarationsOf(schema), ...ofEffect()])
+export const reviversOf = (schema?: Schema.Top): ReviverLookup => {
+  const declared = once(() => [...schema === undefined ? [] : declarationsOf(schema), ...effectCodecs()])
   return (of) => {
     const found = declared()[Number.parseInt(of)]
     return found !== undefined && of.endsWith(` ${found.name}`) ? revive(found) : undefined
@@ -211,49 +213,51 @@ export const revivalOf = (schema?: Schema.Top): Revival => {
 }
 
 /** Converts the instances in a Schema's values. Without a Schema, it covers `Schema.Class` and Effect's data types. */
-export const instancesOf = (schema?: Schema.Top): Instances => {
+export const instancesOf = (schema?: Schema.Top): InstanceConverter => {
   const declared = once(() => schema === undefined ? [] : declarationsOf(schema))
   return (instance) => {
     const own = declared()
     let reason = "is not plain data, and no Schema describes how to encode it"
-    for (const [at, declaration] of [...own, ...ofClass(instance.constructor), ...ofEffect()].entries()) {
-      const taken = declaration.take(instance)
-      if (Result.isFailure(taken)) {
-        if (at < own.length) reason = `cannot be encoded through its Schema (${taken.failure})`
+    for (const [at, declaration] of [...own, ...classCodecs(instance.constructor), ...effectCodecs()].entries()) {
+      const encoded = declaration.take(instance)
+      if (Result.isFailure(encoded)) {
+        if (at < own.length) reason = `cannot be encoded through its Schema (${encoded.failure})`
         continue
       }
-      const plain = unordered(instance, taken.success)
-      const again = revive(declaration)
-      if (isWhole(instance, again(taken.success))) return { of: `${at} ${declaration.name}`, plain, revive: again }
+      const plain = unordered(instance, encoded.success)
+      const rebuild = revive(declaration)
+      if (survivesRoundTrip(instance, rebuild(encoded.success))) {
+        return { of: `${at} ${declaration.name}`, plain, revive: rebuild }
+      }
       reason = "does not survive a round trip through its Schema"
     }
-    throw new UnencodableValue({ value: named(instance), reason })
+    throw new UnencodableValue({ value: describeInstance(instance), reason })
   }
 }
 
 /** The plain data of the instances that occur in states. */
-const standing = new WeakMap<object, unknown>()
+const plainData = new WeakMap<object, unknown>()
 
 /** Records the plain data of an instance in a state, for callers that have the value but not its Schema. */
-export const standFor = (instance: object, plain: unknown): void => {
-  standing.set(instance, plain)
+export const registerPlainData = (instance: object, plain: unknown): void => {
+  plainData.set(instance, plain)
 }
 
 const withoutSchema = instancesOf()
 
 /** Converts instances when no Schema is available. */
-export const knownInstances: Instances = (instance) => {
+export const knownInstances: InstanceConverter = (instance) => {
   try {
     return withoutSchema(instance)
   } catch (cause) {
-    if (!standing.has(instance)) throw cause
-    return { of: named(instance), plain: standing.get(instance), revive: () => instance }
+    if (!plainData.has(instance)) throw cause
+    return { of: describeInstance(instance), plain: plainData.get(instance), revive: () => instance }
   }
 }
 
 /** The plain data of an instance, which may contain other instances, or undefined if it is unknown. */
 export const plainOf = (instance: object): unknown => {
-  if (standing.has(instance)) return standing.get(instance)
+  if (plainData.has(instance)) return plainData.get(instance)
   try {
     return withoutSchema(instance).plain
   } catch {

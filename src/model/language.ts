@@ -14,7 +14,7 @@ import type {
   Each,
   ParametersOf,
 } from "./action.ts"
-import { isRecord, ModelTypeId, refuseWithoutDomain, withKnownKeys } from "./definition.ts"
+import { isRecord, ModelTypeId, validateParameters, withKnownKeys } from "./definition.ts"
 import { InvalidDefinition } from "./errors.ts"
 import { type FairGroups, validateGroups } from "./fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./liveness.ts"
@@ -392,7 +392,7 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
         reason: `in the model ${name}, ${action} is not an action; create it with action(…)`,
       })
     }
-    refuseWithoutDomain(`action ${action}`, given.parameters, true)
+    validateParameters(`action ${action}`, given.parameters, true)
     if (Object.hasOwn(properties, action)) {
       throw new InvalidDefinition({ reason: `the model ${name} has both an action and a property named ${action}` })
     }
@@ -403,7 +403,7 @@ const validate = (name: string, actions: Actions<any>, properties: Properties): 
         reason: `in the model ${name}, ${property} is not a property; create it with always(…), for example`,
       })
     }
-    if ("parameters" in given) refuseWithoutDomain(`property ${property}`, given.parameters, true)
+    if ("parameters" in given) validateParameters(`property ${property}`, given.parameters, true)
   }
 }
 
@@ -573,8 +573,8 @@ export const variant = <V extends Variables>(
     ["actions", "properties", "initial", "constraint", "assumption", "fairness"],
   )
   // `withProperties` rebuilds the original actions, so it must not be used if they have been replaced.
-  const isAsMade = model.withProperties?.(model.properties).actions === model.actions
-  const base: Model<V> = isAsMade ? model.withProperties?.(properties) ?? model : model
+  const hasOriginalActions = model.withProperties?.(model.properties).actions === model.actions
+  const base: Model<V> = hasOriginalActions ? model.withProperties?.(properties) ?? model : model
   // The replacement of a fault stays a fault; as an ordinary action it would hide deadlocks.
   const replaced = Object.entries(actions ?? {}).map(([of, action]) => {
     const how = base.actions[of]?.fault

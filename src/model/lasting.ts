@@ -6,103 +6,105 @@
  */
 
 /** A constructor that returns its argument, so a subclass adds its private fields to an existing object. */
-const Given = function(value: object) {
+const ReturnOverride = function(value: object) {
   return value
 } as unknown as new(value: object) => object
 
-class Notes extends Given {
+class CachedFields extends ReturnOverride {
   #encoding = ""
   #interner = 0
-  #name = 0
+  #id = 0
   #location = 0
   #validFor: object | undefined
 
-  static isOn(value: object): value is Notes {
+  static isOn(value: object): value is CachedFields {
     return #encoding in value
   }
 
-  static copy(from: Notes, to: Notes): void {
+  static copy(from: CachedFields, to: CachedFields): void {
     to.#encoding = from.#encoding
     to.#interner = from.#interner
-    to.#name = from.#name
+    to.#id = from.#id
     to.#validFor = from.#validFor
   }
 
-  static encoding(value: Notes): string {
+  static encoding(value: CachedFields): string {
     return value.#encoding
   }
 
-  static noteEncoding(value: Notes, encoding: string): void {
+  static setEncoding(value: CachedFields, encoding: string): void {
     value.#encoding = encoding
   }
 
-  static nameIn(value: Notes, interner: number): number {
-    return value.#interner === interner ? value.#name : 0
+  static idIn(value: CachedFields, interner: number): number {
+    return value.#interner === interner ? value.#id : 0
   }
 
-  static noteName(value: Notes, interner: number, name: number): void {
+  static setId(value: CachedFields, interner: number, id: number): void {
     value.#interner = interner
-    value.#name = name
+    value.#id = id
   }
 
-  static location(value: Notes): number {
+  static location(value: CachedFields): number {
     return value.#location
   }
 
-  static noteLocation(value: Notes, location: number): void {
+  static setLocation(value: CachedFields, location: number): void {
     value.#location = location
   }
 
-  static validFor(value: Notes): object | undefined {
+  static validFor(value: CachedFields): object | undefined {
     return value.#validFor
   }
 
-  static noteValid(value: Notes, check: object): void {
+  static setValidFor(value: CachedFields, check: object): void {
     value.#validFor = check
   }
 }
 
 /** Marks an object as immutable. Call it before freezing the object. */
-export const lasts = (value: object): void => void new Notes(value)
+export const markImmutable = (value: object): void => void new CachedFields(value)
 
 /** Marks an equal copy of an immutable object as immutable too, with the original's encoding, ID and validity. */
-export const lastsLike = (copy: object, original: object): void => {
-  if (Notes.isOn(original)) Notes.copy(original, new Notes(copy))
+export const markImmutableCopy = (copy: object, original: object): void => {
+  if (CachedFields.isOn(original)) CachedFields.copy(original, new CachedFields(copy))
 }
 
 /** Whether an object is marked as immutable. */
-export const isLasting = (value: object): boolean => Notes.isOn(value)
+export const isImmutable = (value: object): boolean => CachedFields.isOn(value)
 
 /** The canonical encoding of an object, cached if the object is immutable. */
-export const encodingOf = (value: object, encode: (value: object, isLasting: boolean) => string): string => {
-  if (!Notes.isOn(value)) return encode(value, false)
-  const known = Notes.encoding(value)
+export const encodingOf = (value: object, encode: (value: object, isImmutable: boolean) => string): string => {
+  if (!CachedFields.isOn(value)) return encode(value, false)
+  const known = CachedFields.encoding(value)
   if (known !== "") return known
   const encoded = encode(value, true)
-  Notes.noteEncoding(value, encoded)
+  CachedFields.setEncoding(value, encoded)
   return encoded
 }
 
 /** The ID that an interner has cached on an object, or 0. Only the most recent interner's ID is cached. */
-export const nameOf = (value: object, interner: number): number => Notes.isOn(value) ? Notes.nameIn(value, interner) : 0
+export const cachedIdOf = (value: object, interner: number): number =>
+  CachedFields.isOn(value) ? CachedFields.idIn(value, interner) : 0
 
 /** Caches an interner's ID on an object, if the object is immutable. */
-export const noteName = (value: object, interner: number, name: number): void => {
-  if (Notes.isOn(value)) Notes.noteName(value, interner, name)
+export const cacheId = (value: object, interner: number, id: number): void => {
+  if (CachedFields.isOn(value)) CachedFields.setId(value, interner, id)
 }
 
 /** The ID of the location at which an immutable object's insertion orders were recorded last, or 0. */
-export const locationOf = (value: object): number => Notes.isOn(value) ? Notes.location(value) : 0
+export const locationOf = (value: object): number => CachedFields.isOn(value) ? CachedFields.location(value) : 0
 
 /** Notes that an object's insertion orders are recorded at a location, if the object is immutable. */
-export const noteLocation = (value: object, location: number): void => {
-  if (Notes.isOn(value)) Notes.noteLocation(value, location)
+export const cacheLocation = (value: object, location: number): void => {
+  if (CachedFields.isOn(value)) CachedFields.setLocation(value, location)
 }
 
 /** The check that an immutable object has passed most recently, if any. */
-export const validFor = (value: object): object | undefined => Notes.isOn(value) ? Notes.validFor(value) : undefined
+export const validFor = (value: object): object | undefined =>
+  CachedFields.isOn(value) ? CachedFields.validFor(value) : undefined
 
 /** Notes that an object has passed a check, if the object is immutable. */
-export const noteValid = (value: object, check: object): void => {
-  if (Notes.isOn(value)) Notes.noteValid(value, check)
+export const cacheValidity = (value: object, check: object): void => {
+  if (CachedFields.isOn(value)) CachedFields.setValidFor(value, check)
 }

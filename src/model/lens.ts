@@ -64,13 +64,13 @@ export class Source {
 }
 
 /** Signals a lookup of a number that has no preimage under the renumbering. */
-class Nobody extends Error {}
+class NoPreimage extends Error {}
 
-const found = <A>(look: () => A, none: A): A => {
+const lookupOr = <A>(lookup: () => A, fallback: A): A => {
   try {
-    return look()
+    return lookup()
   } catch (cause) {
-    if (cause instanceof Nobody) return none
+    if (cause instanceof NoPreimage) return fallback
     throw cause
   }
 }
@@ -89,7 +89,7 @@ export class Lens {
   uses = 0
   readonly to: Renumbering["to"]
 
-  readonly #back: Renumbering["to"]
+  readonly #inverse: Renumbering["to"]
   readonly #root: Scope
   readonly #states = new Map<Source, AnyState>()
 
@@ -99,10 +99,10 @@ export class Lens {
       this.uses++
       return to(number, scope)
     }
-    this.#back = (number, scope) => {
+    this.#inverse = (number, scope) => {
       this.uses++
       const before = from(number, scope)
-      if (before === undefined) throw new Nobody()
+      if (before === undefined) throw new NoPreimage()
       return before
     }
   }
@@ -149,9 +149,9 @@ export class Lens {
     const known = new WeakMap<object, Image>()
     return (value) => {
       const isObject = typeof value === "object" && value !== null
-      const kept = isObject ? known.get(value) : undefined
-      if (kept?.isUsed === true) this.uses++
-      if (kept !== undefined) return kept
+      const cached = isObject ? known.get(value) : undefined
+      if (cached?.isUsed === true) this.uses++
+      if (cached !== undefined) return cached
       const before = this.uses
       const image = { value: renumbered(value, this.to, scope), isUsed: this.uses > before }
       if (isObject && Object.isFrozen(value)) known.set(value, image)
@@ -170,23 +170,23 @@ export class Lens {
           (one.encoded ??= encode(one.value)) < (other.encoded ??= encode(other.value)) ? -1 : 1
         )
         .map(({ value }) => value)
-    const sought = (element: unknown) => renumbered(element, this.#back, scope) as never
+    const preimage = (element: unknown) => renumbered(element, this.#inverse, scope) as never
     // A pattern may have a number without the field that names its owner, so it cannot be translated back.
     const isPartial = (pattern: unknown): pattern is Fields =>
       scope.numbers.per?.fields !== undefined && typeof pattern === "object" && pattern !== null && isPlain(pattern) &&
       someNumber(pattern, () => true, scope)
     const where = (pattern: unknown): ReadonlyArray<unknown> => {
-      if (!isPartial(pattern)) return found(() => all(set().where(sought(pattern))), [])
+      if (!isPartial(pattern)) return lookupOr(() => all(set().where(preimage(pattern))), [])
       const wanted = Object.entries(pattern).map(([name, part]) => [name, encode(part)] as const)
       return all(members()).filter((one) =>
         wanted.every(([name, part]) => encode((one as Fields | null)?.[name]) === part)
       )
     }
     return {
-      has: (element: unknown) => found(() => set().has(sought(element)), false),
-      count: (element: unknown) => found(() => set().count(sought(element)), 0),
+      has: (element: unknown) => lookupOr(() => set().has(preimage(element)), false),
+      count: (element: unknown) => lookupOr(() => set().count(preimage(element)), 0),
       some: (pattern: unknown) =>
-        isPartial(pattern) ? where(pattern).length > 0 : found(() => set().some(sought(pattern)), false),
+        isPartial(pattern) ? where(pattern).length > 0 : lookupOr(() => set().some(preimage(pattern)), false),
       where,
       get size() {
         return members().length

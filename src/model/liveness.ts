@@ -48,7 +48,7 @@ export interface Liveness {
 export const isLiveness = (property: { readonly about: string; readonly liveness?: boolean }): boolean =>
   property.about === "cycles" || property.liveness === true
 
-type Claim<V extends Variables> = {
+type LivenessConstructor<V extends Variables> = {
   (holds: (state: State<V>) => boolean): Liveness
   <const E, const P extends object>(
     parameters: P & ParametersOf<E>,
@@ -56,7 +56,7 @@ type Claim<V extends Variables> = {
   ): Liveness
 }
 
-type Triggered<V extends Variables> = {
+type LeadsToConstructor<V extends Variables> = {
   (after: (state: State<V>) => boolean, holds: (state: State<V>) => boolean): Liveness
   <const E, const P extends object>(
     parameters: P & ParametersOf<E>,
@@ -95,7 +95,7 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly eventually: Claim<V>
+  readonly eventually: LivenessConstructor<V>
   /**
    * Defines a leads-to (response) property: in every fair behaviour, whenever the first predicate is true, the second
    * is true then or later (`P ~> Q` in TLA+). Use it for starvation freedom, or to say that every request gets a
@@ -123,7 +123,7 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly leadsTo: Triggered<V>
+  readonly leadsTo: LeadsToConstructor<V>
   /**
    * Defines a recurrence property: in every fair behaviour, the predicate is true infinitely often (`[]<>P` in TLA+).
    * Use it to rule out livelock.
@@ -147,7 +147,7 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly infinitelyOften: Claim<V>
+  readonly infinitelyOften: LivenessConstructor<V>
   /**
    * Defines a stability property: in every fair behaviour, the predicate is true from some point on (`<>[]P` in TLA+).
    * Use it for convergence and eventual consistency.
@@ -174,7 +174,7 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly eventuallyAlways: Claim<V>
+  readonly eventuallyAlways: LivenessConstructor<V>
   /**
    * Defines a conditional stability property: in every fair behaviour in which the first predicate is ever true, the
    * second is true from some point on (`P ~> []Q` in TLA+). Use it to say that a request has a lasting effect.
@@ -201,14 +201,14 @@ export interface LivenessLanguage<V extends Variables> {
    *
    * @category Properties
    */
-  readonly leadsToAlways: Triggered<V>
+  readonly leadsToAlways: LeadsToConstructor<V>
 }
 
 /**
  * Rejects `each` parameters: set membership changes, so the property would be evaluated in states that lack its
  * argument.
  */
-const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void => {
+const rejectEachParameters = (kind: LivenessKind, parameters: DependentParameters): void => {
   const name = Object.keys(parameters).find((name) => isEach(parameters[name]))
   if (name === undefined) return
   throw new InvalidDefinition({
@@ -218,17 +218,17 @@ const refuseEach = (kind: LivenessKind, parameters: DependentParameters): void =
 }
 
 /** Builds a liveness property from the arguments of its constructor. */
-const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
-  const wanted = kind === "leadsTo" || kind === "leadsToAlways" ? 2 : 1
-  const predicates = given.flatMap((part) => typeof part === "function" ? [part as Holds] : [])
-  const [parameters = {}, ...others] = given.filter((part) => typeof part !== "function")
-  if (predicates.length !== wanted || others.length > 0 || isParameter(parameters)) {
-    const functions = wanted === 1 ? "a function" : "two functions"
+const livenessProperty = (kind: LivenessKind, args: ReadonlyArray<unknown>): Liveness => {
+  const arity = kind === "leadsTo" || kind === "leadsToAlways" ? 2 : 1
+  const predicates = args.flatMap((part) => typeof part === "function" ? [part as Holds] : [])
+  const [parameters = {}, ...others] = args.filter((part) => typeof part !== "function")
+  if (predicates.length !== arity || others.length > 0 || isParameter(parameters)) {
+    const functions = arity === 1 ? "a function" : "two functions"
     throw new InvalidDefinition({
       reason: `${kind}(…) takes ${functions} of the state, optionally preceded by its parameters`,
     })
   }
-  refuseEach(kind, parameters as DependentParameters)
+  rejectEachParameters(kind, parameters as DependentParameters)
   const [first, last] = [predicates[0], predicates.at(-1)] as readonly [Holds, Holds]
   return {
     kind,
@@ -236,15 +236,15 @@ const claim = (kind: LivenessKind, given: ReadonlyArray<unknown>): Liveness => {
     sought: "counterexample",
     parameters: parameters as DependentParameters,
     holds: last,
-    ...(wanted === 2 && { after: first }),
+    ...(arity === 2 && { after: first }),
   }
 }
 
 /** The constructors of liveness properties. */
 export const livenessLanguage = <V extends Variables>(): LivenessLanguage<V> => ({
-  eventually: (...given: ReadonlyArray<unknown>) => claim("eventually", given),
-  leadsTo: (...given: ReadonlyArray<unknown>) => claim("leadsTo", given),
-  infinitelyOften: (...given: ReadonlyArray<unknown>) => claim("infinitelyOften", given),
-  eventuallyAlways: (...given: ReadonlyArray<unknown>) => claim("eventuallyAlways", given),
-  leadsToAlways: (...given: ReadonlyArray<unknown>) => claim("leadsToAlways", given),
+  eventually: (...args: ReadonlyArray<unknown>) => livenessProperty("eventually", args),
+  leadsTo: (...args: ReadonlyArray<unknown>) => livenessProperty("leadsTo", args),
+  infinitelyOften: (...args: ReadonlyArray<unknown>) => livenessProperty("infinitelyOften", args),
+  eventuallyAlways: (...args: ReadonlyArray<unknown>) => livenessProperty("eventuallyAlways", args),
+  leadsToAlways: (...args: ReadonlyArray<unknown>) => livenessProperty("leadsToAlways", args),
 })

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Action, AnyState } from "./action.ts"
-import type { Numbers } from "./counter-scope.ts"
+import type { CounterAbstraction } from "./counter-scope.ts"
 import { ModelTypeId } from "./definition.ts"
 import type { FairGroups } from "./fair-group.ts"
 import type { FairnessRules } from "./fairness-rules.ts"
@@ -195,7 +195,7 @@ export interface Model<V extends Variables, A = any> {
    */
   readonly orderIndependent?: ReadonlySet<unknown>
   /** The abstraction of unbounded counters, if any: see {@link view}. */
-  readonly numbers?: Numbers
+  readonly numbers?: CounterAbstraction
   /**
    * Returns this system without premature timeouts: no timer fires while a message can be delivered. See
    * {@link eventuallySynchronous}.

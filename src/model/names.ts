@@ -7,24 +7,24 @@
  *
  * @module
  */
-import { isLasting, nameOf, noteName } from "./lasting.ts"
+import { cachedIdOf, cacheId, isImmutable } from "./lasting.ts"
 import { NumberLists, type NumberStore } from "./number-lists.ts"
 import { hasOnlyEnumerableStrings } from "./plain.ts"
 import { isView } from "./view.ts"
 
 /** The bytes per ID, excluding its key. */
-const NAME = 20
+const ID_BYTES = 20
 
-let all = 0
+let internerCount = 0
 
 /** Assigns IDs to values, starting at 1. */
-export class Names {
+export class HashConser {
   /** Identifies this interner, so that it recognises its own IDs among those cached on values. */
-  readonly #number = ++all
+  readonly #internerId = ++internerCount
   readonly #memory: NumberStore
   readonly #primitives = new Map<unknown, number>()
   readonly #encodings = new Map<string, number>()
-  #names = 0
+  #count = 0
   /** The IDs of arrays and records, by their parts: see `#partsOf`. */
   readonly #lists: NumberLists
 
@@ -41,7 +41,7 @@ export class Names {
    */
   name(value: unknown, encode: (value: unknown) => string): number {
     try {
-      return this.#name(value, encode)
+      return this.#intern(value, encode)
     } catch (cause) {
       // Encode the whole value, so that the error describes it rather than one part.
       encode(value)
@@ -49,24 +49,24 @@ export class Names {
     }
   }
 
-  #name(value: unknown, encode: (value: unknown) => string): number {
+  #intern(value: unknown, encode: (value: unknown) => string): number {
     if (typeof value !== "object" || value === null) {
       // `encode` throws for functions and symbols.
       return this.#primitives.get(value) ?? (encode(value), this.#add(this.#primitives, value, 0))
     }
-    const known = nameOf(value, this.#number)
+    const known = cachedIdOf(value, this.#internerId)
     if (known > 0) return known
     const parts = this.#partsOf(value, encode)
-    let name: number
+    let id: number
     if (parts === undefined) {
       const encoded = encode(value)
-      name = this.#encodings.get(encoded) ?? this.#add(this.#encodings, encoded, 2 * encoded.length)
+      id = this.#encodings.get(encoded) ?? this.#add(this.#encodings, encoded, 2 * encoded.length)
     } else {
-      name = this.#lists.number(parts, parts.length, this.#names + 1)
-      if (name > this.#names) this.#names = name
+      id = this.#lists.number(parts, parts.length, this.#count + 1)
+      if (id > this.#count) this.#count = id
     }
-    noteName(value, this.#number, name)
-    return name
+    cacheId(value, this.#internerId, id)
+    return id
   }
 
   /**
@@ -75,13 +75,13 @@ export class Names {
    */
   #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
     // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.
-    const isSnapshot = isLasting(value)
+    const isSnapshot = isImmutable(value)
     if (!isSnapshot && isView(value)) return undefined
     const prototype: unknown = Object.getPrototypeOf(value)
     if (prototype === Array.prototype && Array.isArray(value)) {
       if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") return undefined
       const parts: Array<number> = [value.length]
-      for (let at = 0; at < value.length; at++) parts.push(this.#name(value[at], encode))
+      for (let at = 0; at < value.length; at++) parts.push(this.#intern(value[at], encode))
       return parts
     }
     if (prototype !== Object.prototype && prototype !== null) return undefined
@@ -89,22 +89,22 @@ export class Names {
     if (!isSnapshot && !hasOnlyEnumerableStrings(value, keys.length)) return undefined
     const parts = [-1]
     for (const key of keys) {
-      const name = this.#name(key, encode)
-      const part = this.#name((value as { readonly [key: string]: unknown })[key], encode)
+      const id = this.#intern(key, encode)
+      const part = this.#intern((value as { readonly [key: string]: unknown })[key], encode)
       let at = parts.length
-      for (; at > 1 && (parts[at - 2] as number) > name; at -= 2) {
+      for (; at > 1 && (parts[at - 2] as number) > id; at -= 2) {
         parts[at] = parts[at - 2] as number
         parts[at + 1] = parts[at - 1] as number
       }
-      parts[at] = name
+      parts[at] = id
       parts[at + 1] = part
     }
     return parts
   }
 
   #add<Key>(names: Map<Key, number>, key: Key, bytes: number): number {
-    this.#memory.entry(names, NAME + bytes)
-    names.set(key, ++this.#names)
-    return this.#names
+    this.#memory.entry(names, ID_BYTES + bytes)
+    names.set(key, ++this.#count)
+    return this.#count
   }
 }

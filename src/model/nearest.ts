@@ -6,7 +6,7 @@
 import leven from "leven"
 
 /** The maximum number of suggestions. */
-const MOST = 5
+const MAX_SUGGESTIONS = 5
 
 /**
  * The edit distance to another name or to its last path segment, as from `paxos` to `consensus/single-decree-paxos`.
@@ -19,10 +19,10 @@ const distance = (name: string, other: string): number => {
 
 /** The known names that are most similar to `name`, best first. */
 export const nearest = (name: string, known: ReadonlyArray<string>): ReadonlyArray<string> =>
-  known.toSorted((one, other) => distance(name, one) - distance(name, other)).slice(0, MOST)
+  known.toSorted((one, other) => distance(name, one) - distance(name, other)).slice(0, MAX_SUGGESTIONS)
 
 /** The known names that are close enough to `name` for it to be a typo. */
-export const meant = (name: string, known: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const most = Math.max(1, Math.floor(name.length / 4))
-  return nearest(name, known.filter((other) => leven(name, other, { maxDistance: most + 1 }) <= most))
+export const typoCandidates = (name: string, known: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const maxEdits = Math.max(1, Math.floor(name.length / 4))
+  return nearest(name, known.filter((other) => leven(name, other, { maxDistance: maxEdits + 1 }) <= maxEdits))
 }

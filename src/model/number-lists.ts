@@ -16,7 +16,7 @@ export interface NumberStore {
   readonly free: (array: Int32Array<ArrayBuffer>) => void
 }
 
-const SMALLEST_TABLE = 1_024
+const MIN_SLOTS = 1_024
 
 /** An open-addressing table from lists to their IDs. */
 export class NumberLists {
@@ -32,8 +32,8 @@ export class NumberLists {
 
   constructor(memory: Pick<NumberStore, "words" | "grown" | "free">) {
     this.#memory = memory
-    this.#lists = memory.words(SMALLEST_TABLE)
-    ;[this.#table, this.#tags] = this.#allocate(SMALLEST_TABLE)
+    this.#lists = memory.words(MIN_SLOTS)
+    ;[this.#table, this.#tags] = this.#allocate(MIN_SLOTS)
   }
 
   /** The ID of the list of the first `length` items. A new list gets the ID `next`. */

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { type CounterOwners, KINDS, type Numbers, Scope, ToldApart, Unowned } from "./counter-scope.ts"
+import { type CounterAbstraction, type CounterOwners, KINDS, Scope, Unowned, ViewMismatch } from "./counter-scope.ts"
 import { withKnownKeys } from "./definition.ts"
 import { encode } from "./encoding.ts"
 import { InvalidDefinition } from "./errors.ts"
@@ -21,7 +21,7 @@ import { isPlain } from "./plain.ts"
 import { inElementOrder, isRenumbered, leavesOf, renumbered, type Renumbering, someNumber } from "./renumbering.ts"
 import { appended, isSequence, SEQUENCE } from "./sequence.ts"
 import { show } from "./show.ts"
-import { distinctTexts } from "./symmetric.ts"
+import { validateDistinctNames } from "./symmetric.ts"
 import { FAULT } from "./update.ts"
 import { isView } from "./view.ts"
 
@@ -29,7 +29,7 @@ import { isView } from "./view.ts"
  * Tests whether `after` can be a renumbering of `before` under the model's view: its numbers are equal or lower, and
  * everything else is equal. A message in flight is renumbered in this way when older ones disappear.
  */
-export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unknown) => boolean => {
+export const canRenumberTo = ({ numbers }: Model<any>): (before: unknown, after: unknown) => boolean => {
   if (numbers === undefined) return (before, after) => encode(before) === encode(after)
   const root = new Scope(numbers)
   const partsOf = (value: unknown) => {
@@ -49,7 +49,7 @@ export const becomes = ({ numbers }: Model<any>): (before: unknown, after: unkno
   }
 }
 
-const FAR = 1_000_000
+const LARGE_OFFSET = 1_000_000
 
 /** How one trial changes the numbers of each kind. */
 interface Trial {
@@ -68,7 +68,7 @@ interface Trial {
 const TRIALS: ReadonlyArray<Trial> = [
   { shift: 1, stretch: (n) => n + 1, mask: (place) => place + 1 },
   { shift: 3, stretch: (n) => 2 * n + 3, mask: (place) => 2 ** 21 - place },
-  { shift: FAR, stretch: (n) => 3 * n + FAR, mask: (place) => place + FAR },
+  { shift: LARGE_OFFSET, stretch: (n) => 3 * n + LARGE_OFFSET, mask: (place) => place + LARGE_OFFSET },
   { shift: 2, stretch: (n) => Math.max(n, 1_000 * n - 999), mask: () => 1 },
   { shift: 4, stretch: (n) => n + 100 * Math.floor(n / 2), mask: () => 2 },
   { shift: 5, stretch: (n) => n + 100 * Math.ceil(n / 2), mask: (place) => place % 4 },
@@ -89,7 +89,7 @@ const unstretched = (stretch: Trial["stretch"], number: number): number | undefi
  * The renumbering of a trial. Each owner takes the trials in a different order, so that each is far ahead of all others
  * once, and a function that compares the numbers of two owners is noticed.
  */
-const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumbering => {
+const renumberingOf = (trial: number, { multiplesOf = 1, per }: CounterAbstraction): Renumbering => {
   const { mask } = TRIALS[trial] as Trial
   const owners = per?.owners.length ?? 0
   const rounds = Math.floor(owners / TRIALS.length)
@@ -97,8 +97,8 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumb
     const { shift, stretch } = TRIALS[(trial + owner) % TRIALS.length] as Trial
     // Owners that share a trial get different offsets, ascending in even trials and descending in odd ones.
     const round = Math.floor(owner / TRIALS.length)
-    const apart = 7 * (trial % 2 === 0 ? round : rounds - round)
-    return { shift: (shift + apart) * multiplesOf, stretch: (number: number) => stretch(number) + apart }
+    const offset = 7 * (trial % 2 === 0 ? round : rounds - round)
+    return { shift: (shift + offset) * multiplesOf, stretch: (number: number) => stretch(number) + offset }
   })
   return {
     to: (number, scope) => {
@@ -122,7 +122,7 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: Numbers): Renumb
  *
  * @param path - leads from the state to the part that `update` is for. It is read only if a function needs it.
  */
-const settled = (update: unknown, s: unknown, path: Array<string> = []): unknown => {
+const resolveUpdate = (update: unknown, s: unknown, path: Array<string> = []): unknown => {
   if (typeof update === "function") {
     const items = appended(update)
     if (items !== undefined) return { append: items }
@@ -130,17 +130,17 @@ const settled = (update: unknown, s: unknown, path: Array<string> = []): unknown
       (whole, name) => typeof whole === "object" && whole !== null && !isView(whole) ? whole[name] : undefined,
       s,
     )
-    return settled((update as (value: unknown) => unknown)(current), undefined)
+    return resolveUpdate((update as (value: unknown) => unknown)(current), undefined)
   }
   if (typeof update !== "object" || update === null) return update
-  if (isSequence(update)) return update[SEQUENCE].map((one) => settled(one, s, path))
+  if (isSequence(update)) return update[SEQUENCE].map((one) => resolveUpdate(one, s, path))
   if (isView(update)) return [...update as Iterable<unknown>]
   if (!isPlain(update)) return update
   let copy: { [name: string]: unknown } | undefined = FAULT in update ? { ...update, fault: true } : undefined
   for (const name of Object.keys(update)) {
     const part = (update as { readonly [name: string]: unknown })[name]
     path.push(name)
-    const plain = settled(part, s, path)
+    const plain = resolveUpdate(part, s, path)
     path.pop()
     if (plain !== part) (copy ??= { ...update })[name] = plain
   }
@@ -154,29 +154,33 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
       .map((number, index) => [number, index + 1]),
   )
 
-const validateOwners = ({ variables }: Model<any>, numbers: Numbers, per: CounterOwners): void => {
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
+const validateOwners = ({ variables }: Model<any>, numbers: CounterAbstraction, per: CounterOwners): void => {
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
   const ownable = [...numbers.order ?? [], ...numbers.difference ?? []]
   if (typeof per !== "object" || per === null || Array.isArray(per)) {
-    throw refuse(`per of the view is ${show(per)}; expected { owners: ["c1", "c2"], fields: ["client"] }`)
+    throw invalid(`per of the view is ${show(per)}; expected { owners: ["c1", "c2"], fields: ["client"] }`)
   }
   const { counters = ownable, fields = [], owners } = withKnownKeys("per of a view", per, [
     "owners",
     "fields",
     "counters",
   ])
-  if (distinctTexts("the owners of the view", owners).length === 0) throw refuse("per.owners of the view is empty")
-  distinctTexts("the owner fields of the view", fields)
-  const unknown = distinctTexts("the owned counters of the view", counters).find((name) => !ownable.includes(name))
+  if (validateDistinctNames("the owners of the view", owners).length === 0) {
+    throw invalid("per.owners of the view is empty")
+  }
+  validateDistinctNames("the owner fields of the view", fields)
+  const unknown = validateDistinctNames("the owned counters of the view", counters).find((name) =>
+    !ownable.includes(name)
+  )
   if (unknown !== undefined || counters.length === 0) {
-    throw refuse(`per of the view needs ${unknown ?? "a counter"} to be listed under order or difference`)
+    throw invalid(`per of the view needs ${unknown ?? "a counter"} to be listed under order or difference`)
   }
   // An update could write the number without the variable that names its owner, or vice versa.
   const split = leavesOf(variables, new Scope(numbers)).find(({ scope }) =>
     fields.includes(scope.path.at(-1) as string)
   )
   if (split !== undefined) {
-    throw refuse(
+    throw invalid(
       `the variable ${split.scope.path.join(".")} cannot name an owner; keep it in one Schema.Struct with its numbers`,
     )
   }
@@ -230,22 +234,22 @@ const validateOwners = ({ variables }: Model<any>, numbers: Numbers, per: Counte
  *
  * @category State-space reduction
  */
-export const view = <M extends Model<any>>(model: M, numbers: Numbers): M => {
+export const view = <M extends Model<any>>(model: M, numbers: CounterAbstraction): M => {
   const { multiplesOf = 1 } = withKnownKeys("a view", numbers, [...KINDS, "multiplesOf", "per"])
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
   const named = KINDS.flatMap((kind) => numbers[kind] ?? [])
   if (named.length === 0) {
-    throw refuse("the view names no counters; list them under order, difference or nothing")
+    throw invalid("the view names no counters; list them under order, difference or nothing")
   }
-  const twice = named.find((name, index) => named.indexOf(name) !== index)
-  if (twice !== undefined) throw refuse(`the view lists ${twice} twice; list it once`)
+  const duplicate = named.find((name, index) => named.indexOf(name) !== index)
+  if (duplicate !== undefined) throw invalid(`the view lists ${duplicate} twice; list it once`)
   if (!Number.isSafeInteger(multiplesOf) || multiplesOf < 1) {
-    throw refuse(`multiplesOf of the view is ${multiplesOf}; expected a positive integer`)
+    throw invalid(`multiplesOf of the view is ${multiplesOf}; expected a positive integer`)
   }
   if (numbers.per !== undefined) validateOwners(model, numbers, numbers.per)
   const other = Object.entries(model.properties).find(([, { about }]) => about === "behaviours" || about === "graph")
   if (other !== undefined) {
-    throw refuse(`${other[0]} cannot be checked under a view; check it in a separate model without one`)
+    throw invalid(`${other[0]} cannot be checked under a view; check it in a separate model without one`)
   }
   const { patient, withProperties } = model
   return {
@@ -292,7 +296,7 @@ export const underView = (model: Model<any>): Viewed => {
     return all
   }
   /** Encodes an update up to the view: a new `order` number is identified by its position among those of the state. */
-  const essence = (update: unknown, { to }: Lens): string => {
+  const canonicalUpdate = (update: unknown, { to }: Lens): string => {
     const inState = ordered(
       (numbers.order === undefined ? [] : sources[0].cells)
         .map(({ content, leaf: { scope } }) => [renumbered(content, to, scope), scope]),
@@ -312,34 +316,34 @@ export const underView = (model: Model<any>): Viewed => {
     ))
   }
   /** Whether a resolved result and the result under a lens are equivalent. */
-  const isSame = (given: unknown, again: unknown, lens: Lens): boolean => {
-    if (typeof given !== "object" || typeof again !== "object") return (given ?? false) === (again ?? false)
-    const found = settled(again, lens.state(sources[0]))
-    if (isRenumbered(given, found, lens.to, root)) return true
-    const expected = lens.value(given)
-    return textOf(expected) === textOf(found) || essence(expected, lens) === essence(found, lens)
+  const isSame = (original: unknown, repeated: unknown, lens: Lens): boolean => {
+    if (typeof original !== "object" || typeof repeated !== "object") return (original ?? false) === (repeated ?? false)
+    const found = resolveUpdate(repeated, lens.state(sources[0]))
+    if (isRenumbered(original, found, lens.to, root)) return true
+    const expected = lens.value(original)
+    return textOf(expected) === textOf(found) || canonicalUpdate(expected, lens) === canonicalUpdate(found, lens)
   }
   /** Wraps a function so that each call is tested for equivariance. Its first `states` arguments are states. */
-  const checked = <F extends (...given: ReadonlyArray<any>) => unknown>(run: F, states = 1): F =>
-    Object.assign((...given: ReadonlyArray<any>) => {
-      const answer = run(...given)
-      const plain = typeof answer === "object" ? settled(answer, given[0]) : answer
-      for (let index = 0; index < states; index++) sources[index]!.load(given[index])
+  const checked = <F extends (...args: ReadonlyArray<any>) => unknown>(run: F, states = 1): F =>
+    Object.assign((...args: ReadonlyArray<any>) => {
+      const result = run(...args)
+      const plain = typeof result === "object" ? resolveUpdate(result, args[0]) : result
+      for (let index = 0; index < states; index++) sources[index]!.load(args[index])
       for (const lens of lenses) {
         const before = lens.uses
-        let again: unknown
+        let repeated: unknown
         try {
-          again = run(...given.map((one, index) => index < states ? lens.state(sources[index]!) : lens.value(one)))
+          repeated = run(...args.map((one, index) => index < states ? lens.state(sources[index]!) : lens.value(one)))
         } catch (cause) {
-          throw cause instanceof Unowned ? cause : new ToldApart(`after renumbering it throws ${String(cause)}`)
+          throw cause instanceof Unowned ? cause : new ViewMismatch(`after renumbering it throws ${String(cause)}`)
         }
-        if (!isSame(plain, again, lens)) {
-          throw new ToldApart("after renumbering it returns a different result")
+        if (!isSame(plain, repeated, lens)) {
+          throw new ViewMismatch("after renumbering it returns a different result")
         }
         // A call that involves no such number would be the same in every other trial.
         if (lens.uses === before) break
       }
-      return answer
+      return result
     }, run)
   const checkedProperty = (property: Property): Property => {
     switch (property.about) {

@@ -7,10 +7,10 @@ import { Result, Schema } from "effect"
 import { quickCheck } from "./quick-check.ts"
 
 /** Says why a value is invalid, or returns undefined if it is valid. */
-export type Objection = (value: unknown) => string | undefined
+export type Validator = (value: unknown) => string | undefined
 
 /** Validates a value against a Schema. A failure is one line: what was expected, and at which path. */
-export const objectionOf = (schema: Schema.Schema<unknown>): Objection => {
+export const validatorOf = (schema: Schema.Schema<unknown>): Validator => {
   const decode = Schema.decodeUnknownResult(Schema.toType(schema), { errors: "all", onExcessProperty: "error" })
   const isValid = quickCheck(schema)
   return (value) => {

@@ -8,7 +8,7 @@
  * @module
  */
 import { InvalidDefinition } from "./errors.ts"
-import { meant } from "./nearest.ts"
+import { typoCandidates } from "./nearest.ts"
 import { warn } from "./warning.ts"
 
 type Keys = ReadonlyArray<string>
@@ -34,7 +34,7 @@ const letters = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g,
 
 /** The remedy for a misspelt key. A constant beside the option of a similar name is taken to be just a constant. */
 const misspelling = (key: string, options: Options, known: Keys): string | undefined => {
-  const similar = [...known.filter((name) => letters(name) === letters(key)), ...meant(key, known)]
+  const similar = [...known.filter((name) => letters(name) === letters(key)), ...typoCandidates(key, known)]
   const option = similar.find((name) => options[name] === undefined || isOptions(options[key]))
   return option && `did you mean ${option}?`
 }

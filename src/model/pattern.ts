@@ -6,7 +6,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import { isRecord } from "./definition.ts"
-import type { Objection } from "./objection.ts"
+import type { Validator } from "./objection.ts"
 import { isPlain } from "./plain.ts"
 import { show } from "./show.ts"
 
@@ -17,10 +17,10 @@ type Strings = ReadonlyArray<string> | undefined
 type Shape = ReadonlyMap<string, Strings>
 
 /** The maximum nesting of suspended Schemas, which may be recursive. */
-const UNFOLDED = 8
+const MAX_SUSPEND_DEPTH = 8
 
 /** The kinds of Schema that have neither fields nor string values. */
-const OTHERS: ReadonlySet<SchemaAST.AST["_tag"]> = new Set([
+const FIELDLESS_KINDS: ReadonlySet<SchemaAST.AST["_tag"]> = new Set([
   "Arrays",
   "BigInt",
   "Boolean",
@@ -34,7 +34,8 @@ const OTHERS: ReadonlySet<SchemaAST.AST["_tag"]> = new Set([
 ])
 
 /** Whether a value is a plain object, which as a pattern is matched field by field. */
-const isNamed = (value: unknown): value is { readonly [field: string]: unknown } => isRecord(value) && isPlain(value)
+const isPlainRecord = (value: unknown): value is { readonly [field: string]: unknown } =>
+  isRecord(value) && isPlain(value)
 
 /** Concatenates the lists; undefined if any of them is unknown. */
 const union = <A>(parts: ReadonlyArray<ReadonlyArray<A> | undefined>): ReadonlyArray<A> | undefined =>
@@ -45,7 +46,7 @@ const stringsOf = (ast: SchemaAST.AST): Strings =>
     ? [ast.literal].filter((literal) => typeof literal === "string")
     : ast._tag === "Union"
     ? union(ast.types.map(stringsOf))
-    : ast._tag === "Objects" || OTHERS.has(ast._tag)
+    : ast._tag === "Objects" || FIELDLESS_KINDS.has(ast._tag)
     ? []
     : undefined
 
@@ -59,13 +60,13 @@ const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | unde
     case "Union":
       return union(ast.types.map((type) => shapesOf(type, unfolded)))
     case "Suspend":
-      return unfolded < UNFOLDED ? shapesOf(ast.thunk(), unfolded + 1) : undefined
+      return unfolded < MAX_SUSPEND_DEPTH ? shapesOf(ast.thunk(), unfolded + 1) : undefined
     case "Literal":
     case "String":
     case "TemplateLiteral":
       return []
     default:
-      return OTHERS.has(ast._tag) ? [] : undefined
+      return FIELDLESS_KINDS.has(ast._tag) ? [] : undefined
   }
 }
 
@@ -73,14 +74,14 @@ const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | unde
 const shapeOf = (element: unknown): ReadonlyArray<Shape> | undefined =>
   typeof element !== "object" || element === null || Array.isArray(element)
     ? []
-    : isNamed(element)
+    : isPlainRecord(element)
     ? [new Map(Object.entries(element).map(([name, value]) => [name, typeof value === "string" ? [value] : []]))]
     : undefined
 
 const listed = (names: ReadonlyArray<string>): string => [...new Set(names)].join(", ")
 
 /** An error message if a pattern matches none of the shapes. */
-const objection = (
+const patternError = (
   shapes: ReadonlyArray<Shape>,
   { _tag, ...others }: { readonly [field: string]: unknown },
 ): string | undefined => {
@@ -107,19 +108,19 @@ const objection = (
  *
  * @param whole - validates a whole element.
  */
-export const patternObjection = (
+export const patternValidator = (
   elements: Schema.Schema<unknown> | ReadonlyArray<unknown>,
-  whole: Objection,
-): Objection => {
+  whole: Validator,
+): Validator => {
   let known: { readonly shapes: ReadonlyArray<Shape> | undefined } | undefined
   return (pattern) => {
     if (typeof pattern === "string") return whole(pattern)
-    if (!isNamed(pattern)) return undefined
+    if (!isPlainRecord(pattern)) return undefined
     known ??= {
       shapes: Schema.isSchema(elements)
         ? shapesOf(SchemaAST.toType(elements.ast))
         : union((elements as ReadonlyArray<unknown>).map(shapeOf)),
     }
-    return known.shapes && objection(known.shapes, pattern)
+    return known.shapes && patternError(known.shapes, pattern)
   }
 }

@@ -120,7 +120,7 @@ export interface DeadlockFree {
  *
  * @category Properties
  */
-export interface Follower {
+export interface GraphObserver {
   /** Called for each new state, with the values of the property's `labels` in it. */
   readonly state: (state: number, labels: ReadonlyArray<boolean>) => void
   /**
@@ -203,7 +203,7 @@ export interface GraphProperty {
   /** State predicates whose values are passed to {@link GraphObserver.state}. */
   readonly labels: ReadonlyArray<(state: AnyState) => boolean>
   /** Creates the observer for one search. */
-  readonly follow: () => Follower
+  readonly follow: () => GraphObserver
 }
 
 /**
@@ -232,11 +232,11 @@ export const PREMISE: unique symbol = Symbol.for("touchstone/premise")
  *
  * @category Properties
  */
-export const implies = <F extends (...asked: any) => boolean>(left: NoInfer<F>, right: NoInfer<F>): F => {
-  const holds = (...asked: ReadonlyArray<unknown>): boolean => {
+export const implies = <F extends (...args: any) => boolean>(left: NoInfer<F>, right: NoInfer<F>): F => {
+  const holds = (...args: ReadonlyArray<unknown>): boolean => {
     // Pass a non-boolean premise through, so that the caller reports it.
-    const premise: unknown = left(...asked)
-    return premise === false || (premise === true ? right(...asked) : premise as boolean)
+    const premise: unknown = left(...args)
+    return premise === false || (premise === true ? right(...args) : premise as boolean)
   }
   // A checkpoint compares the source text of both sides.
   return Object.assign(holds, { [PREMISE]: left, conclusion: right }) as Function as F

@@ -8,14 +8,14 @@
  * @module
  */
 import { Result, Schema, SchemaAST } from "effect"
-import { isLasting, noteValid, validFor } from "./lasting.ts"
+import { cacheValidity, isImmutable, validFor } from "./lasting.ts"
 import { hasOnlyEnumerableStrings, isPlain } from "./plain.ts"
 
 /** True only if the value is valid. False means that the value is invalid, or that the test cannot tell. */
 export type QuickCheck = (value: unknown) => boolean
 
 /** The maximum number of valid primitives cached per Schema with checks. */
-const MOST_REMEMBERED = 4_096
+const MAX_CACHED = 4_096
 
 const never: QuickCheck = () => false
 
@@ -31,35 +31,35 @@ const decoded = (ast: SchemaAST.AST): QuickCheck => {
       return false
     }
   }
-  const checkObject = remembered(check)
+  const checkObject = memoized(check)
   return (value) => {
     if (typeof value === "object" && value !== null) return checkObject(value)
-    // A `Set` treats -0 as 0, but a check may distinguish them.
+    // A `Set` treats -0, but a check may distinguish them.
     if (Object.is(value, -0)) return check(value)
     if (valid.has(value)) return true
     const isValid = check(value)
-    if (isValid && valid.size < MOST_REMEMBERED) valid.add(value)
+    if (isValid && valid.size < MAX_CACHED) valid.add(value)
     return isValid
   }
 }
 
 /** Applies a test to objects, and skips an immutable one that has passed it before. */
-const remembered = (check: (value: object) => boolean): QuickCheck => (value) => {
+const memoized = (check: (value: object) => boolean): QuickCheck => (value) => {
   if (typeof value !== "object" || value === null) return false
   if (validFor(value) === check) return true
   if (!check(value)) return false
-  noteValid(value, check)
+  cacheValidity(value, check)
   return true
 }
 
 const isExactlyPlain = (value: object): value is { readonly [key: string]: unknown } =>
-  isPlain(value) && (isLasting(value) || hasOnlyEnumerableStrings(value))
+  isPlain(value) && (isImmutable(value) || hasOnlyEnumerableStrings(value))
 
 const arrayCheck = (ast: SchemaAST.Arrays): QuickCheck => {
   if (ast.rest.length > 1 || ast.elements.some(SchemaAST.isOptional)) return decoded(ast)
   const elements = ast.elements.map(checkOf)
   const rest = ast.rest[0] === undefined ? never : checkOf(ast.rest[0])
-  return remembered((value) => {
+  return memoized((value) => {
     if (!Array.isArray(value) || value.length < elements.length) return false
     for (let at = 0; at < value.length; at++) {
       if (!(at < elements.length ? elements[at]! : rest)(value[at])) return false
@@ -73,7 +73,7 @@ const structCheck = ({ propertySignatures }: SchemaAST.Objects): QuickCheck => {
   const fields = propertySignatures
     .toSorted((one, other) => Number(other.type._tag === "Literal") - Number(one.type._tag === "Literal"))
     .map(({ name, type }) => ({ name: name as string, check: checkOf(type), isOptional: SchemaAST.isOptional(type) }))
-  return remembered((value) => {
+  return memoized((value) => {
     if (!isPlain(value)) return false
     let present = 0
     for (const { check, isOptional, name } of fields) {
@@ -93,7 +93,7 @@ const objectCheck = (ast: SchemaAST.Objects): QuickCheck => {
     entries.parameter.checks === undefined
   if (!isRecord) return decoded(ast)
   const item = checkOf(entries.type)
-  return remembered((value) => isExactlyPlain(value) && Object.keys(value).every((key) => item(value[key])))
+  return memoized((value) => isExactlyPlain(value) && Object.keys(value).every((key) => item(value[key])))
 }
 
 const unionCheck = (ast: SchemaAST.Union): QuickCheck => {

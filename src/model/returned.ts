@@ -39,92 +39,92 @@ export type Exact<V, R> =
   & object
   & {
     readonly [k in keyof R]: [KeyWritten<V, k>] extends [never] ? Missing<keyof V, k, R[k]>
-      : Told<V[KeyWritten<V, k>], R[k], k>
+      : ExpectedUpdate<V[KeyWritten<V, k>], R[k], k>
   }
 
 /**
  * The expected type of the update `R` for the domain `D`. The compiler's own error is one line for plain values and
  * literal keys. For set updates and computed keys it is long, so the type becomes a one-line message instead.
  */
-type Told<D, R, k> = [R] extends [ExactOf<D, R>] ? ExactOf<D, R>
+type ExpectedUpdate<D, R, k> = [R] extends [ExactOf<D, R>] ? ExactOf<D, R>
   : [R] extends [(...args: any) => unknown] ? ExactOf<D, R>
-  : [D] extends [SetOf<any> | BagOf<any>] ? Or<ExactOf<D, R>, WrongIn<D, R, k & string>>
-  : string extends keyof R ? Or<ExactOf<D, R>, WrongIn<D, R, k & string>>
+  : [D] extends [SetOf<any> | BagOf<any>] ? Or<ExactOf<D, R>, VariableError<D, R, k & string>>
+  : string extends keyof R ? Or<ExactOf<D, R>, VariableError<D, R, k & string>>
   : ExactOf<D, R>
 
-type Or<Expected, Sentence> = [Exclude<Sentence, Vague>] extends [never] ? Expected : Sentence
+type Or<Expected, Message> = [Exclude<Message, FallbackMessage>] extends [never] ? Expected : Message
 
 /** The fallback message, which gives the path of an error but not its cause. */
-type Vague = `${string} cannot be this`
+type FallbackMessage = `${string} cannot be this`
 
 /** The element type of a set update or a list. */
-type Mentioned<R> = R extends Iterable<infer A> ? A
+type ElementsOf<R> = R extends Iterable<infer A> ? A
   : R extends { readonly [change in "add" | "remove"]?: ReadonlyArray<infer A> } ? A
   : R
 
 /** The error message for a literal that is not an `A`. */
-type WrongLiteral<A, R, Path extends string> = R extends A ? never
+type LiteralError<A, R, Path extends string> = R extends A ? never
   : R extends string | number | boolean ? `${Path} cannot be ${R}${DidYouMean<A, R>}`
   : never
 
 /** The error message for an `R` that is not an `A`. */
-type WrongValue<A, R, Path extends string> = R extends A ? never
-  : R extends string | number | boolean ? WrongLiteral<A, R, Path>
+type ValueError<A, R, Path extends string> = R extends A ? never
+  : R extends string | number | boolean ? LiteralError<A, R, Path>
   : R extends ReadonlyArray<infer Item> ?
-    A extends ReadonlyArray<infer Expected> ? WrongLiteral<Expected, Item, Path> : never
+    A extends ReadonlyArray<infer Expected> ? LiteralError<Expected, Item, Path> : never
   : R extends { readonly _tag: infer Tag extends string } ? [Tag] extends [A["_tag" & keyof A]] ?
-        | WrongFields<Extract<A, { readonly _tag: Tag }>, R, Path>[keyof R]
-        | Lacking<Extract<A, { readonly _tag: Tag }>, R, Path>
+        | FieldErrors<Extract<A, { readonly _tag: Tag }>, R, Path>[keyof R]
+        | MissingFields<Extract<A, { readonly _tag: Tag }>, R, Path>
     : `there is no ${Tag}${DidYouMean<A["_tag" & keyof A], Tag>}`
-  : A extends object ? WrongFields<A, R, Path>[keyof R] | Lacking<A, R, Path>
+  : A extends object ? FieldErrors<A, R, Path>[keyof R] | MissingFields<A, R, Path>
   : never
 
 /**
  * Error messages for the required fields that `R` lacks. Suppressed if it has an unknown field, which is probably a
  * typo.
  */
-type Lacking<A, R, Path extends string> = [Exclude<keyof R, keyof A>] extends [never] ? {
+type MissingFields<A, R, Path extends string> = [Exclude<keyof R, keyof A>] extends [never] ? {
     readonly [k in keyof A]-?: k extends keyof R ? never : {} extends Pick<A, k> ? never : `${Path} lacks ${k & string}`
   }[keyof A]
   : never
 
 /** The error message for each field of `R` that does not match `A`. */
-type WrongFields<A, R, Path extends string> = {
-  readonly [k in keyof R]: k extends keyof A ? WrongLiteral<A[k], R[k], `${Path}.${k & string}`>
+type FieldErrors<A, R, Path extends string> = {
+  readonly [k in keyof R]: k extends keyof A ? LiteralError<A[k], R[k], `${Path}.${k & string}`>
     : Missing<keyof A, k, unknown>
 }
 
 /** The specific message, or else the fallback. */
 type OrElse<Path extends string, Sentence> = [Sentence] extends [never] ? `${Path} cannot be this` : Sentence
 
-type WrongIn<D, R, Path extends string> = D extends RecordOf<infer K, infer E>
-  ? Wrong<{ readonly [k in K]: E }, R, Path>[keyof R & (string | number)]
-  : D extends StructOf<infer F> ? Wrong<F, R, Path>[keyof R & (string | number)]
-  : D extends SetOf<infer A> | BagOf<infer A> | ListOf<infer A> ? WrongValue<A, Mentioned<R>, Path>
-  : WrongValue<Value<D>, R, Path>
+type VariableError<D, R, Path extends string> = D extends RecordOf<infer K, infer E>
+  ? UpdateErrors<{ readonly [k in K]: E }, R, Path>[keyof R & (string | number)]
+  : D extends StructOf<infer F> ? UpdateErrors<F, R, Path>[keyof R & (string | number)]
+  : D extends SetOf<infer A> | BagOf<infer A> | ListOf<infer A> ? ValueError<A, ElementsOf<R>, Path>
+  : ValueError<Value<D>, R, Path>
 
 /** Appends a key to a path. A computed key is unknown, so it is omitted. */
-type Below<Path extends string, k extends string | number> = string extends k ? Path
+type ChildPath<Path extends string, k extends string | number> = string extends k ? Path
   : number extends k ? Path
   : Path extends "" ? `${k}`
   : `${Path}.${k}`
 
 /** The error message for each invalid key of an update. */
-type Wrong<V, R, Path extends string = ""> = {
+type UpdateErrors<V, R, Path extends string = ""> = {
   readonly [k in keyof R & (string | number)]: [KeyWritten<V, k>] extends [never] ? Missing<keyof V, k, unknown>
     : R[k] extends ExactOf<V[KeyWritten<V, k>], R[k]> ? never
-    : OrElse<Below<Path, k>, WrongIn<V[KeyWritten<V, k>], R[k], Below<Path, k>>>
+    : OrElse<ChildPath<Path, k>, VariableError<V[KeyWritten<V, k>], R[k], ChildPath<Path, k>>>
 }
 
 /** The results of an action other than a single update: a sequence, or `false` or `undefined` if it is disabled. */
-type Other<V> = Sequence<V> | false | undefined
+type OtherResult<V> = Sequence<V> | false | undefined
 
 /**
  * The contextual return type of an action, which drives editor completion. {@link Returned} does the checking.
  *
  * @category Type helpers
  */
-export type Returnable<V> = Update<V> | Other<V> | object
+export type Returnable<V> = Update<V> | OtherResult<V> | object
 
 /**
  * `R` if it is a valid result of an action; otherwise a type that makes the compiler's error readable.
@@ -134,11 +134,13 @@ export type Returnable<V> = Update<V> | Other<V> | object
  *
  * @category Type helpers
  */
-export type Returned<V, R> = [Exclude<R, Other<V>>] extends [Exact<V, Exclude<R, Other<V>>>] ? R
-  : IsOne<R> extends true ? Exact<V, R>
+export type Returned<V, R> = [Exclude<R, OtherResult<V>>] extends [Exact<V, Exclude<R, OtherResult<V>>>] ? R
+  : IsSingleType<R> extends true ? Exact<V, R>
   : NoInfer<
-    R extends Other<V> ? R : R extends Exact<V, R> ? R : OrElse<"it", Wrong<V, R>[keyof R & (string | number)]>
+    R extends OtherResult<V> ? R
+      : R extends Exact<V, R> ? R
+      : OrElse<"it", UpdateErrors<V, R>[keyof R & (string | number)]>
   >
 
 /** Whether a type is not a union. */
-type IsOne<R, All = R> = R extends unknown ? [All] extends [R] ? true : false : never
+type IsSingleType<R, All = R> = R extends unknown ? [All] extends [R] ? true : false : never

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { refuseForeign } from "./foreign-schema.ts"
+import { rejectForeignSchema } from "./foreign-schema.ts"
 
 /** The key under which an array of samples stores the Schema that they represent. */
 const DOMAIN = Symbol("the domain of the samples")
@@ -27,16 +27,16 @@ const DOMAIN = Symbol("the domain of the samples")
  * @category Domains
  */
 export const sampled = <const A>(schema: Schema.Schema<A>, samples: ReadonlyArray<NoInfer<A>>): ReadonlyArray<A> => {
-  refuseForeign(schema, "the domain of sampled(…)")
+  rejectForeignSchema(schema, "the domain of sampled(…)")
   return Object.defineProperty([...samples], DOMAIN, { value: schema })
 }
 
 /** The Schema that a {@link sampled} domain represents, or undefined for any other domain. */
-export const standingFor = (domain: unknown): Schema.Schema<unknown> | undefined =>
+export const sampledSchemaOf = (domain: unknown): Schema.Schema<unknown> | undefined =>
   (domain as { readonly [DOMAIN]?: Schema.Schema<unknown> })[DOMAIN]
 
 /** The membership test of the Schema that a {@link sampled} domain represents, or undefined for any other domain. */
-export const standsForValue = (domain: unknown): ((value: unknown) => boolean) | undefined => {
-  const schema = standingFor(domain)
+export const sampledGuardOf = (domain: unknown): ((value: unknown) => boolean) | undefined => {
+  const schema = sampledSchemaOf(domain)
   return schema && Schema.is(schema)
 }

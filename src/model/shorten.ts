@@ -13,17 +13,17 @@
  *
  * @param list - a failing list.
  */
-export function* trialsOf<A>(
+export function* shrinkTrials<A>(
   list: ReadonlyArray<A>,
 ): Generator<ReadonlyArray<A>, ReadonlyArray<A>, ReadonlyArray<A> | undefined> {
-  let kept = list
-  for (let size = Math.ceil(kept.length / 2); size > 0;) {
+  let smallest = list
+  for (let size = Math.ceil(smallest.length / 2); size > 0;) {
     let isShorter = false
-    for (let at = 0; at < kept.length;) {
-      const enough = yield [...kept.slice(0, at), ...kept.slice(at + size)]
-      if (enough === undefined) at += size
+    for (let at = 0; at < smallest.length;) {
+      const failing = yield [...smallest.slice(0, at), ...smallest.slice(at + size)]
+      if (failing === undefined) at += size
       else {
-        kept = enough
+        smallest = failing
         isShorter = true
       }
     }
@@ -31,7 +31,7 @@ export function* trialsOf<A>(
     if (size > 1) size = Math.ceil(size / 2)
     else if (!isShorter) size = 0
   }
-  return kept
+  return smallest
 }
 
 /**
@@ -40,16 +40,16 @@ export function* trialsOf<A>(
  * @param list - a failing list.
  * @param needed - the needed part of a candidate that still fails, or undefined.
  */
-export function* shortened<A>(
+export function* shrinkList<A>(
   list: ReadonlyArray<A>,
   needed: (part: ReadonlyArray<A>) => ReadonlyArray<A> | undefined,
 ): Generator<void, ReadonlyArray<A>> {
-  const trials = trialsOf(list)
+  const trials = shrinkTrials(list)
   let trial = trials.next()
   while (trial.done !== true) {
-    const enough = needed(trial.value)
+    const failing = needed(trial.value)
     yield
-    trial = trials.next(enough)
+    trial = trials.next(failing)
   }
   return trial.value
 }

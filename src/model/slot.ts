@@ -8,18 +8,18 @@ import { isRecord } from "./definition.ts"
 import { enumerate, range, values } from "./domain.ts"
 import { encode } from "./encoding.ts"
 import { InvalidDefinition, UnencodableValue } from "./errors.ts"
-import { refuseForeign } from "./foreign-schema.ts"
-import { type Instances, instancesOf, knownInstances, type Revival, revivalOf } from "./instance.ts"
-import { type Objection, objectionOf } from "./objection.ts"
-import { patternObjection } from "./pattern.ts"
+import { rejectForeignSchema } from "./foreign-schema.ts"
+import { type InstanceConverter, instancesOf, knownInstances, type ReviverLookup, reviversOf } from "./instance.ts"
+import { type Validator, validatorOf } from "./objection.ts"
+import { patternValidator } from "./pattern.ts"
 import { show } from "./show.ts"
 import type { BagOf, ListOf, SetOf, Variable, Variables } from "./variable.ts"
 
 /** A domain with more values than this is not enumerated: its values are interned as they appear. */
-const ENUMERATED = 1_024
+const MAX_ENUMERATED = 1_024
 
 /** The maximum number of values listed in an error message. */
-const FEW = 12
+const MAX_LISTED = 12
 
 /** A part of the state that is read and written as a whole. */
 export interface Slot {
@@ -36,11 +36,11 @@ export interface Slot {
   /** Describes the domain, for the error about an invalid value. */
   readonly expected: (value: unknown) => string
   /** Converts the class instances in its values to plain data. */
-  readonly instances: Instances
+  readonly instances: InstanceConverter
   /** Rebuilds those instances. */
-  readonly revival: Revival
+  readonly revival: ReviverLookup
   /** For a set or a bag: says why a pattern can never match. */
-  readonly patternObjection?: Objection
+  readonly patternObjection?: Validator
   /** For a list: the length slot, or an index. An index slot holds `[item]`, or `[]` past the end of the list. */
   readonly place?: "length" | number
   /** For a copy of a field of another slot: the names of that slot and of the field. */
@@ -51,24 +51,24 @@ export interface Slot {
 const list = (values: ReadonlyArray<unknown>): string =>
   values.length === 0
     ? "it has no values"
-    : values.length <= FEW
+    : values.length <= MAX_LISTED
     ? `one of ${values.map(show).join(", ")}`
     : `one of its ${values.length} values`
 
-const REVIVAL = revivalOf()
+const REVIVAL = reviversOf()
 
 type Domain = Omit<Slot, "path" | "name" | "kind" | "place" | "patternObjection">
 
 /** A domain that holds these values and no others. */
-const exactly = (of: ReadonlyArray<unknown>, objection: Objection = () => undefined): Domain => {
+const finiteDomain = (of: ReadonlyArray<unknown>, validate: Validator = () => undefined): Domain => {
   const members = new Set(of.map(encode))
   return {
-    values: of.length <= ENUMERATED ? of : undefined,
+    values: of.length <= MAX_ENUMERATED ? of : undefined,
     contains: (value) => members.has(encode(value)),
     expected: (value) => {
-      const said = of.length <= FEW ? undefined : objection(value)
+      const message = of.length <= MAX_LISTED ? undefined : validate(value)
       // Prefer the Schema's message if it has the path to the invalid part.
-      return said?.includes(" at [") === true ? said : list(of)
+      return message?.includes(" at [") === true ? message : list(of)
     },
     instances: knownInstances,
     revival: REVIVAL,
@@ -86,18 +86,18 @@ const listed = (of: ReadonlyArray<unknown>, variable: string): ReadonlyArray<unk
   }
 }
 
-const described = (schema: Schema.Schema<unknown>): Domain => {
-  const objection = objectionOf(schema)
+const schemaDomain = (schema: Schema.Schema<unknown>): Domain => {
+  const validate = validatorOf(schema)
   const known = values(schema)
-  const instances = { instances: instancesOf(schema), revival: revivalOf(schema) }
+  const instances = { instances: instancesOf(schema), revival: reviversOf(schema) }
   // A Schema may accept more than `values` lists (`Struct({})` and `Void` accept anything), but the bit field can hold
   // only the listed values.
-  if (Result.isSuccess(known)) return { ...exactly(known.success, objection), ...instances }
-  const contains = (value: unknown) => objection(value) === undefined
+  if (Result.isSuccess(known)) return { ...finiteDomain(known.success, validate), ...instances }
+  const contains = (value: unknown) => validate(value) === undefined
   return {
     values: undefined,
     contains,
-    expected: (value) => objection(value) ?? "a value of its Schema",
+    expected: (value) => validate(value) ?? "a value of its Schema",
     ...instances,
   }
 }
@@ -106,15 +106,15 @@ const described = (schema: Schema.Schema<unknown>): Domain => {
 const domains = new WeakMap<Schema.Schema<unknown>, Domain>()
 
 const domain = (of: Schema.Schema<unknown> | ReadonlyArray<unknown>, variable: string): Domain => {
-  if (Array.isArray(of)) return exactly(listed(of, variable))
+  if (Array.isArray(of)) return finiteDomain(listed(of, variable))
   const schema = of as Schema.Schema<unknown>
-  const known = domains.get(schema) ?? described(schema)
+  const known = domains.get(schema) ?? schemaDomain(schema)
   domains.set(schema, known)
   return known
 }
 
 /** The domain of one index of a list: `[]` or `[item]`. */
-const placed = (item: Domain): Domain => ({
+const indexDomain = (item: Domain): Domain => ({
   values: item.values && [[], ...item.values.map((value) => [value])],
   contains: (held) => Array.isArray(held) && held.every(item.contains),
   expected: (held) => item.expected((held as ReadonlyArray<unknown>)[0]),
@@ -128,10 +128,10 @@ const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: strin
     if (!Schema.isSchema(items)) {
       throw new InvalidDefinition({ reason: `the items of the list ${name} must be a Schema or an array of values` })
     }
-    refuseForeign(items, `the list ${name}`)
+    rejectForeignSchema(items, `the list ${name}`)
   }
-  const length = exactly(range(0, most, { most: most + 1 }))
-  const item = placed(domain(items, name))
+  const length = finiteDomain(range(0, most, { most: most + 1 }))
+  const item = indexDomain(domain(items, name))
   return [
     {
       path: [...path, "length"],
@@ -159,7 +159,7 @@ const setSlot = ({ elements, kind }: SetOf<any> | BagOf<any>, path: Slot["path"]
     name,
     kind,
     ...element,
-    patternObjection: patternObjection(
+    patternObjection: patternValidator(
       elements,
       (sought) => element.contains(sought) ? undefined : element.expected(sought),
     ),
@@ -183,7 +183,7 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
         reason: `the variable ${name} must be a Schema, an array of values, or a record, struct, set, bag or list`,
       })
     }
-    refuseForeign(variable, `the variable ${name}`)
+    rejectForeignSchema(variable, `the variable ${name}`)
     return [{ path, name, kind: "value", ...domain(variable as Schema.Schema<unknown>, name) }]
   }
   switch (variable.kind) {
@@ -206,7 +206,7 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
           const reason = `the elements of the ${variable.kind} ${name} must be a Schema or an array of values`
           throw new InvalidDefinition({ reason })
         }
-        refuseForeign(variable.elements, `the ${variable.kind} ${name}`)
+        rejectForeignSchema(variable.elements, `the ${variable.kind} ${name}`)
       }
       return [setSlot(variable, path, name)]
   }

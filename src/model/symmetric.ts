@@ -18,13 +18,15 @@ const declared = new WeakSet<object>()
  * @param of - what the names are, for the error message.
  * @throws {@link InvalidDefinition}
  */
-export const distinctTexts = (of: string, names: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const refuse = (reason: string) => new InvalidDefinition({ reason: `${of} ${reason}` })
-  if (!Array.isArray(names)) throw refuse(`are ${show(names)}; expected an array of names`)
-  const odd: unknown = names.find((name) => typeof name !== "string" || name === "")
-  if (odd !== undefined) throw refuse(`contain ${show(odd)}; expected non-empty strings, such as names("p", 3)`)
-  const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw refuse(`contain ${twice} twice`)
+export const validateDistinctNames = (of: string, names: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const invalid = (reason: string) => new InvalidDefinition({ reason: `${of} ${reason}` })
+  if (!Array.isArray(names)) throw invalid(`are ${show(names)}; expected an array of names`)
+  const malformed: unknown = names.find((name) => typeof name !== "string" || name === "")
+  if (malformed !== undefined) {
+    throw invalid(`contain ${show(malformed)}; expected non-empty strings, such as names("p", 3)`)
+  }
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
+  if (duplicate !== undefined) throw invalid(`contain ${duplicate} twice`)
   return names
 }
 
@@ -61,7 +63,7 @@ export const distinctTexts = (of: string, names: ReadonlyArray<string>): Readonl
  * @category State-space reduction
  */
 export const symmetric = <const N extends ReadonlyArray<string>>(names: N): N => {
-  const list = [...distinctTexts("the symmetric names", names)]
+  const list = [...validateDistinctNames("the symmetric names", names)]
   declared.add(list)
   return list as ReadonlyArray<string> as N
 }
@@ -72,18 +74,18 @@ export const symmetricIn = (
   parameters: ReadonlyArray<DependentParameters>,
 ): ReadonlyArray<ReadonlyArray<string>> => {
   const found = new Set<ReadonlyArray<string>>()
-  const look = (domain: Variable | DependentParameters[string]): void => {
+  const visit = (domain: Variable | DependentParameters[string]): void => {
     if (Array.isArray(domain)) {
       if (declared.has(domain)) found.add(domain as ReadonlyArray<string>)
       return
     }
     if (!isRecord(domain)) return
     const { elements, fields, items, keys, of } = domain as { readonly [part: string]: any }
-    for (const part of [elements, items, keys, of]) if (part !== undefined) look(part)
-    if (isRecord(fields)) { for (const field of Object.values(fields)) look(field as Variable) }
+    for (const part of [elements, items, keys, of]) if (part !== undefined) visit(part)
+    if (isRecord(fields)) { for (const field of Object.values(fields)) visit(field as Variable) }
   }
   // Missing variables are reported later, when the model is compiled.
-  Object.values(variables ?? {}).forEach(look)
-  for (const some of parameters) Object.values(some).forEach(look)
+  Object.values(variables ?? {}).forEach(visit)
+  for (const some of parameters) Object.values(some).forEach(visit)
   return [...found]
 }

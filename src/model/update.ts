@@ -22,17 +22,24 @@ export type Update = {
 }
 
 /** The set and bag variables of a system, whose updates are additions and removals. */
-const MEMBERS: ReadonlySet<string> = new Set(["network", "timers", "replies", "broken", "unforced", "yet to arrive"])
+const COLLECTION_VARIABLES: ReadonlySet<string> = new Set([
+  "network",
+  "timers",
+  "replies",
+  "broken",
+  "unforced",
+  "yet to arrive",
+])
 
 type Change = { readonly add?: ReadonlyArray<unknown>; readonly remove?: ReadonlyArray<unknown> }
 
-const both = (one: Change, other: Change): Change => ({
+const mergeChanges = (one: Change, other: Change): Change => ({
   add: [...one.add ?? [], ...other.add ?? []],
   remove: [...one.remove ?? [], ...other.remove ?? []],
 })
 
 /** Whether a change leaves a set as it is. */
-const isKept = (members: FiniteSet<unknown>, { add = [], remove = [] }: Change): boolean =>
+const isUnchanged = (members: FiniteSet<unknown>, { add = [], remove = [] }: Change): boolean =>
   add.every((element) => members.has(element)) &&
   remove.every((element) => !members.has(element) || add.some((added) => encode(added) === encode(element)))
 
@@ -42,8 +49,8 @@ const isPlain = (update: unknown): update is Update =>
 /** Whether an update changes the state of a system whose network is a set. */
 export const changes = (s: AnyState, update: Update): boolean =>
   !Object.entries(update).every(([variable, change]) =>
-    MEMBERS.has(variable)
-      ? isKept(s[variable], change)
+    COLLECTION_VARIABLES.has(variable)
+      ? isUnchanged(s[variable], change)
       : isPlain(change)
       ? Object.entries(change).every(([key, value]) => encode(s[variable][key]) === encode(value))
       : encode(s[variable]) === encode(change)
@@ -61,8 +68,8 @@ export const merged = (...updates: ReadonlyArray<Update>): Update => {
       const before = Object.hasOwn(all, variable) ? all[variable] : undefined
       const after = before === undefined
         ? change
-        : MEMBERS.has(variable)
-        ? both(before as Change, change as Change)
+        : COLLECTION_VARIABLES.has(variable)
+        ? mergeChanges(before as Change, change as Change)
         : isPlain(before) && isPlain(change)
         ? { ...before, ...change }
         : change

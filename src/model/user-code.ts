@@ -23,16 +23,16 @@ const folder = (path: string): string => pathOf(new URL(path, here).href)
 const languages = ["./", "../history/", "../system/"].map(folder)
 const [engine, suites] = [folder("../../model-check/"), folder("../../model-check/suites/")]
 
-const isOurs = (path: string): boolean =>
+const isLibraryPath = (path: string): boolean =>
   languages.some((language) => path.startsWith(language)) || (path.startsWith(engine) && !path.startsWith(suites))
 
 /** The original exception. Effect wraps one that is thrown by a function that it runs, such as a Schema check. */
-export const firstThrown = (thrown: unknown): unknown =>
-  thrown instanceof Error && Cause.isCause(thrown.cause) ? firstThrown(Cause.squash(thrown.cause)) : thrown
+export const originalError = (thrown: unknown): unknown =>
+  thrown instanceof Error && Cause.isCause(thrown.cause) ? originalError(Cause.squash(thrown.cause)) : thrown
 
 /** The stack frames of an exception that are outside `node_modules`, innermost first. */
-const places = function*(thrown: unknown): Generator<{ readonly path: string; readonly place: string }> {
-  const cause = firstThrown(thrown)
+const stackFrames = function*(thrown: unknown): Generator<{ readonly path: string; readonly place: string }> {
+  const cause = originalError(thrown)
   if (!(cause instanceof Error) || typeof cause.stack !== "string") return
   for (const line of cause.stack.split("\n")) {
     const [, location, row, column] = FRAME.exec(line) ?? []
@@ -44,17 +44,17 @@ const places = function*(thrown: unknown): Generator<{ readonly path: string; re
 
 /** Whether user code threw the exception directly, rather than library code that it called. */
 export const isThrownByUser = (cause: unknown): boolean => {
-  const { done, value } = places(cause).next()
-  return done !== true && !isOurs(value.path)
+  const { done, value } = stackFrames(cause).next()
+  return done !== true && !isLibraryPath(value.path)
 }
 
 /**
  * The innermost stack frame outside the library and `node_modules`, as `path:line:column`, or undefined if there is
  * none. A model error's own `at` takes precedence.
  */
-export const placeOf = (cause: unknown): string | undefined => {
+export const userLocationOf = (cause: unknown): string | undefined => {
   if (isModelError(cause) && "at" in cause && cause.at !== undefined) return cause.at
-  for (const { path, place } of places(cause)) if (!isOurs(path)) return place
+  for (const { path, place } of stackFrames(cause)) if (!isLibraryPath(path)) return place
   return undefined
 }
 

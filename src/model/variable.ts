@@ -63,7 +63,7 @@ export interface BagOf<A> {
 }
 
 /** The limit on a list's capacity, since each index is a separate slot. */
-const MOST_ITEMS = 65_536
+const MAX_ITEMS = 65_536
 
 /**
  * The domain of a {@link list} variable with at most `most` items. The length and each item are stored separately.
@@ -391,10 +391,10 @@ export const list: {
   <S extends Schema.Top>(items: S, most: number): ListOf<S["Type"]>
   <const A>(items: ReadonlyArray<A>, most: number): ListOf<A>
 } = (items: Schema.Top | ReadonlyArray<unknown>, most: number): ListOf<any> => {
-  if (Number.isSafeInteger(most) && most > 0 && most <= MOST_ITEMS) {
+  if (Number.isSafeInteger(most) && most > 0 && most <= MAX_ITEMS) {
     return { kind: "list", items: items as ReadonlyArray<any>, most }
   }
-  const reason = `the maximum length of a list is ${show(most)}; expected an integer from 1 to ${MOST_ITEMS}`
+  const reason = `the maximum length of a list is ${show(most)}; expected an integer from 1 to ${MAX_ITEMS}`
   throw new InvalidDefinition({ reason })
 }
 

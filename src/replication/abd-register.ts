@@ -209,7 +209,7 @@ export const abdClient = (definition: {
     ["self", "quorums", "operations", "requests", "isSoleWriter"],
   )
   const limit = budget("requests", requests)
-  const most = limit === "unbounded" ? Infinity : limit
+  const maxRequests = limit === "unbounded" ? Infinity : limit
   const { broadcast, input, next, process, reply } = client
   type State = MachineState<typeof client>
 
@@ -239,12 +239,12 @@ export const abdClient = (definition: {
     initial: { operations: 0, written: 0, phase: { _tag: "Idle" } },
     inputs: {
       ask: input({ operation: operations }, (state, { operation: asked }) => {
-        if (state.phase._tag !== "Idle" || state.operations >= most) return ignore
-        const begun = { ...state, operations: state.operations + 1 }
-        if (asked._tag === "Write" && isSoleWriter) return write(begun, asked.value as Schema.Json, 0)
+        if (state.phase._tag !== "Idle" || state.operations >= maxRequests) return ignore
+        const started = { ...state, operations: state.operations + 1 }
+        if (asked._tag === "Write" && isSoleWriter) return write(started, asked.value as Schema.Json, 0)
         return next(
-          { ...begun, phase: { _tag: "Querying", asked, answered: [], latest: null } },
-          broadcast(quorums.members, { _tag: "Query", operation: begun.operations }),
+          { ...started, phase: { _tag: "Querying", asked, answered: [], latest: null } },
+          broadcast(quorums.members, { _tag: "Query", operation: started.operations }),
         )
       }),
     },

@@ -42,9 +42,9 @@ export type SessionStep<S> =
   | { readonly _tag: "Reply"; readonly state: S; readonly result: Schema.Json }
 
 /** The session transitions of a client. Each returns `undefined` if the event is to be ignored. */
-export const clientSession = ({ block = 1_000_000, expires, most, needsSession = () => true }: {
+export const clientSession = ({ block = 1_000_000, expires, maxOperations, needsSession = () => true }: {
   /** The number of operations that the client accepts. */
-  readonly most: number
+  readonly maxOperations: number
   /** How many sequence numbers one forced write reserves. */
   readonly block?: number
   /** Whether the servers expire sessions. */
@@ -84,7 +84,7 @@ export const clientSession = ({ block = 1_000_000, expires, most, needsSession =
     /** Starts an operation. The caller sends `asked`. */
     invoked: <S extends ClientSession>(state: S, operation: Schema.Json): S | undefined => {
       const session = sessionOf(state)
-      if (state.waiting || session.operations >= most) return undefined
+      if (state.waiting || session.operations >= maxOperations) return undefined
       if (!expires && state.session === undefined) return numbered(state, operation)
       const counted = { ...state, session: { ...session, operations: session.operations + 1 } }
       // Without a session, the client first learns which numbers the servers would reject.

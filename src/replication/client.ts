@@ -96,7 +96,7 @@ export const serviceClient = (
     ["operations", "requests", "maxSessions", "view", "serverFor", "needsSession"],
   )
   const expires = maxSessions !== undefined
-  const session = clientSession({ most: atMost("requests", requests), expires, needsSession })
+  const session = clientSession({ maxOperations: atMost("requests", requests), expires, needsSession })
   const constructors = client(first)
   const { input, next, process, reply, send } = constructors
   type State = MachineState<typeof constructors>

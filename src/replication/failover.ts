@@ -112,7 +112,7 @@ export interface Failover<R extends Recording | undefined = undefined> extends S
 /** The operator, which requests a switchover on the input `promote`. */
 const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   const limit = budget("promotions", promotions)
-  const most = limit === "unbounded" ? Infinity : limit
+  const maxPromotions = limit === "unbounded" ? Infinity : limit
   const { input, next, process, send } = machine({ volatile: { asked: Schema.Int }, messages: FailoverMessage })
   return process({
     initial: { asked: 0 },
@@ -120,7 +120,7 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
       promote: input(
         { server: servers },
         ({ asked }, { server }) =>
-          asked >= most ? ignore : next({ asked: asked + 1 }, send("manager", { _tag: "Promote", server })),
+          asked >= maxPromotions ? ignore : next({ asked: asked + 1 }, send("manager", { _tag: "Promote", server })),
       ),
     },
   })

@@ -92,7 +92,7 @@ export type HeartbeatClock = Pick<Clock, "late" | "rate">
  *
  * @category Failure detection
  */
-export const leastTimeout = (period: number, clock: HeartbeatClock, delay: Ticks): number => {
+export const minTimeout = (period: number, clock: HeartbeatClock, delay: Ticks): number => {
   const { late, rate } = clockOf(clock)
   const between = Math.ceil((wholeTicks("the period of heartbeats", period, 1) + late) / rate.min) + delay.max -
     delay.min
@@ -124,7 +124,7 @@ export const heartbeatTiming = (
     "timeout",
     "mayBeWrong",
   ])
-  const least = leastTimeout(period, clock, delay)
+  const least = minTimeout(period, clock, delay)
   wholeTicks("the timeout of heartbeats", timeout, 1)
   if (timeout < least && !mayBeWrong) throw new TimeoutTooShort({ period, timeout, least })
   return { period, timeout }

@@ -114,7 +114,7 @@ import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
 import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, validateLimits } from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
-import { refuseUnknown, replicaSet } from "./replica-set.ts"
+import { replicaSet, validateServerNames } from "./replica-set.ts"
 
 export { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
 export { RaftLogEntry, RaftMessage } from "./raft-cluster/message.ts"
@@ -186,7 +186,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   )
   const { maxSessions, reads, servers, members = servers, timing = { heartbeat: 1, election: 2 } } = options
   replicaSet(servers, members)
-  refuseUnknown(servers, Object.keys(terms))
+  validateServerNames(servers, Object.keys(terms))
   if (!mayBeWrong) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
   const clientNames = names("c", clients.length)
   const sessions = { maxSessions, needsSession: (operation: unknown) => reads?.isRead(operation) !== true }

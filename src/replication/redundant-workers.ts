@@ -92,10 +92,10 @@ export const taskService = () => {
     initial: { performed: 0, keys: [] },
     receive: {
       Perform: (state, { key }, { from }) => {
-        const answer = send(from, { _tag: "Performed" })
-        if (key !== null && state.keys.includes(key)) return next(state, answer)
+        const response = send(from, { _tag: "Performed" })
+        if (key !== null && state.keys.includes(key)) return next(state, response)
         const keys = key === null ? state.keys : [...state.keys, key].toSorted()
-        return next({ performed: state.performed + 1, keys }, answer)
+        return next({ performed: state.performed + 1, keys }, response)
       },
     },
     observed: ["performed"],
@@ -145,30 +145,30 @@ export const supervisedWorker = (
     ["self", "service", "keyOf", "attempts", "backOff"],
   )
   const limit = budget("attempts", attempts)
-  const most = limit === "unbounded" ? Infinity : limit
+  const maxAttempts = limit === "unbounded" ? Infinity : limit
   const wait = backOff("a worker", bounds)
   const { cancelTimer, next, process, send, setTimer } = worker
   type State = MachineState<typeof worker>
 
-  const begin = (state: State) => {
-    if (state.isDone || state.attempts >= most) return next(state)
+  const startAttempt = (state: State) => {
+    if (state.isDone || state.attempts >= maxAttempts) return next(state)
     const attempt = state.attempts + 1
     const key = { task: "task", worker: self, attempt: `${self}.${attempt}`, nothing: null }[keyOf]
     return next(
       { ...state, attempts: attempt },
       send(service, { _tag: "Perform", key }),
-      attempt < most ? setTimer("restart", wait(attempt)) : [],
+      attempt < maxAttempts ? setTimer("restart", wait(attempt)) : [],
     )
   }
 
   return process({
     initial: { attempts: 0, isDone: false },
-    start: begin,
+    start: startAttempt,
     receive: {
       Performed: (state) => state.isDone ? ignore : next({ ...state, isDone: true }, cancelTimer("restart")),
     },
-    timers: { restart: begin },
-    exhausted: ({ attempts, isDone }) => !isDone && attempts >= most,
+    timers: { restart: startAttempt },
+    exhausted: ({ attempts, isDone }) => !isDone && attempts >= maxAttempts,
     observed: ["isDone"],
   })
 }

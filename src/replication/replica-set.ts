@@ -21,7 +21,7 @@ export class InvalidReplicaSet extends Data.TaggedError("InvalidReplicaSet")<{ r
  *
  * @throws {@link InvalidReplicaSet} when one is not.
  */
-export const refuseUnknown = (servers: ReadonlyArray<string>, names: ReadonlyArray<string>): void => {
+export const validateServerNames = (servers: ReadonlyArray<string>, names: ReadonlyArray<string>): void => {
   const unknown = names.find((name) => !servers.includes(name))
   if (unknown === undefined) return
   throw new InvalidReplicaSet({
@@ -36,14 +36,14 @@ export const refuseUnknown = (servers: ReadonlyArray<string>, names: ReadonlyArr
  */
 export const replicaSet = (servers: ReadonlyArray<string>, members: ReadonlyArray<string>): void => {
   for (const names of [servers, members]) {
-    const twice = names.find((name, index) => names.indexOf(name) !== index)
-    if (twice !== undefined) {
+    const duplicate = names.find((name, index) => names.indexOf(name) !== index)
+    if (duplicate !== undefined) {
       throw new InvalidReplicaSet({
-        reason: `${twice} is in the replica set twice; give each server a unique name`,
+        reason: `${duplicate} is in the replica set twice; give each server a unique name`,
       })
     }
   }
-  refuseUnknown(servers, members)
+  validateServerNames(servers, members)
   if (members.length === 0) {
     throw new InvalidReplicaSet({ reason: "the first view has no members; give at least one" })
   }

@@ -64,13 +64,13 @@ export const viewService = (definition: {
   type State = MachineState<typeof service>
 
   const install = (view: ReplicaView, joined?: string) => {
-    const hearing = servers.filter((name) =>
+    const recipients = servers.filter((name) =>
       hears === "all" || name === view.members[0] || !view.members.includes(name)
     )
     return next(
       { view },
       joined === undefined ? [] : setTimer(joined),
-      broadcast([...hearing, ...told], { _tag: "NewView", view }),
+      broadcast([...recipients, ...told], { _tag: "NewView", view }),
     )
   }
   const { inquire, receive } = viewChanges({

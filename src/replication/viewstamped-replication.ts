@@ -71,7 +71,7 @@ import type { Ticks } from "../system/ticks.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
 import type { SessionLimit } from "./sessions.ts"
-import { refuseWithoutMajority, viewstampedView } from "./viewstamped-replication/configuration.ts"
+import { validateReplicas, viewstampedView } from "./viewstamped-replication/configuration.ts"
 import { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
 export { viewstampedView } from "./viewstamped-replication/configuration.ts"
@@ -90,7 +90,7 @@ const processesOf = (
   { clients, maxSessions, object, recovery, replicas }: Service,
   heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout: number },
 ) => {
-  refuseWithoutMajority(replicas)
+  validateReplicas(replicas)
   const view = viewstampedView(replicas, 1)
   const clientNames = names("c", clients.length)
   const replica = { replicas, clients: clientNames, object, recovery, maxSessions, ...heartbeats && { heartbeats } }

@@ -19,11 +19,11 @@ import type { RunnableSystem } from "./options.ts"
 import type { Transport } from "./ports.ts"
 
 /** The retransmission interval, in milliseconds. */
-const AGAIN = 200
+const RETRANSMIT_INTERVAL = 200
 /** The maximum number of messages in one retransmission. */
 const WINDOW = 1_000
 /** The maximum number of unacknowledged messages per peer. */
-const MOST_KEPT = 100_000
+const MAX_UNACKNOWLEDGED = 100_000
 
 /** The bytes that an input's message must leave free, so that a receiver can forward it inside a message of its own. */
 const HEADROOM = 512
@@ -31,7 +31,7 @@ const HEADROOM = 512
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages sent", incremental: true })
 
 /** The position of a message in the sequence of its channel. */
-interface Place {
+interface Position {
   readonly epoch: number
   readonly number: number
 }
@@ -48,7 +48,7 @@ interface Outbox {
   /** The number of the last message. */
   last: number
   /** The unacknowledged messages, in order. */
-  readonly kept: Array<Numbered>
+  readonly unacknowledged: Array<Numbered>
 }
 
 /** All channels from and to one process. */
@@ -60,7 +60,7 @@ export class Channels {
   readonly #codecs: ReadonlyMap<string, ReturnType<typeof messagesOf>>
   readonly #outboxes: ReadonlyMap<string, Outbox>
   /** The position of the last message accepted from each peer. */
-  readonly #taken: Map<string, Place>
+  readonly #accepted: Map<string, Position>
   /** The latest stamp that was accepted from each process. */
   readonly #stamps: Map<string, Stamp>
   /** Per process, the last run about which a warning was logged. */
@@ -79,8 +79,8 @@ export class Channels {
     this.#transport = transport
     this.#isLossless = network.loss === 0
     this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process as AnyProcess)]))
-    this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, kept: [] }]))
-    this.#taken = new Map(taken.map(([from, place]) => [from, JSON.parse(place)]))
+    this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, unacknowledged: [] }]))
+    this.#accepted = new Map(taken.map(([from, position]) => [from, JSON.parse(position)]))
     this.#stamps = stamps
   }
 
@@ -92,7 +92,7 @@ export class Channels {
     const numbered = { instance, number: ++outbox.last, message: json }
     this.#journal.afterwards(Effect.suspend(() => {
       // Buffer it only once the step is durable, because a buffered message may be retransmitted at any time.
-      if (this.#isLossless) outbox.kept.push(numbered)
+      if (this.#isLossless) outbox.unacknowledged.push(numbered)
       return this.#post(to, outbox, numbered)
     }))
     this.#journal.afterwards(Metric.update(sent, 1))
@@ -116,10 +116,10 @@ export class Channels {
       stamp,
     } as const
     const bytes = Buffer.byteLength(writeFrame(frame))
-    const most = messageBytes - Math.min(HEADROOM, Math.floor(messageBytes / 8))
-    return bytes <= most
+    const limit = messageBytes - Math.min(HEADROOM, Math.floor(messageBytes / 8))
+    return bytes <= limit
       ? undefined
-      : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${most}; send less, or raise messageBytes on all processes`
+      : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${limit}; send less, or raise messageBytes on all processes`
   }
 
   /** Checks and records the stamp of a frame. Returns whether the frame is accepted. */
@@ -127,7 +127,7 @@ export class Channels {
     if (stamp === undefined) return true
     const known = this.#stamps.get(from)
     // A log of a release without stamps has only the epoch of the last message to go by.
-    const wasReset = known === undefined && stamp.epoch < (this.#taken.get(from)?.epoch ?? 0)
+    const wasReset = known === undefined && stamp.epoch < (this.#accepted.get(from)?.epoch ?? 0)
     const relation = wasReset ? (stamp.replaces ? "replaces" : "missing") : succession(known, stamp)
     // A network that loses messages may also deliver them after their sender has restarted.
     if (relation === "late" && !this.#isLossless) return true
@@ -145,11 +145,11 @@ export class Channels {
     }
     if (relation === "replaces") {
       this.#warn(from, stamp.run, `accepts that ${from} has started with another log`)
-      this.#taken.delete(from)
-      this.#journal.keep("taken", from, null)
+      this.#accepted.delete(from)
+      this.#journal.put("taken", from, null)
     }
-    if (known?.run !== stamp.run) this.#journal.keep("stamp", from, JSON.stringify(stamp))
-    else if (stamp.writes > known.writes) this.#journal.keepLazily("stamp", from, JSON.stringify(stamp))
+    if (known?.run !== stamp.run) this.#journal.put("stamp", from, JSON.stringify(stamp))
+    else if (stamp.writes > known.writes) this.#journal.putLazily("stamp", from, JSON.stringify(stamp))
     else return true
     this.#stamps.set(from, stamp)
     return true
@@ -165,7 +165,7 @@ export class Channels {
    *
    * @param arrive - delivers it, and returns whether there is room for it.
    */
-  take(
+  receive(
     from: string,
     { epoch, number, since, stamp }: Extract<Frame, { readonly _tag: "Message" }>,
     arrive: (id: string) => boolean,
@@ -173,19 +173,19 @@ export class Channels {
     if (!this.#admits(from, stamp)) return
     const id = this.#idOf(from, this.#name, { epoch, number })
     if (!this.#isLossless) return void arrive(id)
-    const taken = this.#taken.get(from)
+    const taken = this.#accepted.get(from)
     if (taken !== undefined && epoch < taken.epoch) {
       return this.#warn(from, epoch, `drops messages from an earlier start of ${from}; has ${from} lost its log?`)
     }
     const last = Math.max(taken?.epoch === epoch ? taken.number : 0, since - 1)
     // After a gap, or without room, drop the message: go-back-N retransmits it and its predecessors.
     if (number > last + 1 || (number === last + 1 && !arrive(id))) return
-    const place = { epoch, number: Math.max(number, last) }
+    const position = { epoch, number: Math.max(number, last) }
     if (number > last) {
-      this.#taken.set(from, place)
-      this.#journal.keep("taken", from, JSON.stringify(place))
+      this.#accepted.set(from, position)
+      this.#journal.put("taken", from, JSON.stringify(position))
     }
-    const acknowledgement = { _tag: "Taken", ...place, ...stamp && { of: stamp.log } } as const
+    const acknowledgement = { _tag: "Taken", ...position, ...stamp && { of: stamp.log } } as const
     this.#journal.afterwards(
       Effect.suspend(() =>
         this.#transport.send(this.#name, from, writeFrame({ ...acknowledgement, stamp: this.#journal.stamp }))
@@ -194,31 +194,33 @@ export class Channels {
   }
 
   /** Handles a cumulative acknowledgement. */
-  taken(by: string, { epoch, number, of, stamp }: Extract<Frame, { readonly _tag: "Taken" }>): void {
+  acknowledged(by: string, { epoch, number, of, stamp }: Extract<Frame, { readonly _tag: "Taken" }>): void {
     const own = this.#journal.stamp
     // An earlier log of this process may have used the same epochs and numbers, so check `of` too.
     if (!this.#admits(by, stamp) || epoch !== own.epoch || (of ?? own.log) !== own.log) return
-    const kept = this.#outboxes.get(by)?.kept ?? []
+    const unacknowledged = this.#outboxes.get(by)?.unacknowledged ?? []
     // The buffered messages have consecutive numbers.
-    if (kept[0] !== undefined) kept.splice(0, Math.max(0, number - kept[0].number + 1))
+    if (unacknowledged[0] !== undefined) unacknowledged.splice(0, Math.max(0, number - unacknowledged[0].number + 1))
   }
 
   /** Retransmits unacknowledged messages forever. It dies if a buffer overflows: only a crash may lose messages. */
-  readonly sendAgain: Effect.Effect<void> = Effect.suspend(() =>
+  readonly retransmit: Effect.Effect<void> = Effect.suspend(() =>
     Effect.forEach(this.#outboxes, ([to, outbox]) =>
-      outbox.kept.length > MOST_KEPT
-        ? Effect.die(`${to} has not acknowledged ${outbox.kept.length} messages, and the network must not lose any`)
-        : Effect.forEach(outbox.kept.slice(0, WINDOW), (numbered) => this.#post(to, outbox, numbered)))
-  ).pipe(Effect.repeat(Schedule.spaced(AGAIN)), Effect.asVoid)
+      outbox.unacknowledged.length > MAX_UNACKNOWLEDGED
+        ? Effect.die(
+          `${to} has not acknowledged ${outbox.unacknowledged.length} messages, and the network must not lose any`,
+        )
+        : Effect.forEach(outbox.unacknowledged.slice(0, WINDOW), (numbered) => this.#post(to, outbox, numbered)))
+  ).pipe(Effect.repeat(Schedule.spaced(RETRANSMIT_INTERVAL)), Effect.asVoid)
 
-  #post(to: string, { kept }: Outbox, numbered: Numbered): Effect.Effect<void> {
-    const since = kept[0]?.number ?? numbered.number
+  #post(to: string, { unacknowledged }: Outbox, numbered: Numbered): Effect.Effect<void> {
+    const since = unacknowledged[0]?.number ?? numbered.number
     const { stamp } = this.#journal
     const frame = { _tag: "Message", ...numbered, epoch: stamp.epoch, since, stamp } as const
     return this.#transport.send(this.#name, to, writeFrame(frame))
   }
 
-  #idOf(from: string, to: string, { epoch, number }: Place): string {
+  #idOf(from: string, to: string, { epoch, number }: Position): string {
     return `${from} ${to} ${epoch}.${number}`
   }
 }

@@ -31,7 +31,7 @@ export interface Application<S = any, R = any> {
   readonly changed?: (instance: string, state: S) => unknown
 }
 
-const given = (call: () => unknown): Effect.Effect<any, unknown> =>
+const toEffect = (call: () => unknown): Effect.Effect<any, unknown> =>
   Effect.flatMap(Effect.try({ try: call, catch: (cause) => cause }), (value) =>
     Effect.isEffect(value)
       ? value as Effect.Effect<unknown, unknown>
@@ -57,35 +57,35 @@ export const environment = (options: Application): Layer.Layer<Environment> => {
   const { changed, inputs = {}, reply } = knownOptions("environment", options, ["inputs", "reply", "changed"])
   return Layer.succeed(Environment)({
     inputs: Object.keys(inputs),
-    choose: (input, instance, state) => given(() => inputs[input]?.(instance, state)),
-    reply: (instance, value) => given(() => reply?.(instance, value)),
-    changed: (instance, state) => given(() => changed?.(instance, state)),
+    choose: (input, instance, state) => toEffect(() => inputs[input]?.(instance, state)),
+    reply: (instance, value) => toEffect(() => reply?.(instance, value)),
+    changed: (instance, state) => toEffect(() => changed?.(instance, state)),
   })
 }
 
 /** Exponential backoff, up to ten seconds. */
-const PATIENTLY = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
+const RETRY_SCHEDULE = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
 
 /** Retries calls of the environment until they succeed: requests concurrently, and notifications in order. */
-export interface Insistence {
-  readonly ask: (question: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
-  readonly tell: (news: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
+export interface RetryQueue {
+  readonly request: (question: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
+  readonly notify: (notification: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
 }
 
 /** Retries the calls of one process, until the scope closes. */
-export const insistence = (process: string): Effect.Effect<Insistence, never, Scope.Scope> =>
+export const retryQueue = (process: string): Effect.Effect<RetryQueue, never, Scope.Scope> =>
   Effect.gen(function*() {
-    const asking = yield* FiberSet.make()
-    const told = yield* Queue.unbounded<Effect.Effect<unknown, unknown>>()
-    const insist = (asked: Effect.Effect<unknown, unknown>) =>
-      asked.pipe(
+    const requests = yield* FiberSet.make()
+    const notifications = yield* Queue.unbounded<Effect.Effect<unknown, unknown>>()
+    const retry = (call: Effect.Effect<unknown, unknown>) =>
+      call.pipe(
         Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
-        Effect.retry(PATIENTLY),
+        Effect.retry(RETRY_SCHEDULE),
         Effect.ignore,
       )
-    yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(told), insist)))
+    yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(notifications), retry)))
     return {
-      ask: (question) => FiberSet.run(asking, insist(question)),
-      tell: (news) => Queue.offer(told, news),
+      request: (call) => FiberSet.run(requests, retry(call)),
+      notify: (notification) => Queue.offer(notifications, notification),
     }
   })

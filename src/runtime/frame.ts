@@ -10,15 +10,15 @@ import { show } from "../model/show.ts"
 import { Count, Objection, Stamp } from "./incarnation.ts"
 
 /** The maximum length of an instance name, in UTF-16 code units. */
-const LONGEST_NAME = 200
+const MAX_NAME_LENGTH = 200
 /** Schemas, comparisons and `JSON.stringify` recurse, and must not overflow the stack after a frame was accepted. */
-const DEEPEST = 1_000
+const MAX_DEPTH = 1_000
 
 /** Why a value cannot be the name of an instance, if it cannot. */
 export const invalidName = (name: unknown): string | undefined => {
   if (typeof name !== "string") return `the name of an instance is ${show(name)}; give a string`
-  if (name === "" || name.length > LONGEST_NAME) {
-    return `the name of an instance has ${name.length} characters; give it 1 to ${LONGEST_NAME}`
+  if (name === "" || name.length > MAX_NAME_LENGTH) {
+    return `the name of an instance has ${name.length} characters; give it 1 to ${MAX_NAME_LENGTH}`
   }
   return name.isWellFormed()
     ? undefined
@@ -60,7 +60,7 @@ const isTooDeep = (text: string): boolean => {
     if (character === "\"") isInString = !isInString
     else if (isInString) index += Number(character === "\\")
     else if (character === "]" || character === "}") depth--
-    else if ((character === "[" || character === "{") && ++depth > DEEPEST) return true
+    else if ((character === "[" || character === "{") && ++depth > MAX_DEPTH) return true
   }
   return false
 }
@@ -70,7 +70,7 @@ export const writeFrame = (frame: Frame): string => JSON.stringify(frame)
 
 /** Parses a frame, or returns the reason why the text is invalid. Never throws. */
 export const readFrame = (text: string): Frame | string => {
-  if (isTooDeep(text)) return `a message is nested more than ${DEEPEST} levels deep`
+  if (isTooDeep(text)) return `a message is nested more than ${MAX_DEPTH} levels deep`
   const frame = Option.getOrUndefined(decode(text))
   if (frame === undefined) return `${show(text)} is not a message`
   return (frame._tag === "Message" ? invalidName(frame.instance) : undefined) ?? frame

@@ -4,6 +4,7 @@
  *
  * @module touchstone/runtime
  */
+export * from "./deprecated.ts"
 export { type Application, environment } from "./environment.ts"
 export type { RecordedEvent } from "./instances.ts"
 export { recordedTrace } from "./journal.ts"
@@ -16,7 +17,7 @@ export {
   type Changes,
   Environment,
   ListenFailed,
-  Nonsense,
+  MalformedMessage,
   type Receive,
   Store,
   StoreFailed,

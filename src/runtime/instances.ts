@@ -14,11 +14,11 @@ import type { Parameters } from "../model/action.ts"
 import { encode } from "../model/encoding.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { isPlain } from "../model/plain.ts"
-import { standingFor } from "../model/sampled.ts"
+import { sampledSchemaOf } from "../model/sampled.ts"
 import { show } from "../model/show.ts"
 import { bindings, type Processes, type SystemDefinition } from "../system/blueprint.ts"
 import { clock as clockOf, type PlannedClock } from "../system/clock.ts"
-import { refuseTime } from "../system/conformance.ts"
+import { rejectClockRead } from "../system/conformance.ts"
 import { isForgetful } from "../system/forgetful.ts"
 import { loggedAction } from "../system/logged-action.ts"
 import type { Envelope } from "../system/network.ts"
@@ -32,7 +32,7 @@ import {
   type Tagged,
 } from "../system/process.ts"
 import { react } from "../system/reaction.ts"
-import { logOf, messagesOf, type Places, type Waiting } from "./log.ts"
+import { type DeferredMessage, logOf, messagesOf, type StoredEntries } from "./log.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 
 /** An input would send a message that the transport cannot carry. The step is not taken. */
@@ -67,7 +67,7 @@ export interface World {
   /** The time, in ticks. */
   readonly now: () => number
   /** Persists the changed entries of an instance: see {@link StoredEntries}. */
-  readonly keep: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void
+  readonly persist: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void
   /** Counts a step. The event is built only if tracing is on. */
   readonly record: (instance: string, event: () => Omit<RecordedEvent, "time">) => void
   /** @returns the message's identifier in traces. */
@@ -79,7 +79,7 @@ export interface World {
   readonly reply: (instance: string, reply: SendReply) => void
   readonly changed: (instance: string, state: unknown) => void
   /** Asks the application for the arguments of an input. */
-  readonly ask: (instance: string, input: string, state: unknown) => void
+  readonly requestInput: (instance: string, input: string, state: unknown) => void
   /** Reports that a forgetful process has forgotten an instance. */
   readonly forgotten: (instance: string) => void
   /** Reports a message that is dropped because it makes the process throw. */
@@ -89,12 +89,12 @@ export interface World {
 interface Instance {
   state: any
   /** The last persisted state, against which changes are computed; `undefined` if everything must be written. */
-  kept: any
+  persisted: any
   readonly timers: Map<string, Alarm>
   /** Deferred messages, in order of arrival. */
-  waiting: ReadonlyArray<Waiting>
+  waiting: ReadonlyArray<DeferredMessage>
   /** The inputs with an outstanding call to the application. */
-  readonly asked: Set<string>
+  readonly requested: Set<string>
 }
 
 type Arguments = { readonly [name: string]: unknown }
@@ -111,7 +111,7 @@ const knownArguments = (name: string, input: string, parameters: Parameters): Kn
   const listed = bindings(parameters, `${name}.${input}`)
   const all = new Map(listed.map((args) => [encode(args), args]))
   const open = Object.entries(parameters).flatMap(([parameter, domain]) => {
-    const schema = standingFor(domain)
+    const schema = sampledSchemaOf(domain)
     return schema === undefined ? [] : [[parameter, Schema.is(schema)] as const]
   })
   const sample = Object.fromEntries(open.map(([parameter]) => [parameter, listed[0]?.[parameter]]))
@@ -139,7 +139,7 @@ export class Instances {
   readonly #clock: PlannedClock | undefined
   readonly #world: World
   /** The inputs that the application chooses when they are due. */
-  readonly #dues: ReadonlyArray<string>
+  readonly #dueInputs: ReadonlyArray<string>
   readonly #arguments: ReadonlyMap<string, KnownArguments>
   readonly #log: ReturnType<typeof logOf>
   readonly #message: ReturnType<typeof messagesOf>
@@ -164,10 +164,10 @@ export class Instances {
     this.#log = logOf(this.#process)
     this.#message = messagesOf(this.#process)
     const all = Object.entries(this.#process.inputs)
-    const dues = all.flatMap(([input, { isDue = false }]) => isDue ? [input] : [])
-    const other = inputs.find((input) => !dues.includes(input))
+    const dueInputs = all.flatMap(([input, { isDue = false }]) => isDue ? [input] : [])
+    const other = inputs.find((input) => !dueInputs.includes(input))
     if (other !== undefined) {
-      const reason = `${name} has no due input ${other}; expected one of: ${dues.join(", ") || "none"}`
+      const reason = `${name} has no due input ${other}; expected one of: ${dueInputs.join(", ") || "none"}`
       throw new InvalidDefinition({ reason })
     }
     this.isForgetful = isForgetful(this.#process)
@@ -180,7 +180,7 @@ export class Instances {
       // A trace with clocks must start with the process's `begin`, and nothing remembers whether that was recorded.
       throw new InvalidDefinition({ reason: `${name} is forgetful, which the runtime does not support with a clock` })
     }
-    this.#dues = inputs
+    this.#dueInputs = inputs
     this.#arguments = new Map(all.map(([input, { parameters }]) => [input, knownArguments(name, input, parameters)]))
   }
 
@@ -211,7 +211,7 @@ export class Instances {
 
   #create(name: string): Instance {
     const { state } = this.#process.start
-    const instance: Instance = { state, kept: undefined, timers: new Map(), waiting: [], asked: new Set() }
+    const instance: Instance = { state, persisted: undefined, timers: new Map(), waiting: [], requested: new Set() }
     this.#willChange(name)
     this.#known.set(name, instance)
     return instance
@@ -223,10 +223,10 @@ export class Instances {
   }
 
   /** Applies an event to an instance of a forgetful process, and removes the instance afterwards unless it is open. */
-  #transiently<A>(name: string, happen: (instance: Instance) => A): A {
+  #transiently<A>(name: string, apply: (instance: Instance) => A): A {
     const instance = this.#known.get(name) ?? this.#create(name)
     try {
-      return happen(instance)
+      return apply(instance)
     } finally {
       if (this.#isBlank(instance)) this.end(name)
       if (instance.state.life === "forgotten") this.#world.forgotten(name)
@@ -238,11 +238,11 @@ export class Instances {
     const { start } = this.#process
     const instance = this.#create(name)
     const now = this.#world.now()
-    const sends = this.#goesOn(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
+    const sends = this.#applyStep(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
     // The start time matters only in a system with a clock.
     if (this.#clock !== undefined) this.#record(name, instance, { _tag: "Begin" }, { sends, ticks: now })
-    this.#keep(name, instance, true)
-    this.#askWhatIsDue(name, instance)
+    this.#persist(name, instance, true)
+    this.#requestDueInputs(name, instance)
   }
 
   /**
@@ -250,20 +250,20 @@ export class Instances {
    *
    * @throws StoreMismatch if the stored state does not fit the process.
    */
-  restart(name: string, kept: Places): void {
-    const { log, waiting } = this.#log.read(name, kept)
+  restart(name: string, entries: StoredEntries): void {
+    const { log, waiting } = this.#log.read(name, entries)
     const state = recovered(this.#process, { ...this.#process.start.state, ...log })
     // Format 1 stored an instance as one entry, so such an instance must be rewritten in full.
     const instance: Instance = {
       state,
-      kept: kept.size > 1 ? state : undefined,
+      persisted: entries.size > 1 ? state : undefined,
       timers: new Map(),
       waiting,
-      asked: new Set(),
+      requested: new Set(),
     }
     this.#known.set(name, instance)
     this.#world.record(name, () => loggedAction(this.#definition.network, this.#name, { _tag: "Crash" }))
-    this.#happens(name, instance, { _tag: "Restart" })
+    this.#handle(name, instance, { _tag: "Restart" })
     if (instance.state === state) this.#world.changed(name, state)
   }
 
@@ -274,8 +274,8 @@ export class Instances {
     for (const timer of instance.timers.keys()) this.#world.cancel(name, timer)
     this.#willChange(name)
     this.#known.delete(name)
-    if (this.isForgetful && instance.kept === undefined) return
-    this.#world.keep(name, this.#log.changes(instance.kept, undefined, []), false)
+    if (this.isForgetful && instance.persisted === undefined) return
+    this.#world.persist(name, this.#log.changes(instance.persisted, undefined, []), false)
   }
 
   /**
@@ -296,16 +296,16 @@ export class Instances {
   }
 
   /** Handles a message, and starts its instance if necessary. */
-  receive(name: string, message: Waiting): void {
+  receive(name: string, message: DeferredMessage): void {
     if (this.isForgetful && !this.#known.has(name)) {
-      return void this.#transiently(name, (instance) => this.#arrives(name, instance, message))
+      return void this.#transiently(name, (instance) => this.#deliver(name, instance, message))
     }
     if (!this.#known.has(name)) this.begin(name)
     const instance = this.#known.get(name) as Instance
     const isHeldUp = this.#isOrdered && instance.waiting.some(({ from }) => from === message.from)
-    if (!isHeldUp && this.#arrives(name, instance, message)) return
+    if (!isHeldUp && this.#deliver(name, instance, message)) return
     instance.waiting = [...instance.waiting, message]
-    this.#keep(name, instance, false)
+    this.#persist(name, instance, false)
   }
 
   /** A timer fires, unless it was cancelled or set again meanwhile. */
@@ -313,7 +313,7 @@ export class Instances {
     const instance = this.#known.get(name)
     if (instance?.timers.get(timer) !== alarm) return
     instance.timers.delete(timer)
-    this.#happens(name, instance, { _tag: "Timer", timer })
+    this.#handle(name, instance, { _tag: "Timer", timer })
   }
 
   /**
@@ -325,31 +325,31 @@ export class Instances {
     const known = this.#arguments.get(input)
     const chosen = known?.read(args)
     if (chosen !== undefined) return chosen
-    const instead = known === undefined
+    const hint = known === undefined
       ? `expected one of: ${[...this.#arguments.keys()].join(", ") || "none"}`
       : `valid arguments are, for example, ${show(known.listed[0])}`
-    throw new InvalidDefinition({ reason: `${this.#name} has no input ${input} with ${show(args)}; ${instead}` })
+    throw new InvalidDefinition({ reason: `${this.#name} has no input ${input} with ${show(args)}; ${hint}` })
   }
 
   /** Applies an input from the application. Returns whether the process took a step. */
   choose(name: string, input: string, args: Arguments): boolean {
-    const happen = (instance: Instance): boolean => {
-      instance.asked.delete(input)
-      const isTaken = this.#happens(name, instance, { _tag: "Input", input, args }) === "Next"
+    const apply = (instance: Instance): boolean => {
+      instance.requested.delete(input)
+      const isTaken = this.#handle(name, instance, { _tag: "Input", input, args }) === "Next"
       // `forget` may have waited for this answer.
-      if (!isTaken && this.isForgetful) this.#askWhatIsDue(name, instance)
+      if (!isTaken && this.isForgetful) this.#requestDueInputs(name, instance)
       return isTaken
     }
-    if (this.isForgetful) return this.#transiently(name, happen)
+    if (this.isForgetful) return this.#transiently(name, apply)
     const instance = this.#known.get(name)
-    return instance !== undefined && happen(instance)
+    return instance !== undefined && apply(instance)
   }
 
   /** @returns false if the message is deferred. A message whose handler throws counts as consumed. */
-  #arrives(name: string, instance: Instance, { from, id, message }: Waiting, waited = false): boolean {
+  #deliver(name: string, instance: Instance, { from, id, message }: DeferredMessage, waited = false): boolean {
     const receives = { receives: [id], ...waited && this.#clock !== undefined && { waited } }
     try {
-      return this.#happens(name, instance, { _tag: "Message", message }, from, receives) !== "Deferred"
+      return this.#handle(name, instance, { _tag: "Message", message }, from, receives) !== "Deferred"
     } catch (cause) {
       // A peer's message must never stop the node, even a deferred one that a timer or a restart releases.
       this.#world.dropped(from, cause)
@@ -357,7 +357,7 @@ export class Instances {
     }
   }
 
-  #isDeferred(instance: Instance, { from, message }: Waiting): boolean {
+  #isDeferred(instance: Instance, { from, message }: DeferredMessage): boolean {
     try {
       return this.#reaction(instance, { _tag: "Message", message }, from)._tag === "Deferred"
     } catch {
@@ -373,7 +373,7 @@ export class Instances {
 
   /** @param now - the clock reading, which is constant throughout a step. */
   #reaction({ state, timers }: Instance, event: Event, from: string, now = this.#world.now()): Reaction<any> {
-    const read = () => this.#isTimed ? now : refuseTime(this.#name, event, this.#clock)
+    const read = () => this.#isTimed ? now : rejectClockRead(this.#name, event, this.#clock)
     const context: MessageContext = {
       from,
       get now() {
@@ -384,7 +384,7 @@ export class Instances {
     return react(this.#name, this.#process, state, event, context)
   }
 
-  #happens(
+  #handle(
     name: string,
     instance: Instance,
     event: Event,
@@ -402,8 +402,8 @@ export class Instances {
       if (reason !== undefined) throw new MessageTooLarge(reason)
     }
     // Encoding may throw, so it comes first: a step that cannot be written must not be taken or send anything.
-    if (step?.isWritten) this.#keep(name, instance, step.isForced, step.state)
-    const sends = step === undefined ? [] : this.#goesOn(name, instance, step, now)
+    if (step?.isWritten) this.#persist(name, instance, step.isForced, step.state)
+    const sends = step === undefined ? [] : this.#applyStep(name, instance, step, now)
     // In the model, a restart or a timer is a step even if it is ignored. So is a message on a FIFO channel, since it
     // unblocks the next one.
     const isPassed = event._tag === "Message" && this.#isOrdered
@@ -414,8 +414,8 @@ export class Instances {
     if (instance.state !== before && !this.#isBlank(instance)) this.#world.changed(name, instance.state)
     // The step that has released the deferred messages handles them, and then requests any due inputs.
     if (this.#isDelivering) return reaction._tag
-    if (instance.state !== before) this.#deliverWhatWaited(name, instance)
-    this.#askWhatIsDue(name, instance)
+    if (instance.state !== before) this.#deliverDeferred(name, instance)
+    this.#requestDueInputs(name, instance)
     return reaction._tag
   }
 
@@ -442,7 +442,7 @@ export class Instances {
   }
 
   /** Moves an instance to its next state and schedules its commands. Returns the identifiers of the sent messages. */
-  #goesOn(
+  #applyStep(
     name: string,
     instance: Instance,
     { replies, sent, state, timers }: RealStep,
@@ -463,43 +463,45 @@ export class Instances {
     return sent.map((envelope) => this.#world.send(name, envelope))
   }
 
-  #keep(name: string, instance: Instance, isForced: boolean, state = instance.state): void {
-    const { kept, waiting } = instance
-    this.#world.keep(name, this.#log.changes(kept, state, waiting), isForced)
-    instance.kept = state
+  #persist(name: string, instance: Instance, isForced: boolean, state = instance.state): void {
+    const { persisted, waiting } = instance
+    this.#world.persist(name, this.#log.changes(persisted, state, waiting), isForced)
+    instance.persisted = state
   }
 
   /**
    * Delivers deferred messages, oldest deliverable first. It loops instead of recursing, since peers control their
    * number.
    */
-  #deliverWhatWaited(name: string, instance: Instance): void {
-    const isNext = (message: Waiting, index: number, waiting: ReadonlyArray<Waiting>): boolean =>
+  #deliverDeferred(name: string, instance: Instance): void {
+    const isNext = (message: DeferredMessage, index: number, waiting: ReadonlyArray<DeferredMessage>): boolean =>
       !(this.#isOrdered && waiting.findIndex(({ from }) => from === message.from) < index) &&
       !this.#isDeferred(instance, message)
     this.#isDelivering = true
     try {
       for (let index = instance.waiting.findIndex(isNext); index >= 0; index = instance.waiting.findIndex(isNext)) {
-        const message = instance.waiting[index] as Waiting
+        const message = instance.waiting[index] as DeferredMessage
         instance.waiting = instance.waiting.toSpliced(index, 1)
-        this.#keep(name, instance, false)
-        this.#arrives(name, instance, message, true)
+        this.#persist(name, instance, false)
+        this.#deliver(name, instance, message, true)
       }
     } finally {
       this.#isDelivering = false
     }
   }
 
-  #askWhatIsDue(name: string, instance: Instance): void {
-    for (const input of this.#dues) {
+  #requestDueInputs(name: string, instance: Instance): void {
+    for (const input of this.#dueInputs) {
       // The application cleans up in `forget`, so nothing else that it does for the instance may still be running.
-      if (instance.asked.has(input) || (this.isForgetful && input === "forget" && instance.asked.size > 0)) continue
+      if (instance.requested.has(input) || (this.isForgetful && input === "forget" && instance.requested.size > 0)) {
+        continue
+      }
       const isDue = this.#arguments.get(input)?.listed.some((args) =>
         this.#reaction(instance, { _tag: "Input", input, args }, this.#name)._tag === "Next"
       )
       if (isDue !== true) continue
-      instance.asked.add(input)
-      this.#world.ask(name, input, instance.state)
+      instance.requested.add(input)
+      this.#world.requestInput(name, input, instance.state)
     }
   }
 }

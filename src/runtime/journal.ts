@@ -7,7 +7,7 @@
 import { Effect, Metric } from "effect"
 import { newRun, REMEDY, type Stamp } from "./incarnation.ts"
 import type { RecordedEvent } from "./instances.ts"
-import { type Places, StoreMismatch } from "./log.ts"
+import { type StoredEntries, StoreMismatch } from "./log.ts"
 import { Store, type StoreFailed } from "./ports.ts"
 
 /** The version of the stored format. Version 1 stored each instance as one entry. */
@@ -88,13 +88,13 @@ export class Journal {
   }
 
   /** Buffers the write of a record, or with `null` its deletion. */
-  keep(kind: Note, name: string, text: string | null): void {
+  put(kind: Note, name: string, text: string | null): void {
     this.#lazy.delete(keyOf(kind, name))
     this.#changes.set(keyOf(kind, name), text)
   }
 
   /** Buffers a record for the next write, without causing one. */
-  keepLazily(kind: Note, name: string, text: string): void {
+  putLazily(kind: Note, name: string, text: string): void {
     this.#lazy.set(keyOf(kind, name), text)
   }
 
@@ -106,21 +106,21 @@ export class Journal {
   /**
    * Buffers changed {@link StoredEntries} of an instance. If `isForced`, the batch is fsynced before its effects run.
    */
-  keepPlaces(instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean): void {
+  putEntries(instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean): void {
     const key = keyOf("state", instance)
     for (const [place, text] of changes) this.#changes.set(place === "" ? key : `${key}/${place}`, text)
     this.#isForced ||= isForced
   }
 
   /** The stored entries of every instance. */
-  get instances(): Effect.Effect<ReadonlyMap<string, Places>, StoreFailed> {
+  get instances(): Effect.Effect<ReadonlyMap<string, StoredEntries>, StoreFailed> {
     return Effect.map(this.#store.read("state/"), (all) => {
       const instances = new Map<string, Map<string, string>>()
       for (const [key, text] of all) {
         const [, name = "", ...place] = key.split("/")
         const instance = decodeURIComponent(name)
-        const places = instances.get(instance) ?? new Map()
-        instances.set(instance, places.set(place.join("/"), text))
+        const entries = instances.get(instance) ?? new Map()
+        instances.set(instance, entries.set(place.join("/"), text))
       }
       return instances
     })
@@ -156,7 +156,7 @@ export class Journal {
    *
    * @param written - called as soon as the write has succeeded, before any effect.
    */
-  readonly settle = (written: () => void): Effect.Effect<void, StoreFailed> =>
+  readonly commit = (written: () => void): Effect.Effect<void, StoreFailed> =>
     Effect.suspend(() => {
       const [changes, isForced, count, afterwards] = [this.#changes, this.#isForced, this.#steps, this.#afterwards]
       this.#changes = new Map()
@@ -218,9 +218,9 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
   const store = yield* Store
   const own = JSON.stringify({ format: FORMAT, system, process })
   const [[, text] = []] = yield* store.read("node")
-  const { epoch = 0, ...kept } = JSON.parse(text ?? own) as { readonly epoch?: number; readonly format: number }
-  if (JSON.stringify({ ...kept, format: kept.format === 1 ? FORMAT : kept.format }) !== own) {
-    return yield* new StoreMismatch({ reason: `belongs to ${JSON.stringify(kept)}, not to ${own}` })
+  const { epoch = 0, ...owner } = JSON.parse(text ?? own) as { readonly epoch?: number; readonly format: number }
+  if (JSON.stringify({ ...owner, format: owner.format === 1 ? FORMAT : owner.format }) !== own) {
+    return yield* new StoreMismatch({ reason: `belongs to ${JSON.stringify(owner)}, not to ${own}` })
   }
   return { system, process, epoch } satisfies Header
 })

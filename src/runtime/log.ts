@@ -24,7 +24,7 @@ export class StoreMismatch extends Data.TaggedError("StoreMismatch")<{
 }
 
 /** A message that waits, since its receiver has deferred it. */
-export interface Waiting {
+export interface DeferredMessage {
   readonly from: string
   /** Its identifier in traces. */
   readonly id: string
@@ -32,16 +32,16 @@ export interface Waiting {
 }
 
 /** The part of an instance that survives a crash. */
-export interface Survivor {
+export interface PersistedInstance {
   readonly log: { readonly [field: string]: unknown }
-  readonly waiting: ReadonlyArray<Waiting>
+  readonly waiting: ReadonlyArray<DeferredMessage>
 }
 
 /**
  * The stored form of an instance: one text per field, and one per element of a list, so that an append does not rewrite
  * the list. The key `""` holds the deferred messages; in format 1 it held everything.
  */
-export type Places = ReadonlyMap<string, string>
+export type StoredEntries = ReadonlyMap<string, string>
 
 /** The cast is safe: fields need no services, and persisted ones were test-encoded when the process was defined. */
 const jsonOf = (fields: Fields) =>
@@ -52,15 +52,18 @@ const isList = ({ ast }: Schema.Top): boolean =>
   ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1 && ast.checks === undefined &&
   ast.encoding === undefined
 
-const placeOf = (field: string, index: number): string => `${field}/${String(index).padStart(12, "0")}`
+const elementKey = (field: string, index: number): string => `${field}/${String(index).padStart(12, "0")}`
 
 /** The codec for the instances of one process. */
 export const logOf = (process: AnyProcess) => {
   const messages = Schema.toCodecJson(process.messages as Schema.Codec<Tagged>)
   const waitingMessages = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: messages }))
   const writeWaiting = Schema.encodeSync(Schema.fromJsonString(Schema.Struct({ waiting: waitingMessages })))
-  const survivor = Schema.Struct({ log: jsonOf({ ...process.durable, ...process.unforced }), waiting: waitingMessages })
-  const readSurvivor = Schema.decodeUnknownSync(survivor, { onExcessProperty: "error" })
+  const persisted = Schema.Struct({
+    log: jsonOf({ ...process.durable, ...process.unforced }),
+    waiting: waitingMessages,
+  })
+  const readPersisted = Schema.decodeUnknownSync(persisted, { onExcessProperty: "error" })
   const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced }).map(([name, schema]) => ({
     name,
     place: encodeURIComponent(name),
@@ -75,7 +78,7 @@ export const logOf = (process: AnyProcess) => {
      * @param before - the stored state, if any.
      * @param after - the new state; `undefined` if the instance has ended.
      */
-    changes: (before: any, after: any, waiting: ReadonlyArray<Waiting>): ReadonlyMap<string, string | null> => {
+    changes: (before: any, after: any, waiting: ReadonlyArray<DeferredMessage>): ReadonlyMap<string, string | null> => {
       const changes = new Map<string, string | null>([["", after === undefined ? null : writeWaiting({ waiting })]])
       for (const { isList, name, place, write } of fields) {
         const [was, is] = [before?.[name], after?.[name]]
@@ -89,28 +92,28 @@ export const logOf = (process: AnyProcess) => {
         for (let index = 0; index < list!.length; index++) {
           const element = list![index]
           if (index < old!.length && old![index] === element) continue
-          changes.set(placeOf(place, index), JSON.stringify((write([element]) as ReadonlyArray<unknown>)[0]))
+          changes.set(elementKey(place, index), JSON.stringify((write([element]) as ReadonlyArray<unknown>)[0]))
         }
-        for (let index = list!.length; index < old!.length; index++) changes.set(placeOf(place, index), null)
+        for (let index = list!.length; index < old!.length; index++) changes.set(elementKey(place, index), null)
       }
       return changes
     },
     /** @throws {@link StoreMismatch} */
-    read: (instance: string, places: Places): Survivor => {
+    read: (instance: string, entries: StoredEntries): PersistedInstance => {
       try {
-        const { log = {}, waiting } = JSON.parse(places.get("") ?? "{}")
-        const other = [...places.keys()].find((key) =>
+        const { log = {}, waiting } = JSON.parse(entries.get("") ?? "{}")
+        const other = [...entries.keys()].find((key) =>
           key !== "" && !fields.some(({ place }) => place === key.split("/")[0])
         )
         if (other !== undefined) throw new Error(`it has no field ${other}`)
-        const kept = fields.flatMap(({ isList, name, place }) => {
-          const own = places.get(place)
+        const stored = fields.flatMap(({ isList, name, place }) => {
+          const own = entries.get(place)
           if (own !== undefined) return [[name, JSON.parse(own)]]
           if (Object.hasOwn(log, name) || !isList) return []
-          const elements = [...places].filter(([other]) => other.startsWith(`${place}/`))
+          const elements = [...entries].filter(([other]) => other.startsWith(`${place}/`))
           return [[name, elements.map(([, text]) => JSON.parse(text))]]
         })
-        return readSurvivor({ log: { ...log, ...Object.fromEntries(kept) }, waiting })
+        return readPersisted({ log: { ...log, ...Object.fromEntries(stored) }, waiting })
       } catch (cause) {
         const reason = `does not fit the process; was it written by another version? ${String(cause)}`
         throw new StoreMismatch({ instance, reason })

@@ -5,10 +5,10 @@
  * @module
  */
 import { Effect, Layer, Queue } from "effect"
-import { Nonsense, type Receive, Store, Transport } from "./ports.ts"
+import { MalformedMessage, type Receive, Store, Transport } from "./ports.ts"
 
 /** The maximum number of messages in flight to a process. Further ones are dropped. */
-const MOST = 100_000
+const MAX_IN_FLIGHT = 100_000
 
 /**
  * An in-memory network between all processes that share the layer.
@@ -36,17 +36,17 @@ export const inMemoryNetwork = (
   copies: (from: string, to: string) => number = () => 1,
 ): Layer.Layer<Transport> => {
   const inboxes = new Map<string, Queue.Queue<readonly [from: string, text: string]>>()
-  const hear = (receive: Receive) => ([from, text]: readonly [string, string]) =>
-    Effect.catch(receive(from, text), (nonsense: Nonsense) => Effect.logWarning(nonsense.message))
+  const deliver = (receive: Receive) => ([from, text]: readonly [string, string]) =>
+    Effect.catch(receive(from, text), (error: MalformedMessage) => Effect.logWarning(error.message))
   return Layer.succeed(Transport)({
     listen: (name, receive) =>
       Effect.gen(function*() {
-        const inbox = yield* Queue.dropping<readonly [string, string]>(MOST)
+        const inbox = yield* Queue.dropping<readonly [string, string]>(MAX_IN_FLIGHT)
         yield* Effect.acquireRelease(
           Effect.sync(() => inboxes.set(name, inbox)),
           () => Effect.sync(() => inboxes.get(name) === inbox && inboxes.delete(name)),
         )
-        yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(inbox), hear(receive))))
+        yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(inbox), deliver(receive))))
       }),
     send: (from, to, text) =>
       Effect.suspend(() => {

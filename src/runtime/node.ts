@@ -14,14 +14,22 @@ import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { Channels } from "./channels.ts"
-import { insistence } from "./environment.ts"
+import { retryQueue } from "./environment.ts"
 import { invalidName, readFrame } from "./frame.ts"
 import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
 import { Instances, MessageTooLarge, type RecordedEvent, type World } from "./instances.ts"
 import { notesOf, openJournal, readHeader, recordedTrace } from "./journal.ts"
 import { StoreMismatch } from "./log.ts"
 import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } from "./options.ts"
-import { Environment, type ListenFailed, Nonsense, type Receive, Store, StoreFailed, Transport } from "./ports.ts"
+import {
+  Environment,
+  type ListenFailed,
+  MalformedMessage,
+  type Receive,
+  Store,
+  StoreFailed,
+  Transport,
+} from "./ports.ts"
 import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
 /**
@@ -93,7 +101,7 @@ export interface ProcessNode<S = any, R = any> {
 
 const MAIN = "main"
 /** The capacity of the event queue. Producers wait when it is full. */
-const ROOM = 1_000
+const QUEUE_CAPACITY = 1_000
 
 const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => {
   const reason = invalidName(instance)
@@ -136,7 +144,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
   Transport | Store | Environment | Scope.Scope
 > {
-  const { instances: most = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
+  const { instances: maxInstances = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
   const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, options))
   const tolerance = toleranceOf(definition, options)
   const store = yield* Store
@@ -166,23 +174,23 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   )
   const ended = new Set((yield* notesOf("ended")).map(([instance]) => instance))
   const waiters = new Waiters()
-  const { ask, tell } = yield* insistence(name)
+  const { request: ask, notify } = yield* retryQueue(name)
   const alarms = yield* FiberMap.make<string>()
   const stopped = yield* Deferred.make<never, NodeStopped>()
   const alarmOf = (instance: string, timer: string) => JSON.stringify([instance, timer])
   /** The event queue, which one fiber processes sequentially. */
-  const inbox = yield* Queue.bounded<() => void>(ROOM)
+  const inbox = yield* Queue.bounded<() => void>(QUEUE_CAPACITY)
 
   /** A reply goes to the `request` that is waiting for it, or else to the environment. */
-  const answer = (instance: string, { request, value }: SendReply) =>
+  const routeReply = (instance: string, { request, value }: SendReply) =>
     Effect.suspend(() => {
       const waiter = waiters.answered(instance, request)
-      return waiter === undefined ? tell(environment.reply(instance, value)) : Deferred.succeed(waiter.done, value)
+      return waiter === undefined ? notify(environment.reply(instance, value)) : Deferred.succeed(waiter.done, value)
     })
 
   const world: World = {
     now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
-    keep: (instance, changes, isForced) => journal.keepPlaces(instance, changes, isForced),
+    persist: (instance, changes, isForced) => journal.putEntries(instance, changes, isForced),
     record: (instance, event) => {
       journal.count()
       if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
@@ -190,16 +198,16 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     send: (instance, envelope) => channels.send(instance, envelope),
     tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
     set: (instance, timer, alarm, ticks) => {
-      const rings = Effect.gen(function*() {
+      const fires = Effect.gen(function*() {
         yield* Effect.sleep(yield* timing.wait(timer, ticks))
         yield* Queue.offer(inbox, () => instances.fire(instance, timer, alarm))
       })
-      journal.afterwards(FiberMap.run(alarms, alarmOf(instance, timer), rings))
+      journal.afterwards(FiberMap.run(alarms, alarmOf(instance, timer), fires))
     },
     cancel: (instance, timer) => journal.afterwards(FiberMap.remove(alarms, alarmOf(instance, timer))),
-    reply: (instance, reply) => journal.afterwards(answer(instance, reply)),
-    changed: (instance, state) => journal.afterwards(tell(environment.changed(instance, state))),
-    ask: (instance, input, state) =>
+    reply: (instance, reply) => journal.afterwards(routeReply(instance, reply)),
+    changed: (instance, state) => journal.afterwards(notify(environment.changed(instance, state))),
+    requestInput: (instance, input, state) =>
       journal.afterwards(ask(Effect.gen(function*() {
         const chosen = yield* environment.choose(input, instance, state)
         const args = yield* attempt()(() => instances.argumentsOf(input, chosen))
@@ -223,10 +231,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   /** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
   const arrive = (from: string, instance: string, message: Tagged) => (id: string): boolean => {
     if (ended.has(instance)) return true
-    if (!instances.isForgetful && !instances.has(instance) && instances.size >= most) {
+    if (!instances.isForgetful && !instances.has(instance) && instances.size >= maxInstances) {
       journal.afterwards(
         Effect.logWarning(
-          `${name} has reached its limit of ${most} instances, and does not start ${instance} for ${from}`,
+          `${name} has reached its limit of ${maxInstances} instances, and does not start ${instance} for ${from}`,
         ),
       )
       return false
@@ -245,8 +253,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const receive: Receive = (from, text) =>
     Effect.suspend(() => {
       const frame = readFrame(text)
-      if (typeof frame === "string") return new Nonsense({ from, reason: frame })
-      if (frame._tag === "Taken") return Queue.offer(inbox, () => channels.taken(from, frame))
+      if (typeof frame === "string") return new MalformedMessage({ from, reason: frame })
+      if (frame._tag === "Taken") return Queue.offer(inbox, () => channels.acknowledged(from, frame))
       if (frame._tag === "Rejected") {
         return Queue.offer(inbox, () => {
           if (frame.run === journal.stamp.run) rejection ??= describeObjection(from, frame.objection)
@@ -254,34 +262,36 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       }
       const message = instances.read(from, frame.message)
       return typeof message === "string"
-        ? new Nonsense({ from, reason: message })
-        : Queue.offer(inbox, () => channels.take(from, frame, arrive(from, frame.instance, message)))
+        ? new MalformedMessage({ from, reason: message })
+        : Queue.offer(inbox, () => channels.receive(from, frame, arrive(from, frame.instance, message)))
     })
 
   const work = Effect.forever(Effect.gen(function*() {
-    for (const happen of yield* Queue.takeAll(inbox)) happen()
+    for (const task of yield* Queue.takeAll(inbox)) task()
     if (rejection !== undefined) {
       yield* journal.reject(rejection)
       return yield* new StoreMismatch({ reason: `of ${name} ${rejection}; ${REMEDY}` })
     }
-    yield* journal.settle(instances.written)
+    yield* journal.commit(instances.written)
   }))
 
   /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
-  const live = Effect.catchCause(Effect.raceFirst(work, channels.sendAgain), (failure) => {
+  const live = Effect.catchCause(Effect.raceFirst(work, channels.retransmit), (failure) => {
     const cause = Cause.squash(failure)
     const error = new NodeStopped({ node: name, reason: String(cause), cause })
     return Effect.andThen(Effect.logError(error.message), Deferred.fail(stopped, error))
   })
 
   /** Runs a callback on the event queue, between steps. Waits until `done` is completed, or the node stops. */
-  const between = <A, E = never>(happen: (done: Deferred.Deferred<A, E>) => void): Effect.Effect<A, E | NodeStopped> =>
+  const betweenSteps = <A, E = never>(
+    task: (done: Deferred.Deferred<A, E>) => void,
+  ): Effect.Effect<A, E | NodeStopped> =>
     Effect.gen(function*() {
       const done = yield* Deferred.make<A, E>()
-      const over = Effect.andThen(Queue.offer(inbox, () => happen(done)), Deferred.await(done))
-      return yield* Effect.raceFirst(over, Deferred.await(stopped))
+      const result = Effect.andThen(Queue.offer(inbox, () => task(done)), Deferred.await(done))
+      return yield* Effect.raceFirst(result, Deferred.await(stopped))
     })
-  const known = (input: string, args: unknown, instance: string) =>
+  const validateInput = (input: string, args: unknown, instance: string) =>
     attempt<InvalidDefinition>()(() => {
       if (!instances.isForgetful && !instances.has(instance)) {
         throw new InvalidDefinition({
@@ -299,8 +309,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   ): boolean | undefined => {
     try {
       if (ended.has(instance)) return false
-      if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= most) {
-        const reason = `${name} has ${most} open instances, and cannot start ${instance}; raise the option instances`
+      if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= maxInstances) {
+        const reason =
+          `${name} has ${maxInstances} open instances, and cannot start ${instance}; raise the option instances`
         return void journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
       }
       return instances.choose(instance, input, args)
@@ -313,15 +324,15 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     }
   }
   /** Fails the matching waiters with {@link InputIgnored}. */
-  const ignore = (instance: string, concerns?: (waiter: Waiter) => boolean) => {
+  const failWaiters = (instance: string, concerns?: (waiter: Waiter) => boolean) => {
     for (const { done, input } of waiters.take(instance, concerns)) {
       journal.afterwards(Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
     }
   }
 
   const choose: ProcessNode["choose"] = (input, args = {}, instance = MAIN) =>
-    Effect.flatMap(known(input, args, instance), (args) =>
-      between<boolean, InvalidDefinition>((done) => {
+    Effect.flatMap(validateInput(input, args, instance), (args) =>
+      betweenSteps<boolean, InvalidDefinition>((done) => {
         const isTaken = chosen(done, [instance, input, args])
         if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
       }))
@@ -330,7 +341,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   for (const [instance, places] of yield* journal.instances) {
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
   }
-  yield* journal.settle(instances.written)
+  yield* journal.commit(instances.written)
   yield* Effect.forkScoped(live)
   yield* Effect.addFinalizer(() => Deferred.fail(stopped, new NodeStopped({ node: name, reason: "it was closed" })))
 
@@ -339,18 +350,21 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     begin: (instance = MAIN) =>
       instances.isForgetful ? Effect.asVoid(choose("open", {}, instance)) : Effect.andThen(
         validName(instance),
-        between<void>((done) => {
+        betweenSteps<void>((done) => {
           if (!instances.has(instance) && !ended.has(instance)) instances.begin(instance)
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
       ),
     choose,
     request: (input, args = {}, instance = MAIN) =>
-      Effect.flatMap(known(input, args, instance), (args) =>
-        between<any, InputIgnored | InvalidDefinition>((done) => {
-          waiters.add(instance, { input, request: args["request"], done })
-          if (chosen(done, [instance, input, args]) !== true) ignore(instance, (waiter) => waiter.done === done)
-        })),
+      Effect.flatMap(
+        validateInput(input, args, instance),
+        (args) =>
+          betweenSteps<any, InputIgnored | InvalidDefinition>((done) => {
+            waiters.add(instance, { input, request: args["request"], done })
+            if (chosen(done, [instance, input, args]) !== true) failWaiters(instance, (waiter) => waiter.done === done)
+          }),
+      ),
     state: (instance = MAIN) =>
       Effect.sync(() => instances.stateOf(instance) as StateOf<ProcessNamed<L, N>> | undefined),
     trace: (instance = MAIN) =>
@@ -360,13 +374,13 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     end: (instance = MAIN) =>
       // A malformed name cannot be encoded as a key, and no instance has one.
       !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
-        between<void>((done) => {
+        betweenSteps<void>((done) => {
           if (!instances.isForgetful || instances.has(instance)) {
             ended.add(instance)
-            journal.keep("ended", instance, "")
+            journal.put("ended", instance, "")
           }
           instances.end(instance)
-          ignore(instance)
+          failWaiters(instance)
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
         // The instance records no further events, so its trace can be deleted.

@@ -83,28 +83,28 @@ export const timingOf = (
   options: NodeOptions,
 ): Timing => {
   const { milliseconds, name } = withKnownKeys("the options of a node", options, NODE_OPTIONS)
-  const refuse = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
+  const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
   if (![undefined, true, false].includes(options.acceptDataLoss)) {
-    throw refuse(`acceptDataLoss of ${name} is ${show(options.acceptDataLoss)}; give true or false`)
+    throw invalid(`acceptDataLoss of ${name} is ${show(options.acceptDataLoss)}; give true or false`)
   }
   const process = processes.find((one) => one.name === name)?.process
   if (process === undefined) {
-    throw refuse(
+    throw invalid(
       `the system ${system} has no process ${name}; expected one of: ${processes.map(({ name }) => name).join(", ")}`,
     )
   }
   if (network.order === "connections") {
-    throw refuse(`${system} assumes notifications of closed connections, which the runtime does not provide`)
+    throw invalid(`${system} assumes notifications of closed connections, which the runtime does not provide`)
   }
   const kind = typeof detector === "object" ? detector.kind : detector
   if (kind !== undefined && kind !== "unreliable") {
-    throw refuse(
+    throw invalid(
       `${system} assumes a failure detector that is ${kind}, but the runtime can only provide an unreliable one`,
     )
   }
   if (clock !== undefined) {
     if (typeof milliseconds !== "number" || !(milliseconds > 0)) {
-      throw refuse(
+      throw invalid(
         `milliseconds of ${name} is ${show(milliseconds)}; give the length of a tick of the clock of ${system}`,
       )
     }
@@ -119,7 +119,7 @@ export const timingOf = (
     : Object.fromEntries(timers.map((timer) => [timer, milliseconds as Milliseconds]))
   const without = timers.find((timer) => !isTime(times[timer]))
   if (without !== undefined) {
-    throw refuse(`the timer ${without} of ${name} has no valid duration; give one in the option milliseconds`)
+    throw invalid(`the timer ${without} of ${name} has no valid duration; give one in the option milliseconds`)
   }
   return {
     ticks: () => 0,

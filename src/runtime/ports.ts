@@ -39,7 +39,7 @@ export class ListenFailed extends Data.TaggedError("ListenFailed")<{
  *
  * @category Errors
  */
-export class Nonsense extends Data.TaggedError("Nonsense")<{
+export class MalformedMessage extends Data.TaggedError("Nonsense")<{
   readonly from: string
   readonly reason: string
 }> {
@@ -53,7 +53,7 @@ export class Nonsense extends Data.TaggedError("Nonsense")<{
  *
  * @category Transport
  */
-export type Receive = (from: string, text: string) => Effect.Effect<void, Nonsense>
+export type Receive = (from: string, text: string) => Effect.Effect<void, MalformedMessage>
 
 /**
  * Answers a peer's question synchronously, or returns `undefined`.

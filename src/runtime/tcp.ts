@@ -44,9 +44,9 @@ export interface TcpOptions extends SecurityOptions {
 }
 
 /** This many messages of the largest size may wait to be sent to a peer; further ones are dropped. */
-const MOST_BUFFERED = 16
+const MAX_BUFFERED = 16
 /** Milliseconds to wait for the answer to a question. A paused peer delays the start of a process by this much. */
-const ANSWER = 1_000
+const RESPONSE_TIMEOUT = 1_000
 
 const addressOf = (process: string, address: string): Address => {
   const [, host = "", port = ""] = /^\[?([^\]]+)\]?:(\d+)$/.exec(address) ?? []
@@ -111,13 +111,13 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
     const { answer, failure = "", isRejection } = yield* Effect.callback<Ending>((resume) => {
       const socket = openConnection({ address, tls, timeout }, writeGreeting({ system, from, to, question }), {
         ended: (ending) => {
-          clearInterval(patience)
+          clearInterval(countdown)
           resume(Effect.succeed(ending))
         },
       })
       // Counted in steps, so that a stall of this process itself uses up only one.
       let steps = 20
-      const patience = setInterval(() => --steps === 0 && socket.destroy(), ANSWER / steps)
+      const countdown = setInterval(() => --steps === 0 && socket.destroy(), RESPONSE_TIMEOUT / steps)
       return Effect.sync(() => void socket.destroy())
     })
     // At startup it is normal for a peer to be down, so only a rejection is logged.
@@ -135,7 +135,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
       if (address === undefined) {
         return void log(Effect.logWarning(`${from} cannot reach ${to}: peers has no address for it`))
       }
-      return new Sender({ address, tls, timeout }, greeting, MOST_BUFFERED * messageBytes, {
+      return new Sender({ address, tls, timeout }, greeting, MAX_BUFFERED * messageBytes, {
         failed: (reason) => log(unreachable(from, to, reason)),
         recovered: () => log(Effect.logInfo(`${from} reaches ${to} again`)),
       })

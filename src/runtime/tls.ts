@@ -53,7 +53,7 @@ export interface TlsSettings {
 }
 
 /** An eavesdropper can test guesses against a recorded handshake, so a short secret protects nothing. */
-const SHORTEST_SECRET = 16
+const MIN_SECRET_LENGTH = 16
 
 const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
@@ -62,9 +62,9 @@ const messageOf = (cause: unknown): string => cause instanceof Error ? cause.mes
 /** @param source - where the secret comes from. No message ever contains the secret itself. */
 const withSecret = (purpose: string, source: string, secret: unknown): TlsSettings => {
   if (typeof secret !== "string") throw invalid(`${source} must be a string`)
-  if (secret.trim().length < SHORTEST_SECRET) {
+  if (secret.trim().length < MIN_SECRET_LENGTH) {
     throw invalid(
-      `${source} has ${secret.trim().length} characters, and a secret needs at least ${SHORTEST_SECRET}; ` +
+      `${source} has ${secret.trim().length} characters, and a secret needs at least ${MIN_SECRET_LENGTH}; ` +
         "generate one with `openssl rand -hex 32`",
     )
   }

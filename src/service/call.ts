@@ -128,10 +128,10 @@ export const caller = (
     "to",
     "requests",
   ])
-  const most = atMost("calls", calls)
+  const maxCalls = atMost("calls", calls)
   const { due, input, next, process, reply, send } = calling
   type State = MachineState<typeof calling>
-  const isSpent = ({ id, restarts = 0 }: State): boolean => id - restarts * IDS_PER_INCARNATION >= most
+  const isSpent = ({ id, restarts = 0 }: State): boolean => id - restarts * IDS_PER_INCARNATION >= maxCalls
   const call = input({ request: requests }, (state, { request }) => {
     if (state.waits || isSpent(state)) return ignore
     const id = state.id + 1
@@ -181,8 +181,11 @@ export const fallibleService = (definition: {
   readonly outages: Budget
   readonly answer?: (request: Schema.Json) => Schema.Json
 }) => {
-  const { answer = () => null, outages: most } = knownOptions("fallibleService", definition, ["outages", "answer"])
-  const limit = atMost("outages", most)
+  const { answer = () => null, outages: outageBudget } = knownOptions("fallibleService", definition, [
+    "outages",
+    "answer",
+  ])
+  const limit = atMost("outages", outageBudget)
   const { due, input, next, process, send } = machine({
     durable: { isWell: Schema.Boolean, outages: Schema.Int },
     messages: CallMessage,

@@ -39,7 +39,7 @@ import { machine, type MachineState } from "../system/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
 import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
-import { InvalidSaga, ownSteps, refuseStrangers, type SagaStep, sagaSteps } from "./saga/step.ts"
+import { InvalidSaga, ownSteps, type SagaStep, sagaSteps, validateServices } from "./saga/step.ts"
 
 const participant = machine({ durable: participantLog, messages: SagaMessage, replies: SagaOutcome })
 
@@ -92,12 +92,12 @@ export const choreographedParticipant = (definition: {
     const step = steps[at]!
     const outcome = log.steps[stepOf(saga, step)]
     if (outcome === undefined) return next(log)
-    const concerned = steps[outcome === "done" ? at + 1 : at - 1]
+    const subscriber = steps[outcome === "done" ? at + 1 : at - 1]
     return next(
       log,
-      concerned === undefined
+      subscriber === undefined
         ? reply({ saga, outcome })
-        : send(concerned.service, { _tag: outcome === "done" ? "StepDone" : "StepUndone", saga, step: step.name }),
+        : send(subscriber.service, { _tag: outcome === "done" ? "StepDone" : "StepUndone", saga, step: step.name }),
     )
   }
 
@@ -110,18 +110,18 @@ export const choreographedParticipant = (definition: {
     return after.steps[name] === log.steps[name] ? ignore : publish(saga, at)(after)
   }
 
-  const place = (saga: string, name: string): number => stepsOf(saga).indexOf(namedStep(saga, stepsOf(saga), name))
+  const stepIndex = (saga: string, name: string): number => stepsOf(saga).indexOf(namedStep(saga, stepsOf(saga), name))
   const publishAll = Object.entries(sagas).flatMap(([saga, steps]) => steps.map((_, at) => publish(saga, at)))
-  const begun = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
+  const initiated = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
   return process({
     initial: { kept: keeps, steps: {} },
     // Republish all events, since a crash may have lost them.
     start: (log) => andThen(next(log), ...publishAll),
-    ...begun.length > 0 &&
-      { inputs: { begin: input({ saga: begun }, (log, { saga }) => change(log, saga, 0, doStep)) } },
+    ...initiated.length > 0 &&
+      { inputs: { begin: input({ saga: initiated }, (log, { saga }) => change(log, saga, 0, doStep)) } },
     receive: {
-      StepDone: (log, { saga, step }) => change(log, saga, place(saga, step) + 1, doStep),
-      StepUndone: (log, { saga, step }) => change(log, saga, place(saga, step) - 1, undoStep),
+      StepDone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) + 1, doStep),
+      StepUndone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) - 1, undoStep),
     },
     observed: ["kept", "steps"],
   })
@@ -163,7 +163,7 @@ export const choreographedSaga = (definition: {
     "network",
     "faults",
   ])
-  refuseStrangers(Object.values(sagas).flat(), Object.keys(services))
+  validateServices(Object.values(sagas).flat(), Object.keys(services))
   return system({
     name: "choreographed saga",
     processes: Object.entries(services).map(([self, keeps]) =>

@@ -121,35 +121,39 @@ export const circuitBreaker = (
     readonly service: string
   },
 ) => {
-  const { callers, failures: most = 1, rest = 1, service, timeout = 1 } = knownOptions("circuitBreaker", definition, [
-    "failures",
-    "rest",
-    "timeout",
-    "callers",
-    "service",
-  ])
+  const { callers, failures: threshold = 1, rest = 1, service, timeout = 1 } = knownOptions(
+    "circuitBreaker",
+    definition,
+    [
+      "failures",
+      "rest",
+      "timeout",
+      "callers",
+      "service",
+    ],
+  )
   distinctNames({ named: "callers of a circuit breaker", remedy: "give each a unique name" }, callers)
   wholeTicks("the rest of a circuit breaker", rest, 1)
   wholeTicks("the timeout of a circuit breaker", timeout, 1)
-  if (!Number.isSafeInteger(most) || most < 1) {
+  if (!Number.isSafeInteger(threshold) || threshold < 1) {
     throw new InvalidDefinition({
-      reason: `a circuit breaker opens after ${most} failures; give a positive integer`,
+      reason: `a circuit breaker opens after ${threshold} failures; give a positive integer`,
     })
   }
   const { cancelTimer, next, process, send, setTimer } = breakerOf(callers)
 
   /** Changes the circuit's state. Calls that are already in flight no longer count. */
-  const becomes = (circuit: BreakerState["circuit"], { underWay }: BreakerState): BreakerState => {
+  const transition = (circuit: BreakerState["circuit"], { underWay }: BreakerState): BreakerState => {
     const earlier = Object.entries(underWay).map(([caller, call]) => [caller, { ...call, counts: false }] as const)
     return { circuit, failures: 0, underWay: Object.fromEntries(earlier) }
   }
 
   const succeeded = (state: BreakerState) =>
-    next(state.circuit === "half-open" ? becomes("closed", state) : { ...state, failures: 0 })
+    next(state.circuit === "half-open" ? transition("closed", state) : { ...state, failures: 0 })
 
   const failed = (state: BreakerState) =>
-    state.circuit === "half-open" || state.failures + 1 === most
-      ? next(becomes("open", state), setTimer("rest", rest))
+    state.circuit === "half-open" || state.failures + 1 === threshold
+      ? next(transition("open", state), setTimer("rest", rest))
       : next({ ...state, failures: state.failures + 1 })
 
   /** Forwards a call's outcome to its sender, and records the success or failure if the call still counts. */
@@ -157,8 +161,8 @@ export const circuitBreaker = (
     const { caller, id } = outcome
     const { [caller]: call, ...underWay } = state.underWay
     if (call?.id !== id) return ignore
-    const told = next({ ...state, underWay }, send(call.from, outcome), cancelTimer(callTimer(caller)))
-    return call.counts ? andThen(told, outcome._tag === "Answer" ? succeeded : failed) : told
+    const forwarded = next({ ...state, underWay }, send(call.from, outcome), cancelTimer(callTimer(caller)))
+    return call.counts ? andThen(forwarded, outcome._tag === "Answer" ? succeeded : failed) : forwarded
   }
 
   return process({
@@ -177,7 +181,7 @@ export const circuitBreaker = (
       Failed: end,
     },
     timers: {
-      rest: (state: BreakerState) => next(becomes("half-open", state)),
+      rest: (state: BreakerState) => next(transition("half-open", state)),
       ...Object.fromEntries(
         callers.map((caller) => [
           callTimer(caller),
@@ -215,12 +219,12 @@ export const callsThroughBreaker = (
     readonly faults?: Faults
   },
 ) => {
-  const { callers: many, calls, clock, faults = {}, isDue, network, outages, ...thresholds } = knownOptions(
+  const { callers: callerCount, calls, clock, faults = {}, isDue, network, outages, ...thresholds } = knownOptions(
     "callsThroughBreaker",
     definition,
     ["calls", "isDue", "failures", "rest", "timeout", "callers", "outages", "network", "clock", "faults"],
   )
-  const callers = names("c", many)
+  const callers = names("c", callerCount)
   return system({
     name: "circuit breaker",
     processes: [

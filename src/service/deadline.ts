@@ -11,7 +11,7 @@
  * | rule | what happens without it | shown by |
  * |---|---|---|
  * | a call gets no more time than is left | the next service keeps working after the previous one has given up | `same-timeout` |
- * | the time in transit is subtracted: {@link leastAllowance} | the service overruns by the time that the call was in transit | `way-not-counted` |
+ * | the time in transit is subtracted: {@link minAllowance} | the service overruns by the time that the call was in transit | `way-not-counted` |
  * | a service stops at its deadline | it keeps working for no caller | `sabotage-never-stops` |
  *
  * **Assumes** that message delay has a known bound, and that clocks run at the same rate. They need not be
@@ -84,7 +84,7 @@ export class TimeoutTooLong extends Data.TaggedError("TimeoutTooLong")<{
  *
  * @category Deadlines
  */
-export const leastAllowance = ({ max }: Ticks): number => max + 1
+export const minAllowance = ({ max }: Ticks): number => max + 1
 
 const waiting = machine({
   volatile: { outcome: Schema.Literals(["free", "waits", "answered", "failed", "gone"]) },
@@ -222,8 +222,8 @@ export const timedService = (definition: {
     receive: {
       TimedCall: ({ underWay }, call, { from, now }) => {
         const { caller, left } = call
-        const begun = { call, from, until: now + left, isPassedOn: false }
-        return next({ underWay: { ...underWay, [caller]: begun } }, setTimer(callTimer(caller), left))
+        const pending = { call, from, until: now + left, isPassedOn: false }
+        return next({ underWay: { ...underWay, [caller]: pending } }, setTimer(callTimer(caller), left))
       },
       Answer: end,
       Failed: end,
@@ -251,7 +251,7 @@ export const timedService = (definition: {
 }
 
 /** Throws if a service would get more time for a call than its caller has left. */
-const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: number, least: number): void => {
+const validateTimeouts = ([first = 0, ...others]: ReadonlyArray<number>, allowance: number, least: number): void => {
   const fitting = (service: string, timeout: number, most: number): number => {
     if (timeout > most) throw new TimeoutTooLong({ service, timeout, most })
     return timeout
@@ -266,7 +266,7 @@ const refuseLonger = ([first = 0, ...others]: ReadonlyArray<number>, allowance: 
  * A system in which a caller `c1` calls a chain of services `s1`, `s2`, ….
  *
  * @param definition - the `timeouts`, one per service: the caller's, then the most that each service gives the next;
- *   the `allowance` (default: {@link leastAllowance}); `mayOutlive`, which lets a service outlive its caller (default:
+ *   the `allowance` (default: {@link minAllowance}); `mayOutlive`, which lets a service outlive its caller (default:
  *   false); a `network` with bounded delay; and the clock's `horizon` in ticks.
  * @throws {@link TimeoutTooLong} when a service could outlive its caller and `mayOutlive` is not set; InvalidDefinition
  *   when a time is not a whole number of ticks.
@@ -296,7 +296,7 @@ export const callsWithDeadline = <O extends Order>(
     definition,
     ["timeouts", "mayOutlive", "allowance", "network", "horizon"],
   )
-  const least = leastAllowance(network.delay)
+  const least = minAllowance(network.delay)
   const allowance = given ?? least
   const [timeout = 0] = timeouts
   const caller = impatientCaller({ self: "c1", to: "s1", timeout, allowance })
@@ -305,6 +305,6 @@ export const callsWithDeadline = <O extends Order>(
     const following = { next: chain[index + 1], timeout: timeouts[index + 1] }
     return named(name, timedService({ callers: ["c1"], allowance, mayOutlive, ...following }))
   })
-  if (!mayOutlive) refuseLonger(timeouts, allowance, least)
+  if (!mayOutlive) validateTimeouts(timeouts, allowance, least)
   return system({ name: "deadlines", processes: [named("c1", caller), ...services], network, clock: { horizon } })
 }

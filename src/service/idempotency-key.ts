@@ -25,7 +25,7 @@
  * | it compares the request with the stored one | a client receives the confirmation of a different order | `sabotage-not-compared` |
  * | keys are scoped to the client | a client receives another client's result | `sabotage-keys-not-scoped` |
  * | a crash releases the claim, like a session-level lock | the key stays in progress forever | `sabotage-claim-outlives-crash` |
- * | a key lives at least {@link leastKeyLife} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
+ * | a key lives at least {@link minKeyLifetime} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
  * | no client retries later than that | a retry after a long downtime takes effect again | `client-down-too-long` |
  *
  * **Liveness.** Every client that keeps retrying gets a result, if retransmitted messages eventually arrive and the
@@ -173,7 +173,7 @@ export const keyedService = (
   type State = MachineState<typeof service>
 
   /** The completed requests whose keys have not expired. */
-  const remembered = ({ done }: State, context: Context) =>
+  const unexpired = ({ done }: State, context: Context) =>
     done.filter(({ until }) => until === null || context.now < until)
 
   /** The effect and its key are written in one step: one transaction. */
@@ -184,7 +184,7 @@ export const keyedService = (
       {
         ...state,
         object: after,
-        done: [...remembered(state, context), { ...isScoped && { client }, key, request, result, until }],
+        done: [...unexpired(state, context), { ...isScoped && { client }, key, request, result, until }],
       },
       send(client, { _tag: "Completed", key, result }),
     )
@@ -195,7 +195,7 @@ export const keyedService = (
     receive: {
       KeyedRequest: (state, { key, request }, context) => {
         const { from } = context
-        const known = [...remembered(state, context), ...state.working].find(({ client = from, key: own }) =>
+        const known = [...unexpired(state, context), ...state.working].find(({ client = from, key: own }) =>
           own === key && (!isScoped || client === from)
         )
         if (known === undefined) {
@@ -252,7 +252,7 @@ export interface Attempts {
   readonly backOff?: Ticks
 }
 
-const mostOf = ({ attempts = "unbounded" }: Attempts): number => atMost("attempts", attempts)
+const maxAttemptsOf = ({ attempts = "unbounded" }: Attempts): number => atMost("attempts", attempts)
 
 const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
 
@@ -288,32 +288,32 @@ export const keyedClient = (
     "key",
     "request",
   ])
-  const most = mostOf(attempts)
+  const maxAttempts = maxAttemptsOf(attempts)
   const wait = waitOf(attempts)
   const { cancelTimer, next, process, send, setTimer } = client
   type State = MachineState<typeof client>
 
   const isAnswered = ({ answer }: State) => answer !== null && answer._tag !== "InProgress"
-  const ask = (state: State) => {
-    if (state.attempts >= most) return next(state)
+  const sendRequest = (state: State) => {
+    if (state.attempts >= maxAttempts) return next(state)
     const attempt = state.attempts + 1
     return next(
       { ...state, attempts: attempt },
       send(service, { _tag: "KeyedRequest", key, request }),
-      attempt < most ? setTimer("retry", wait(attempt)) : [],
+      attempt < maxAttempts ? setTimer("retry", wait(attempt)) : [],
     )
   }
-  const hear = (state: State, answer: KeyedAnswer) => {
+  const onResponse = (state: State, answer: KeyedAnswer) => {
     if (isAnswered(state)) return ignore
-    const heard = { ...state, answer }
-    return next(heard, isAnswered(heard) ? cancelTimer("retry") : [])
+    const updated = { ...state, answer }
+    return next(updated, isAnswered(updated) ? cancelTimer("retry") : [])
   }
   return process({
     initial: { attempts: 0, answer: null },
-    start: ask,
-    receive: { Completed: hear, InProgress: hear, KeyReused: hear },
-    timers: { retry: ask },
-    exhausted: (state) => !isAnswered(state) && state.attempts >= most,
+    start: sendRequest,
+    receive: { Completed: onResponse, InProgress: onResponse, KeyReused: onResponse },
+    timers: { retry: sendRequest },
+    exhausted: (state) => !isAnswered(state) && state.attempts >= maxAttempts,
     observed: ["answer"],
   })
 }
@@ -346,12 +346,12 @@ export type KeyClock = Pick<Clock, "horizon" | "late" | "rate">
  *
  * @category Idempotency keys
  */
-export const leastKeyLife = (attempts: Attempts, clock: KeyClock, delay: Ticks | undefined): number => {
+export const minKeyLifetime = (attempts: Attempts, clock: KeyClock, delay: Ticks | undefined): number => {
   const { late, rate } = clockOf(clock)
-  const most = mostOf(attempts)
-  if (!Number.isFinite(most) || delay === undefined) return Infinity
+  const maxAttempts = maxAttemptsOf(attempts)
+  if (!Number.isFinite(maxAttempts) || delay === undefined) return Infinity
   const wait = waitOf(attempts)
-  const waits = range(1, most - 1).map((attempt) => Math.ceil((wait(attempt) + late) / rate.min))
+  const waits = range(1, maxAttempts - 1).map((attempt) => Math.ceil((wait(attempt) + late) / rate.min))
   return rate.max * (waits.reduce((sum, ticks) => sum + ticks, 0) + delay.max - delay.min) + 1
 }
 
@@ -425,7 +425,7 @@ export const idempotencyKey = <N extends AnyNetwork>(
     ["attempts", "backOff", "object", "requests", "life", "mayBeForgotten", "keyScope", "network", "clock", "faults"],
   )
   if (life !== undefined && !mayBeForgotten) {
-    const least = leastKeyLife(attempts, clock ?? {}, network.delay)
+    const least = minKeyLifetime(attempts, clock ?? {}, network.delay)
     if (life < least) throw new KeyLifeTooShort({ life, least })
   }
   const clients = names("c", requests.length)

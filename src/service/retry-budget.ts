@@ -7,7 +7,7 @@
  * Engineering* (2016), chapter 21, "Deciding to Retry".
  *
  * **Guarantees.** *n* calls cause at most *n* + `reserve` + (*n* − 1) / `callsPerRetry` calls to the next service, and
- * at most `attempts` each. Along a chain, retries add up instead of multiplying: see {@link mostCalls}.
+ * at most `attempts` each. Along a chain, retries add up instead of multiplying: see {@link maxCalls}.
  *
  * | rule | what happens without it | shown by |
  * |---|---|---|
@@ -70,16 +70,16 @@ export interface Retries {
 }
 
 /** Throws unless the value is a positive integer. */
-const refuseLess = (of: string, value: number, instead: string): void => {
+const validatePositive = (of: string, value: number, hint: string): void => {
   if (Number.isSafeInteger(value) && value >= 1) return
-  throw new InvalidDefinition({ reason: `${of} is ${value}; give a positive integer${instead}` })
+  throw new InvalidDefinition({ reason: `${of} is ${value}; give a positive integer${hint}` })
 }
 
 const checked = ({ attempts, budget }: Retries): Retries => {
-  refuseLess("the number of attempts", attempts, "")
+  validatePositive("the number of attempts", attempts, "")
   if (budget !== undefined) {
-    refuseLess("the reserve of a retry budget", budget.reserve, ", or 1 attempt to turn retries off")
-    refuseLess("the number of calls per retry", budget.callsPerRetry, "")
+    validatePositive("the reserve of a retry budget", budget.reserve, ", or 1 attempt to turn retries off")
+    validatePositive("the number of calls per retry", budget.callsPerRetry, "")
   }
   return { attempts, budget }
 }
@@ -104,7 +104,7 @@ const checked = ({ attempts, budget }: Retries): Retries => {
  *
  * @category Retries
  */
-export const mostCalls = (calls: number, chain: ReadonlyArray<Retries>): number =>
+export const maxCalls = (calls: number, chain: ReadonlyArray<Retries>): number =>
   chain.map(checked).reduce((all, { attempts, budget }) => {
     const tried = all * attempts
     // The bucket starts full, so the first call earns no credit.
@@ -176,7 +176,9 @@ export const retrier = (
   const { attempts, budget } = checked(retries)
   const wait = backOff("a retrier", bounds)
   const { next, process, send, setTimer } = retrierOf(callers)
-  const [price, most] = budget === undefined ? [0, 0] : [budget.callsPerRetry, budget.reserve * budget.callsPerRetry]
+  const [price, maxCredit] = budget === undefined
+    ? [0, 0]
+    : [budget.callsPerRetry, budget.reserve * budget.callsPerRetry]
 
   const end = (state: RetrierState, outcome: CallOutcome) => {
     const { [outcome.caller]: tried, ...underWay } = state.underWay
@@ -184,11 +186,14 @@ export const retrier = (
   }
 
   return process({
-    initial: { credit: most, underWay: {} },
+    initial: { credit: maxCredit, underWay: {} },
     receive: {
       Call: ({ credit, underWay }, call, { from }) =>
         next(
-          { credit: Math.min(most, credit + 1), underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } } },
+          {
+            credit: Math.min(maxCredit, credit + 1),
+            underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } },
+          },
           send(service, call),
         ),
       Answer: end,
@@ -243,13 +248,13 @@ export const retriesInChain = (
       readonly network: AnyNetwork
     },
 ) => {
-  const { breaker, callers: many, calls, isDue, network, outages, services, ...retries } = knownOptions(
+  const { breaker, callers: callerCount, calls, isDue, network, outages, services, ...retries } = knownOptions(
     "retriesInChain",
     definition,
     ["calls", "isDue", "attempts", "budget", "callers", "services", "breaker", "outages", "network"],
     { breaker: ["failures", "rest", "timeout"] },
   )
-  const callers = names("c", many)
+  const callers = names("c", callerCount)
   const chain = [...names("s", services), ...breaker === undefined ? [] : ["breaker"], "service"]
   return system({
     name: "retries in a chain",

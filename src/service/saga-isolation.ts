@@ -90,7 +90,7 @@ export const semanticLock = <S>({ does, undoes, ...step }: SagaStep<S>): {
 export type Reread<S> = { readonly value: S; readonly read: { readonly [saga: string]: S } }
 
 /** Discards the value that a saga has read. */
-const forgotten = <S>({ read, value }: Reread<S>, saga: string): Reread<S> => ({
+const withoutRead = <S>({ read, value }: Reread<S>, saga: string): Reread<S> => ({
   value,
   read: Object.fromEntries(Object.entries(read).filter(([other]) => other !== saga)),
 })
@@ -119,13 +119,13 @@ export const rereadValue = <S extends Schema.Json>({ does, undoes, ...step }: Sa
     name: `read for ${step.name}`,
     service: step.service,
     does: ({ read, value }, saga) => ({ value, read: { ...read, [saga]: value } }),
-    undoes: forgotten,
+    undoes: withoutRead,
   },
   change: {
     ...step,
     does: (kept, saga) =>
       encode(kept.value) === encode(kept.read[saga])
-        ? ifDone(does(kept.value, saga), (value: S) => forgotten({ ...kept, value }, saga))
+        ? ifDone(does(kept.value, saga), (value: S) => withoutRead({ ...kept, value }, saga))
         : undefined,
     ...undoes !== undefined && {
       undoes: (kept: Reread<S>, saga: string) => ifDone(undoes(kept.value, saga), (value) => ({ ...kept, value })),

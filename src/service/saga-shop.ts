@@ -64,7 +64,7 @@ export const eventStarter = starting.process({
 })
 
 /** A stateless consumer object: the only effect of an order's event is to start its saga. */
-const nothing: SequentialObject<null, unknown, null> = { initial: null, apply: () => [null, null] }
+const statelessObject: SequentialObject<null, unknown, null> = { initial: null, apply: () => [null, null] }
 
 /**
  * A shop with one order: a database with an outbox, `outbox.service`; an orchestrator, `orders`; and the given
@@ -100,7 +100,7 @@ export const sagaShop = (options: {
     "faults",
   ], { steps: STEP_KEYS })
   const order = "order"
-  const events = transactionalOutbox({ orders: [order], eventOf: (order) => order, object: nothing, network })
+  const events = transactionalOutbox({ orders: [order], eventOf: (order) => order, object: statelessObject, network })
   const outbox = subsystem("outbox", events.definition, { consumer: "orders" })
   const sagas = subsystem("saga", saga({ sagas: { [order]: steps }, services, network }).definition, {
     order: "orders",

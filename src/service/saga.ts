@@ -51,7 +51,7 @@ import { system } from "../system/system.ts"
 import { wholeTicks } from "../system/ticks.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
 import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
-import { ownSteps, refuseStrangers, type SagaStep, sagaSteps, STEP_KEYS } from "./saga/step.ts"
+import { ownSteps, type SagaStep, sagaSteps, STEP_KEYS, validateServices } from "./saga/step.ts"
 
 export { SagaMessage, SagaOutcome } from "./saga/message.ts"
 export { ifDone, InvalidSaga, type SagaStep, sagaSteps } from "./saga/step.ts"
@@ -107,17 +107,17 @@ export const sagaOrchestrator = (definition: {
   type State = MachineState<typeof orchestrator>
 
   /** Whether the saga can still abort: every step that may have run has a compensation. */
-  const mayGiveUp = ({ at, phase }: State): boolean =>
+  const canAbort = ({ at, phase }: State): boolean =>
     phase === "doing" && steps.slice(0, at + 1).every(({ undoes }) => undoes !== undefined)
 
   /**
    * Requests the current step or compensation, or reports the outcome. It reads only the log, so it also serves for
    * retries and recovery.
    */
-  const goOn = (state: State) => {
+  const proceed = (state: State) => {
     const { at, phase } = state
     if (phase === "idle") return next(state)
-    const final = mayGiveUp(state) ? [] : cancelTimer("deadline")
+    const final = canAbort(state) ? [] : cancelTimer("deadline")
     if (phase === "done" || phase === "undone") {
       return next(state, reply({ saga, outcome: phase }), cancelTimer("retry"), final)
     }
@@ -126,16 +126,16 @@ export const sagaOrchestrator = (definition: {
     return next(state, send(service, message), setTimer("retry", retry), final)
   }
   const setDeadline = (state: State) =>
-    next(state, deadline !== undefined && mayGiveUp(state) ? setTimer("deadline", deadline) : [])
-  const forwards = (at: number) => goOn(at < steps.length ? { phase: "doing", at } : { phase: "done", at })
-  const backwards = (at: number) => goOn(at >= 0 ? { phase: "undoing", at } : { phase: "undone", at })
+    next(state, deadline !== undefined && canAbort(state) ? setTimer("deadline", deadline) : [])
+  const forwards = (at: number) => proceed(at < steps.length ? { phase: "doing", at } : { phase: "done", at })
+  const backwards = (at: number) => proceed(at >= 0 ? { phase: "undoing", at } : { phase: "undone", at })
   const isAt = ({ at }: State, name: string): boolean => steps[at]?.name === name
   const back = (state: State, { step }: { readonly step: string }) =>
     isAt(state, step) ? backwards(state.at - 1) : ignore
 
   return process({
     initial: { phase: "idle", at: -1 },
-    start: (state) => andThen(goOn(state), setDeadline),
+    start: (state) => andThen(proceed(state), setDeadline),
     inputs: { begin: input((state) => state.phase === "idle" ? andThen(forwards(0), setDeadline) : ignore) },
     receive: {
       StepDone: (state, { step }) => state.phase === "doing" && isAt(state, step) ? forwards(state.at + 1) : ignore,
@@ -143,7 +143,7 @@ export const sagaOrchestrator = (definition: {
       StepUndone: back,
     },
     // The deadline timer runs only while the saga can still abort.
-    timers: { retry: goOn, deadline: ({ at }) => backwards(at) },
+    timers: { retry: proceed, deadline: ({ at }) => backwards(at) },
   })
 }
 
@@ -249,7 +249,7 @@ export const saga = (definition: {
     "faults",
   ])
   const all = Object.values(sagas).flat()
-  refuseStrangers(all, Object.keys(services))
+  validateServices(all, Object.keys(services))
   return system({
     name: "saga",
     processes: [

@@ -194,9 +194,9 @@ export const shop = (
   const recoveries = givenRecoveries ?? (loss === "unbounded" ? loss : Math.max(0, (loss + 1) * services - 1))
   // The store clients have no workload of their own: the order service supplies their operations.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
-  const players = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
-  const goodsStore = subsystem("inventory", inventory({ object: reservations(stock), clients, network }), players)
-  const moneyStore = subsystem("payment", payment({ object: reservations(money), clients, network }), players)
+  const roleBindings = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
+  const goodsStore = subsystem("inventory", inventory({ object: reservations(stock), clients, network }), roleBindings)
+  const moneyStore = subsystem("payment", payment({ object: reservations(money), clients, network }), roleBindings)
   const orderService = (self: string, client: string): AnyProcess =>
     composedProcess({
       orders: orderTaking(self, { commitment, goods, transactionOf, ...recoveries !== 0 && { balancer: "balancer" } }),

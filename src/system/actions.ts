@@ -16,13 +16,13 @@ import { distinctNames } from "../model/definition.ts"
 import { fair } from "../model/fairness.ts"
 import type { Language } from "../model/language.ts"
 import { merged, type Update } from "../model/update.ts"
-import { keepsArrived } from "./arrival.ts"
+import { retainsDelivered } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
 import { mayBreak } from "./breakable.ts"
 import type { Timer } from "./clock.ts"
 import { disconnected } from "./connection.ts"
 import type { Fault } from "./fault.ts"
-import { ageOf, type Travelling, unqueued } from "./in-flight.ts"
+import { ageOf, type InFlight, unqueued } from "./in-flight.ts"
 import { type Channel, channelName, type Envelope } from "./network.ts"
 import { type AnyProcess, ignore } from "./process.ts"
 import type { CrashInStep, SystemSteps } from "./step.ts"
@@ -30,7 +30,7 @@ import { TimeActions } from "./time.ts"
 import { channelsOf } from "./variables.ts"
 
 /** All bipartitions of the names, each represented by the side without the first name. */
-const sides = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
+const bipartitions = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   names.slice(1)
     .reduce<ReadonlyArray<ReadonlyArray<string>>>((all, name) => all.flatMap((side) => [side, [...side, name]]), [[]])
     .filter((side) => side.length > 0)
@@ -53,7 +53,7 @@ const FAULTS: ReadonlySet<string> = new Set([
 ])
 
 /** The fairness that the actions of a system declare. `fairness.ts` refines it into the list of the liveness guide. */
-const OWED: { readonly [action: string]: Fairness } = {
+const ACTION_FAIRNESS: { readonly [action: string]: Fairness } = {
   deliver: "strong",
   timeout: "weak",
   tick: "strong",
@@ -66,9 +66,9 @@ const OWED: { readonly [action: string]: Fairness } = {
 }
 
 /** Marks an action as a fault or as fair. `tick` is fair as a whole, so no particular clock rate is assumed. */
-const promised = (name: string, action: Action<any>): Action<any> => {
+const withFaultOrFairness = (name: string, action: Action<any>): Action<any> => {
   if (FAULTS.has(name)) return fault(action)
-  const strength = OWED[name]
+  const strength = ACTION_FAIRNESS[name]
   return strength === undefined ? action : fair(action, strength, name === "tick" ? [] : undefined)
 }
 
@@ -88,22 +88,22 @@ export class SystemActions {
   }
 
   /** Whether only the horizon of the clock ends a behaviour in a state. */
-  goesOn(s: AnyState): boolean {
-    return this.#time.goesOn(s)
+  continuesPastHorizon(s: AnyState): boolean {
+    return this.#time.continuesPastHorizon(s)
   }
 
   /** The bound of the model that is the only reason for a behaviour to end in this state, if any. */
   boundOf(s: AnyState): string | undefined {
-    if (this.#time.goesOn(s)) return "the horizon of the clock"
+    if (this.#time.continuesPastHorizon(s)) return "the horizon of the clock"
     const spent = this.#exhaustible.find((name) => {
       const { exhausted } = this.#blueprint.processes.get(name) as AnyProcess
       return this.#steps.isUp(s, name) && exhausted?.(s.state[name]) === true
     })
     if (spent !== undefined) return `the budget of ${spent}`
     // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.
-    const isStill = this.#blueprint.clock !== undefined &&
+    const isZeno = this.#blueprint.clock !== undefined &&
       Array.from<Timer>(s.timers).some((timer) => this.#steps.isOverdue(s, timer))
-    return isStill ? "time that stands still, because some timer is always overdue," : undefined
+    return isZeno ? "time that stands still, because some timer is always overdue," : undefined
   }
 
   /** Whether a bound can end a behaviour in any state. */
@@ -130,7 +130,7 @@ export class SystemActions {
     )
     return Object.fromEntries(
       actions.flatMap((some) => Object.entries(some))
-        .map(([name, action]) => [name, promised(name, action)]),
+        .map(([name, action]) => [name, withFaultOrFairness(name, action)]),
     )
   }
 
@@ -147,7 +147,7 @@ export class SystemActions {
      * Whether this mid-step crash is possible and observable. A crash-stop is observable only through replies or a
      * history.
      */
-    const may = (crash: CrashInStep) =>
+    const mayCrash = (crash: CrashInStep) =>
       faults.some(({ kind, of }) =>
         kind === crash && processes.some((process) =>
           of.includes(process) &&
@@ -158,8 +158,8 @@ export class SystemActions {
       fault(action(parameters, (s, args) => react(s, args, crash) as {} | false), "in a step")
     return {
       [name]: action(parameters, (s, args) => react(s, args) as {} | false),
-      ...(may("crashRecovery") && { [`${name}AndCrash`]: crashing("crashRecovery") }),
-      ...(may("crashStop") && { [`${name}AndStop`]: crashing("crashStop") }),
+      ...(mayCrash("crashRecovery") && { [`${name}AndCrash`]: crashing("crashRecovery") }),
+      ...(mayCrash("crashStop") && { [`${name}AndStop`]: crashing("crashStop") }),
     }
   }
 
@@ -195,8 +195,8 @@ export class SystemActions {
       ? { envelope: each("network") }
       : { channel: channelsOf(this.#blueprint.names) }
     /** The message that an action affects. In an ordered network, it is the head of the channel. */
-    const envelopeAt = (s: AnyState, { channel, envelope }: any): Travelling | undefined => {
-      if (unordered) return envelope as Travelling
+    const envelopeAt = (s: AnyState, { channel, envelope }: any): InFlight | undefined => {
+      if (unordered) return envelope as InFlight
       const [first] = s.channels[channelName(channel)]
       return first && unqueued(network, channel, first)
     }
@@ -216,7 +216,7 @@ export class SystemActions {
       const update = spent && deliver(true)(s, args, crash)
       return update && merged(update, spent as Update)
     }
-    const keeps = keepsArrived(network)
+    const keeps = retainsDelivered(network)
     return {
       ...this.#reactions(language, "deliver", parameters, deliver(keeps)),
       ...(network.duplication !== 0 && !keeps && this.#reactions(language, "redeliver", parameters, redeliver)),
@@ -306,8 +306,8 @@ export class SystemActions {
     const crashing = this.#blueprint.names.filter((name) =>
       this.#blueprint.faults.some(({ kind, of }) => kind !== "pause" && of.includes(name))
     )
-    const saysNothing = unordered && (loss === "unbounded" || keepsArrived(network))
-    if (crashing.length === 0 || order === "connections" || saysNothing) return {}
+    const isRedundant = unordered && (loss === "unbounded" || retainsDelivered(network))
+    if (crashing.length === 0 || order === "connections" || isRedundant) return {}
     return {
       loseUnsent: unordered
         ? action(
@@ -333,7 +333,7 @@ export class SystemActions {
     return {
       loseUnforced: action(
         { write: each("unforced") },
-        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loses(s, write) as {},
+        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loseWrite(s, write) as {},
       ),
     }
   }
@@ -341,7 +341,7 @@ export class SystemActions {
   #partitionActions({ action }: Language<any>): Actions<any> {
     if (this.#blueprint.definition.network.partitions === 0) return {}
     return {
-      cut: action({ side: sides(this.#blueprint.names) }, (s: AnyState, { side }) => {
+      cut: action({ side: bipartitions(this.#blueprint.names) }, (s: AnyState, { side }) => {
         const spent = s.cut === null && this.#steps.spend(s, "partitions")
         return spent && merged(spent, { cut: side }) as {}
       }),
@@ -372,25 +372,25 @@ export class SystemActions {
     if (network.order !== "connections") return {}
     const pairs = names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other] as const))
       .filter(([one, other]) => mayBreak(network, "disconnects", one, other))
-    const hearing = names.filter((name) => processes.get(name)?.closed !== undefined)
+    const withClosedHandler = names.filter((name) => processes.get(name)?.closed !== undefined)
     const closed = (s: AnyState, { end }: any, crash?: CrashInStep): Update | false => {
       const { from: name, to: peer } = end as Channel
       if (!this.#steps.isUp(s, name)) return false
       const noticed = { broken: { remove: [end] } }
       const event = { _tag: "Closed", from: peer } as const
-      const reaction = hearing.includes(name) ? this.#steps.react(s, name, event, peer) : ignore
+      const reaction = withClosedHandler.includes(name) ? this.#steps.react(s, name, event, peer) : ignore
       if (reaction._tag !== "Next") return crash === undefined && noticed
       return this.#steps.step(s, name, event, reaction, [], noticed, crash)
     }
     return {
       ...(network.disconnects !== 0 && {
         disconnect: language.action({ ends: pairs }, (s: AnyState, { ends: [one, other] }) => {
-          const isWhole = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
-          const spent = isWhole && this.#steps.spend(s, "disconnects")
+          const areBothAlive = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
+          const spent = areBothAlive && this.#steps.spend(s, "disconnects")
           return spent && merged(spent, disconnected(one, other)) as {}
         }),
       }),
-      ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, hearing),
+      ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, withClosedHandler),
     }
   }
 }

@@ -7,9 +7,9 @@ import { encode } from "../model/encoding.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import type { NameEncoding } from "../model/name-encoding.ts"
 import { groupBy } from "../model/runtime-support.ts"
-import { distinctTexts } from "../model/symmetric.ts"
+import { validateDistinctNames } from "../model/symmetric.ts"
 import type { Blueprint } from "./blueprint.ts"
-import { breakAlike } from "./breakable.ts"
+import { haveSymmetricLinks } from "./breakable.ts"
 import { groupBudgets } from "./fault-group.ts"
 
 /**
@@ -18,29 +18,33 @@ import { groupBudgets } from "./fault-group.ts"
  *
  * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
  */
-export const alikeIn = (
+export const symmetricSetsOf = (
   { definition: { alike = [], name, network }, faults, names }: Blueprint,
 ): ReadonlyArray<ReadonlyArray<string>> => {
-  const listed = alike.flatMap((list) => distinctTexts(`the symmetric processes (alike) of the system ${name}`, list))
-  const twice = listed.find((process, index) => listed.indexOf(process) !== index)
+  const listed = alike.flatMap((list) =>
+    validateDistinctNames(`the symmetric processes (alike) of the system ${name}`, list)
+  )
+  const duplicate = listed.find((process, index) => listed.indexOf(process) !== index)
   const unknown = listed.find((process) => !names.includes(process))
-  if (twice !== undefined || unknown !== undefined) {
+  if (duplicate !== undefined || unknown !== undefined) {
     const reason = unknown === undefined
-      ? `alike lists ${twice} twice`
+      ? `alike lists ${duplicate} twice`
       : `alike lists the unknown process ${unknown}`
     throw new InvalidDefinition({ reason: `in the system ${name}, ${reason}` })
   }
-  const hit = (process: string) =>
+  const faultSignature = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
   const byLinks = (list: ReadonlyArray<string>) =>
-    groupBy(list, (process) => list.find((first) => breakAlike(network, names, first, process)))
-  return alike.flatMap((list) => [...groupBy(list, hit).values()]).flatMap((list) => [...byLinks(list).values()])
+    groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process)))
+  return alike.flatMap((list) => [...groupBy(list, faultSignature).values()]).flatMap((
+    list,
+  ) => [...byLinks(list).values()])
     .filter(({ length }) => length > 1)
 }
 
 /**
  * Where the model of a system names processes in a fixed order: in the counters of fault groups, and in partitions.
- * {@link alikeIn} splits its lists along the fault groups, so every permutation maps each group onto itself.
+ * {@link symmetricSetsOf} splits its lists along the fault groups, so every permutation maps each group onto itself.
  */
 export const nameEncodingOf = ({ definition: { network }, faults, names }: Blueprint): NameEncoding => ({
   labels: groupBudgets(faults).map(([counter]) => counter),

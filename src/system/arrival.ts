@@ -26,14 +26,14 @@ import type { AnyNetwork, Envelope } from "./network.ts"
 import type { Event, Ignored, Next } from "./process.ts"
 
 /** The variable that holds the undelivered messages. No field of a process can have this name. */
-export const YET_TO_ARRIVE = "yet to arrive"
+export const UNDELIVERED = "yet to arrive"
 
 /** Whether messages remain in the network after delivery. */
-export const keepsArrived = ({ duplication, order }: AnyNetwork): boolean =>
+export const retainsDelivered = ({ duplication, order }: AnyNetwork): boolean =>
   order === "unordered" && duplication === "unbounded"
 
 /** Whether any of these properties depends on progress: liveness, deadlock freedom or a graph property. */
-export const askForEnd = (properties: Properties): boolean =>
+export const dependsOnProgress = (properties: Properties): boolean =>
   Object.values(properties).some((property) =>
     property.about === "graph" || isLiveness(property) ||
     (property.about === "ends" && property.faults !== "allowed")
@@ -51,47 +51,47 @@ interface Steps {
     name: string,
     event: Event,
     reaction: Next<any>,
-    seen: ReadonlyArray<Observation>,
-    besides: Update,
+    observations: ReadonlyArray<Observation>,
+    baseUpdate: Update,
   ) => Update
 }
 
 /** Tracks the messages that have not been delivered yet. */
-export class Arrivals {
+export class DeliveryTracker {
   readonly #steps: Steps
-  readonly #remembersIgnored: boolean
+  readonly #tracksIgnored: boolean
 
   constructor(steps: Steps, remembersIgnored: boolean) {
     this.#steps = steps
-    this.#remembersIgnored = remembersIgnored
+    this.#tracksIgnored = remembersIgnored
   }
 
   /** Stops tracking these messages. */
-  of(envelopes: ReadonlyArray<Envelope>): Update {
-    return { [YET_TO_ARRIVE]: { remove: envelopes } }
+  untrack(envelopes: ReadonlyArray<Envelope>): Update {
+    return { [UNDELIVERED]: { remove: envelopes } }
   }
 
   /** Records a delivery. It is a fault unless it is the first. */
   arrived(s: AnyState, envelope: Envelope): Update {
-    return s[YET_TO_ARRIVE].has(envelope) ? this.of([envelope]) : { [FAULT]: true }
+    return s[UNDELIVERED].has(envelope) ? this.untrack([envelope]) : { [FAULT]: true }
   }
 
   /** Stops tracking the messages from a crashed process, which may be unsent, and those to a stopped one. */
   without(s: AnyState, process: string, status: Status): Update {
-    const due = s[YET_TO_ARRIVE]
-    return this.of([...due.where({ from: process }), ...(status === "stopped" ? due.where({ to: process }) : [])])
+    const due = s[UNDELIVERED]
+    return this.untrack([...due.where({ from: process }), ...(status === "stopped" ? due.where({ to: process }) : [])])
   }
 
   /** The change to the tracked messages after a process takes a step with this update. */
   after(s: AnyState, process: string, update: Update): Update {
     const sent = sentIn(update)
     const isIgnored = (envelope: Envelope): boolean =>
-      !this.#remembersIgnored && this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
-    const isSaidAgain = !this.#changes(s, update)
+      !this.#tracksIgnored && this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
+    const isResendOnly = !this.#changes(s, update)
     return {
-      [YET_TO_ARRIVE]: {
-        add: sent.filter((envelope) => !isIgnored(envelope) && (!isSaidAgain || this.#matters(s, envelope, []))),
-        remove: [...sent, ...s[YET_TO_ARRIVE].where({ to: process }) as ReadonlyArray<Envelope>].filter(isIgnored),
+      [UNDELIVERED]: {
+        add: sent.filter((envelope) => !isIgnored(envelope) && (!isResendOnly || this.#hasEffect(s, envelope, []))),
+        remove: [...sent, ...s[UNDELIVERED].where({ to: process }) as ReadonlyArray<Envelope>].filter(isIgnored),
       },
     }
   }
@@ -103,10 +103,10 @@ export class Arrivals {
    */
   untracked(s: AnyState, update: Update, delivered: Envelope | undefined): ReadonlyArray<Envelope> {
     const sent = sentIn(update)
-    const { add = [], remove = [] } = update[YET_TO_ARRIVE] ?? {}
+    const { add = [], remove = [] } = update[UNDELIVERED] ?? {}
     return [...sent, ...remove as ReadonlyArray<Envelope>].filter((envelope) => {
       const copiesIn = (some: ReadonlyArray<unknown>) => some.filter((one) => encode(one) === encode(envelope)).length
-      const wasTracked = s[YET_TO_ARRIVE].has(envelope) as boolean
+      const wasTracked = s[UNDELIVERED].has(envelope) as boolean
       const inFlight = Number(wasTracked && copiesIn([delivered ?? null]) === 0) + copiesIn(sent)
       return inFlight > Number(copiesIn(add) > 0 || (wasTracked && copiesIn(remove) === 0))
     })
@@ -114,20 +114,21 @@ export class Arrivals {
 
   /** Whether an update changes anything other than the set of undelivered messages. */
   #changes(s: AnyState, update: Update): boolean {
-    return changes(s, { ...update, [YET_TO_ARRIVE]: {} })
+    return changes(s, { ...update, [UNDELIVERED]: {} })
   }
 
   /**
    * Whether delivering a message now changes the state, directly or through the messages that it triggers. A blocked or
    * deferred message is assumed to.
    */
-  #matters(s: AnyState, envelope: Envelope, before: ReadonlyArray<Envelope>): boolean {
+  #hasEffect(s: AnyState, envelope: Envelope, before: ReadonlyArray<Envelope>): boolean {
     if (before.some((other) => encode(other) === encode(envelope))) return false
     const { from, message, to } = envelope
     const reaction = this.#steps.arrival(s, envelope)
     if (reaction === undefined || reaction._tag === "Ignored") return reaction === undefined
-    const seen = [{ _tag: "Delivered", from, to, message }] as const
-    const update = this.#steps.reacting(s, to, { _tag: "Message", message }, reaction, seen, {})
-    return this.#changes(s, update) || sentIn(update).some((answer) => this.#matters(s, answer, [...before, envelope]))
+    const observations = [{ _tag: "Delivered", from, to, message }] as const
+    const update = this.#steps.reacting(s, to, { _tag: "Message", message }, reaction, observations, {})
+    return this.#changes(s, update) ||
+      sentIn(update).some((response) => this.#hasEffect(s, response, [...before, envelope]))
   }
 }

@@ -9,16 +9,16 @@ import { withKnownKeys } from "../model/definition.ts"
 import { enumerate } from "../model/domain.ts"
 import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
 import type { Obligation } from "../model/model.ts"
-import { placeOf } from "../model/user-code.ts"
-import { mayBreak, refuseUnknownEnds } from "./breakable.ts"
+import { userLocationOf } from "../model/user-code.ts"
+import { mayBreak, validateLinkEnds } from "./breakable.ts"
 import type { Budget } from "./budget.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./clock.ts"
-import { checkState, refuseTime } from "./conformance.ts"
+import { checkState, rejectClockRead } from "./conformance.ts"
 import { type Detector, detector as detectorOf, type DetectorKind } from "./detector.ts"
 import { effectsOf } from "./effects.ts"
 import { groupBudgets } from "./fault-group.ts"
 import { type Faults, plan as planned, type PlannedFault } from "./fault.ts"
-import { type Ghosts, ghostsOf, type OwnGhost } from "./ghost.ts"
+import { type Ghosts, ghostsOf, type ProcessGhost } from "./ghost.ts"
 import type { AnyNetwork } from "./network.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process.ts"
 import { react } from "./reaction.ts"
@@ -111,7 +111,7 @@ export interface Blueprint {
   readonly faults: ReadonlyArray<PlannedFault>
   readonly detector: Required<Detector> | undefined
   /** The ghosts of each process. */
-  readonly ghosts: ReadonlyMap<string, ReadonlyArray<OwnGhost>>
+  readonly ghosts: ReadonlyMap<string, ReadonlyArray<ProcessGhost>>
   readonly clock: PlannedClock | undefined
   /** Whether local clocks may differ from the global one. */
   readonly drifts: boolean
@@ -152,7 +152,7 @@ const reactionOf = (
     return react(name, process, state, event, context)
   } catch (cause) {
     if (cause instanceof NotTotal || cause instanceof InvalidReaction) throw cause
-    const at = placeOf(cause)
+    const at = userLocationOf(cause)
     const reason = `it throws ${String(cause)}`
     throw new NotTotal({ process: name, state, event, reason, cause, ...(at !== undefined && { at }) })
   }
@@ -167,7 +167,7 @@ const firstEvents = (
   name: string,
   process: AnyProcess,
 ): ReadonlyArray<Event> => {
-  const mayGo = (name: string, kinds: ReadonlyArray<string>) =>
+  const mayFail = (name: string, kinds: ReadonlyArray<string>) =>
     faults.some(({ kind, of }) => kinds.includes(kind) && of.includes(name))
   const inputs = Object.entries(process.inputs).flatMap(([input, { parameters }]) =>
     bindings(parameters, `${name}.${input}`).map((args): Event => ({ _tag: "Input", input, args }))
@@ -176,18 +176,18 @@ const firstEvents = (
   const timers = clock !== undefined || detector !== undefined
     ? []
     : [...effectsOf(processes, name, process.start.commands).timers].filter(([, after]) => after !== null)
-  const left = process.closed === undefined || network.order !== "connections" ?
+  const closablePeers = process.closed === undefined || network.order !== "connections" ?
     [] :
     names.filter((other) =>
       other !== name &&
       ((network.disconnects !== 0 && mayBreak(network, "disconnects", name, other)) ||
-        mayGo(other, ["crashStop", "crashRecovery", "replacement"]))
+        mayFail(other, ["crashStop", "crashRecovery", "replacement"]))
     )
   return [
     ...inputs,
     ...timers.map(([timer]): Event => ({ _tag: "Timer", timer })),
-    ...left.map((from): Event => ({ _tag: "Closed", from })),
-    ...(mayGo(name, ["crashRecovery"]) ? [{ _tag: "Restart" } as const] : []),
+    ...closablePeers.map((from): Event => ({ _tag: "Closed", from })),
+    ...(mayFail(name, ["crashRecovery"]) ? [{ _tag: "Restart" } as const] : []),
   ]
 }
 
@@ -199,7 +199,7 @@ const probe = (plan: Planned, name: string, process: AnyProcess): void => {
     const reaction = reactionOf(name, process, process.start.state, event, {
       from: event._tag === "Closed" ? event.from : name,
       get now() {
-        return clock?.horizon === undefined ? refuseTime(name, event, clock) : 0
+        return clock?.horizon === undefined ? rejectClockRead(name, event, clock) : 0
       },
       isDue: () => false,
     })
@@ -232,9 +232,9 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
     throw new InvalidDefinition({ reason })
   }
   const names = definition.processes.map(({ name }) => name)
-  const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw new DuplicateProcess({ process: twice })
-  refuseUnknownEnds(definition.network, names)
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
+  if (duplicate !== undefined) throw new DuplicateProcess({ process: duplicate })
+  validateLinkEnds(definition.network, names)
   const faults = planned(definition.faults ?? {}, names)
   const clock = definition.clock && clockOf(definition.clock)
   const processes = new Map(definition.processes.map(({ name, process }) => [name, process]))

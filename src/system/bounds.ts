@@ -6,7 +6,7 @@
  */
 import type { Assumption } from "../model/model.ts"
 import type { Blueprint } from "./blueprint.ts"
-import { breakableWords } from "./breakable.ts"
+import { describeBreakable } from "./breakable.ts"
 import type { Budget } from "./budget.ts"
 import type { PlannedFault } from "./fault.ts"
 import type { Ticks } from "./ticks.ts"
@@ -20,7 +20,7 @@ const networkOf = ({ definition: { network } }: Blueprint): string => {
   const faults = (["loss", "duplication", "partitions", "links", "disconnects"] as const)
     .filter((fault) => network[fault] !== 0).map((fault) =>
       limit(fault, network[fault]) +
-      (fault === "links" || fault === "disconnects" ? breakableWords(network, fault) : "")
+      (fault === "links" || fault === "disconnects" ? describeBreakable(network, fault) : "")
     )
   const parts = [
     ...faults,

@@ -76,7 +76,7 @@ export const linkBudget = (
 }
 
 /** @throws {@link UnknownProcess} if a pair names a process that the system does not have. */
-export const refuseUnknownEnds = ({ breakable = {} }: Restricted, known: ReadonlyArray<string>): void => {
+export const validateLinkEnds = ({ breakable = {} }: Restricted, known: ReadonlyArray<string>): void => {
   for (const fault of LINK_FAULTS) {
     const to = breakable[fault]?.flat(2).find((name) => !known.includes(name))
     if (to !== undefined) throw new UnknownProcess({ from: `the ${fault} of the network`, to, sent: undefined, known })
@@ -95,7 +95,12 @@ export const mayBreak = ({ breakable }: Restricted, fault: LinkFault, from: stri
  * Whether swapping two processes maps the breakable links onto themselves. This is an equivalence relation, and the
  * swaps within its classes generate all their permutations, so each class may be a symmetric set.
  */
-export const breakAlike = (network: Restricted, names: ReadonlyArray<string>, one: string, other: string): boolean => {
+export const haveSymmetricLinks = (
+  network: Restricted,
+  names: ReadonlyArray<string>,
+  one: string,
+  other: string,
+): boolean => {
   const swapped = (name: string) => name === one ? other : name === other ? one : name
   return network.breakable === undefined ||
     LINK_FAULTS.every((fault) =>
@@ -106,7 +111,7 @@ export const breakAlike = (network: Restricted, names: ReadonlyArray<string>, on
 }
 
 /** Where a fault may occur, as a suffix of its bound in a report; empty if it may occur anywhere. */
-export const breakableWords = ({ breakable }: Restricted, fault: LinkFault): string => {
+export const describeBreakable = ({ breakable }: Restricted, fault: LinkFault): string => {
   const pairs = breakable?.[fault]?.map((pair) =>
     pair.map((side) => side.join(", ")).join(fault === "links" ? " → " : " ↔ ")
   )

@@ -34,6 +34,6 @@ export const budget = (of: string, value: Budget): Budget => {
 
 /** Validates a budget, and returns it as a number: `Infinity` if it is `unbounded`. */
 export const atMost = (of: string, value: Budget): number => {
-  const most = budget(of, value)
-  return most === "unbounded" ? Infinity : most
+  const limit = budget(of, value)
+  return limit === "unbounded" ? Infinity : limit
 }

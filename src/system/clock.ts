@@ -89,14 +89,14 @@ export const clock = (definition: Clock): PlannedClock => {
   wholeTicks("the skew of a clock", skew, 0)
   wholeTicks("the option late of a clock", late, 0)
   budget("jumps", jumps.total)
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
   if (skew > 0 && rate !== undefined) {
-    throw refuse("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
+    throw invalid("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
   }
-  const shown = skew > 0 ? "skew" : jumps.total !== 0 ? "jumps" : undefined
-  if (horizon === undefined && shown !== undefined) {
-    throw refuse(
-      `a clock without a horizon cannot be read, so it cannot have ${shown}; add a horizon, or use a rate instead`,
+  const option = skew > 0 ? "skew" : jumps.total !== 0 ? "jumps" : undefined
+  if (horizon === undefined && option !== undefined) {
+    throw invalid(
+      `a clock without a horizon cannot be read, so it cannot have ${option}; add a horizon, or use a rate instead`,
     )
   }
   return {

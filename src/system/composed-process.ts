@@ -34,7 +34,7 @@ import {
   type UnforcedOf,
 } from "./process.ts"
 import { react } from "./reaction.ts"
-import { inTurn as each } from "./role.ts"
+import { chainHandlers as each } from "./role.ts"
 
 /**
  * The roles of a {@link composedProcess}: one process per role name.
@@ -44,7 +44,7 @@ import { inTurn as each } from "./role.ts"
 export type ProcessRoles = { readonly [role: string]: AnyProcess }
 
 /** The names in `Of`, each prefixed with its role. */
-type NamedAfter<R extends ProcessRoles, Of extends { readonly [role in keyof R]: PropertyKey }> = {
+type Prefixed<R extends ProcessRoles, Of extends { readonly [role in keyof R]: PropertyKey }> = {
   readonly [role in keyof R & string]: `${role}.${Of[role] & string}`
 }[keyof R & string]
 
@@ -58,12 +58,12 @@ type ValueOf<S, F> = S extends unknown ? F extends keyof S ? S[F] : never : neve
  * @category Type helpers
  */
 export type ComposedState<R extends ProcessRoles> = {
-  readonly [name in NamedAfter<R, { readonly [role in keyof R]: KeysOf<StateOf<R[role]>> }>]: name extends
+  readonly [name in Prefixed<R, { readonly [role in keyof R]: KeysOf<StateOf<R[role]>> }>]: name extends
     `${infer role}.${infer field}` ? ValueOf<StateOf<R[role]>, field> : never
 }
 
 type ComposedUnforced<R extends ProcessRoles> = {
-  readonly [name in NamedAfter<R, { readonly [role in keyof R]: KeysOf<UnforcedOf<R[role]>> }>]: name extends
+  readonly [name in Prefixed<R, { readonly [role in keyof R]: KeysOf<UnforcedOf<R[role]>> }>]: name extends
     `${infer role}.${infer field}` ? ValueOf<UnforcedOf<R[role]>, field> & Schema.Top : never
 }
 
@@ -75,9 +75,9 @@ type ComposedUnforced<R extends ProcessRoles> = {
 export type ComposedProcess<R extends ProcessRoles> = Process<
   ComposedState<R>,
   MessageOf<R[keyof R]>,
-  NamedAfter<R, { readonly [role in keyof R]: ObservedOf<R[role]> }> & keyof ComposedState<R>,
+  Prefixed<R, { readonly [role in keyof R]: ObservedOf<R[role]> }> & keyof ComposedState<R>,
   ReplyOf<R[keyof R]>,
-  NamedAfter<R, { readonly [role in keyof R]: TimerOf<R[role]> }>,
+  Prefixed<R, { readonly [role in keyof R]: TimerOf<R[role]> }>,
   ComposedUnforced<R>
 >
 
@@ -118,26 +118,26 @@ export class SharedMessage extends Data.TaggedError("SharedMessage")<{
 }
 
 /** The maximum chain of wired inputs in one step. A longer one is reported as a cycle. */
-const MOST_INPUTS = 100
+const MAX_CHAINED_INPUTS = 100
 
-const hears = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
+const acceptsFrom = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
 
 /** Whether a role declares a peer from which the other role accepts no messages. */
-const hearsOthers = ({ peers }: AnyProcess, other: AnyProcess): boolean =>
-  peers?.some((peer) => !hears(other, peer)) === true
+const hasExclusivePeer = ({ peers }: AnyProcess, other: AnyProcess): boolean =>
+  peers?.some((peer) => !acceptsFrom(other, peer)) === true
 
 /** The roles that handle each message, by tag. */
 const listeners = (roles: ReadonlyArray<readonly [string, AnyProcess]>): ReadonlyMap<string, ReadonlyArray<string>> => {
-  const heard = new Map<string, Array<readonly [string, AnyProcess]>>()
+  const byTag = new Map<string, Array<readonly [string, AnyProcess]>>()
   for (const [role, process] of roles) {
     for (const tag of Object.keys(process.receive)) {
-      const before = heard.get(tag) ?? []
-      const other = before.find(([, other]) => !hearsOthers(other, process) || !hearsOthers(process, other))
+      const before = byTag.get(tag) ?? []
+      const other = before.find(([, other]) => !hasExclusivePeer(other, process) || !hasExclusivePeer(process, other))
       if (other !== undefined) throw new SharedMessage({ tag, roles: [other[0], role] })
-      heard.set(tag, [...before, [role, process]])
+      byTag.set(tag, [...before, [role, process]])
     }
   }
-  return new Map(Array.from(heard, ([tag, own]) => [tag, own.map(([role]) => role)]))
+  return new Map(Array.from(byTag, ([tag, own]) => [tag, own.map(([role]) => role)]))
 }
 
 /** An input that has a wire. */
@@ -153,17 +153,17 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
   Object.entries(wires).map(([name, wire]) => {
     const [role = "", ...rest] = name.split(".")
     const input = rest.join(".")
-    const refuse = (what: string, known: object) =>
+    const invalid = (what: string, known: object) =>
       new InvalidDefinition({
         reason: `a wire leads to ${name}, but there is no ${what}; expected one of: ${
           Object.keys(known).join(", ") || "none"
         }`,
       })
     const process = Object.hasOwn(roles, role) ? roles[role] : undefined
-    if (process === undefined) throw refuse(`role ${role}`, roles)
-    if (!Object.hasOwn(process.inputs, input)) throw refuse(`input ${input} of ${role}`, process.inputs)
-    const nobody = Object.keys(wire).find((from) => !Object.hasOwn(roles, from))
-    if (nobody !== undefined) throw refuse(`source role ${nobody}`, roles)
+    if (process === undefined) throw invalid(`role ${role}`, roles)
+    if (!Object.hasOwn(process.inputs, input)) throw invalid(`input ${input} of ${role}`, process.inputs)
+    const unknownRole = Object.keys(wire).find((from) => !Object.hasOwn(roles, from))
+    if (unknownRole !== undefined) throw invalid(`source role ${unknownRole}`, roles)
     return { role, input, wire }
   })
 
@@ -227,9 +227,9 @@ export const composedProcess = <const R extends ProcessRoles>(
     })
   }
   const wired = wiredInputs(roles, wires as { readonly [input: string]: Wired["wire"] })
-  const heardBy = listeners(all)
+  const rolesByTag = listeners(all)
   const of = (role: string) => roles[role] as AnyProcess
-  const after = (role: string, things: object) =>
+  const prefixed = (role: string, things: object) =>
     Object.fromEntries(Object.entries(things).map(([name, thing]) => [`${role}.${name}`, thing]))
   const fields = new Map(all.map(([role, process]) => [role, Object.keys(fieldsOf(process))]))
   /** The state of a role. */
@@ -241,7 +241,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     )
   /** The whole state after a step of a role, which may have dropped an optional field. */
   const withRole = (role: string, state: any, stepped: object) => {
-    const whole = { ...state, ...after(role, stepped) }
+    const whole = { ...state, ...prefixed(role, stepped) }
     for (const field of fields.get(role)!) if (!Object.hasOwn(stepped, field)) delete whole[`${role}.${field}`]
     return whole
   }
@@ -258,7 +258,7 @@ export const composedProcess = <const R extends ProcessRoles>(
   const reaction = (role: string, state: any, event: Event, context: Context, inputs = 0): Reaction<any> => {
     const step = react(role, of(role), own(role, state), event, contextOf(role, context))
     if (step._tag !== "Next") return step
-    if (inputs > MOST_INPUTS) {
+    if (inputs > MAX_CHAINED_INPUTS) {
       throw new InvalidReaction({
         process: role,
         event,
@@ -266,11 +266,11 @@ export const composedProcess = <const R extends ProcessRoles>(
       })
     }
     return step.commands.reduce<Next<any>>(
-      (before, command) => carriedOut(role, before, command, context, inputs),
+      (before, command) => applyCommand(role, before, command, context, inputs),
       untyped.next(withRole(role, state, step.state)),
     )
   }
-  const carriedOut = (
+  const applyCommand = (
     role: string,
     before: Next<any>,
     command: Command,
@@ -285,7 +285,7 @@ export const composedProcess = <const R extends ProcessRoles>(
       case "CancelTimer":
         return and({ ...command, timer: `${role}.${command.timer}` })
       case "SendReply": {
-        const taken = takers(role, command.value, before.state)
+        const taken = triggeredInputs(role, command.value, before.state)
         return taken.length === 0 ? and(command) : taken.reduce((before, [to, event]) => {
           const then = reaction(to, before.state, event, context, inputs + 1)
           return then._tag === "Next" ? { ...then, commands: [...before.commands, ...then.commands] } : before
@@ -294,7 +294,11 @@ export const composedProcess = <const R extends ProcessRoles>(
     }
   }
   /** The inputs that a reply triggers, with their roles. */
-  const takers = (from: string, reply: unknown, state: unknown): ReadonlyArray<readonly [role: string, input: Event]> =>
+  const triggeredInputs = (
+    from: string,
+    reply: unknown,
+    state: unknown,
+  ): ReadonlyArray<readonly [role: string, input: Event]> =>
     wired.flatMap(({ input, role, wire }) => {
       const args = Object.hasOwn(wire, from) ? wire[from]?.(reply, state) : undefined
       if (args === undefined) return []
@@ -308,27 +312,28 @@ export const composedProcess = <const R extends ProcessRoles>(
       }
       return [[role, { _tag: "Input", input, args }]]
     })
-  const inTurn = (playing: ReadonlyArray<string>, state: any, event: Event, context: Context) =>
+  const reactInOrder = (playing: ReadonlyArray<string>, state: any, event: Event, context: Context) =>
     each(playing.map((role) => (state) => reaction(role, state, event, context)))(state)
 
-  const initial = Object.assign({}, ...all.map(([role, { start }]) => after(role, start.state)))
+  const initial = Object.assign({}, ...all.map(([role, { start }]) => prefixed(role, start.state)))
   const commands = all.flatMap(([role, { start }]) =>
     start.commands.map((command): Command => {
       if (command._tag === "Send") return command
       if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
-      const [taker] = takers(role, command.value, initial)
-      if (taker === undefined) return command
-      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${taker[0]}; let ${
-        taker[0]
+      const [triggered] = triggeredInputs(role, command.value, initial)
+      if (triggered === undefined) return command
+      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${triggered[0]}; let ${
+        triggered[0]
       } act in its own start handler instead`
       throw new InvalidDefinition({ reason })
     })
   )
   const named = (kind: "durable" | "unforced" | "volatile"): Fields =>
-    Object.assign({}, ...all.map(([role, process]) => after(role, process[kind])))
+    Object.assign({}, ...all.map(([role, process]) => prefixed(role, process[kind])))
   const replies = all.flatMap(([, { replies }]) => replies === undefined ? [] : [replies as Schema.Top])
   const closing = all.filter(([, { closed }]) => closed !== undefined)
-  const restart = (state: any, context: Context) => inTurn(Object.keys(roles), state, { _tag: "Restart" }, context)
+  const restart = (state: any, context: Context) =>
+    reactInOrder(Object.keys(roles), state, { _tag: "Restart" }, context)
   const process: AnyProcess = {
     durable: named("durable"),
     unforced: named("unforced"),
@@ -340,8 +345,8 @@ export const composedProcess = <const R extends ProcessRoles>(
     replies: replies.length === 0 ? undefined : Schema.Union([...new Set(replies)]) as Schema.Schema<any>,
     start: untyped.next(initial, commands),
     receive: Object.fromEntries(
-      Array.from(heardBy, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
-        const [role, other] = listening.filter((role) => hears(of(role), context.from))
+      Array.from(rolesByTag, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
+        const [role, other] = listening.filter((role) => acceptsFrom(of(role), context.from))
         if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
         if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
         const reason = `sends ${tag} to a process in which only the role ${
@@ -353,7 +358,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     timers: Object.assign(
       {},
       ...all.map(([role, { timers }]) =>
-        after(
+        prefixed(
           role,
           Object.fromEntries(
             Object.keys(timers).map((timer) => [
@@ -376,8 +381,8 @@ export const composedProcess = <const R extends ProcessRoles>(
       ),
     ),
     closed: closing.length === 0 ? undefined : (state, context) =>
-      inTurn(
-        closing.filter(([, process]) => hears(process, context.from)).map(([role]) => role),
+      reactInOrder(
+        closing.filter(([, process]) => acceptsFrom(process, context.from)).map(([role]) => role),
         state,
         { _tag: "Closed", from: context.from },
         context,
@@ -387,8 +392,8 @@ export const composedProcess = <const R extends ProcessRoles>(
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
     ...all.some(([, { shipped }]) => shipped !== undefined) && {
       shipped: {
-        receive: [...heardBy.keys()].filter((tag) =>
-          heardBy.get(tag)!.every((role) => of(role).shipped?.receive.includes(tag))
+        receive: [...rolesByTag.keys()].filter((tag) =>
+          rolesByTag.get(tag)!.every((role) => of(role).shipped?.receive.includes(tag))
         ),
         timers: all.flatMap(([role, { shipped }]) => shipped?.timers.map((timer) => `${role}.${timer}`) ?? []),
         inputs: all.flatMap(([role, { shipped }]) => shipped?.inputs.map((input) => `${role}.${input}`) ?? []),
@@ -404,7 +409,7 @@ export const composedProcess = <const R extends ProcessRoles>(
       : undefined,
     ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
       obsolete: (state, message, context) => {
-        const role = heardBy.get(message._tag)?.find((role) => hears(of(role), context.from))
+        const role = rolesByTag.get(message._tag)?.find((role) => acceptsFrom(of(role), context.from))
         const obsolete = role === undefined ? undefined : of(role).obsolete
         return obsolete !== undefined && obsolete(own(role as string, state), message, context)
       },

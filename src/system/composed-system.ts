@@ -33,72 +33,72 @@ const isWithin = (budget: Budget, of: Budget): boolean => of === "unbounded" || 
  */
 const exposedLinks = (
   { outerNames }: Subsystem,
-  whole: AnyNetwork,
+  composed: AnyNetwork,
   fault: LinkFault,
 ): ReadonlyArray<readonly [from: string, to: string]> =>
-  whole[fault] === 0 ?
+  composed[fault] === 0 ?
     [] :
     [...outerNames].flatMap(([from, outerFrom]) =>
       [...outerNames].flatMap(([to, outerTo]) =>
-        mayBreak(whole, fault, outerFrom, outerTo) ? [[from, to] as const] : []
+        mayBreak(composed, fault, outerFrom, outerTo) ? [[from, to] as const] : []
       )
     )
 
 /** Rejects a network or a clock with weaker guarantees than a subsystem assumes. */
-const refuseWeaker = (
+const validateGuarantees = (
   subsystem: Subsystem,
-  whole: { readonly network: AnyNetwork; readonly clock?: Clock | undefined },
+  composed: { readonly network: AnyNetwork; readonly clock?: Clock | undefined },
 ): void => {
   const { definition: { clock, network }, name } = subsystem
-  const refuse = (what: string) =>
+  const invalid = (what: string) =>
     new InvalidDefinition({ reason: `the subsystem ${name} ${what}; use the same in both` })
-  const isOrdered = whole.network.order === network.order ||
-    (network.order === "unordered" && whole.network.order === "fifo")
-  if (!isOrdered || network.ignored !== whole.network.ignored) {
+  const isOrdered = composed.network.order === network.order ||
+    (network.order === "unordered" && composed.network.order === "fifo")
+  if (!isOrdered || network.ignored !== composed.network.ignored) {
     const kind = ({ ignored, order }: AnyNetwork) => ignored === "kept" ? `${order}, with ignored messages kept` : order
-    throw refuse(
-      `assumes a network that is ${kind(network)}, but the composed system's is ${kind(whole.network)}`,
+    throw invalid(
+      `assumes a network that is ${kind(network)}, but the composed system's is ${kind(composed.network)}`,
     )
   }
   for (const fault of ["loss", "duplication", "partitions", "links", "disconnects"] as const) {
     if (fault === "links" || fault === "disconnects") {
-      const exposed = exposedLinks(subsystem, whole.network, fault)
+      const exposed = exposedLinks(subsystem, composed.network, fault)
       // A fault that is restricted to other processes does not concern the subsystem.
-      if (exposed.length === 0 && whole.network.breakable?.[fault] !== undefined) continue
+      if (exposed.length === 0 && composed.network.breakable?.[fault] !== undefined) continue
       const unexpected = exposed.find(([from, to]) => !mayBreak(network, fault, from, to))
       if (unexpected !== undefined) {
-        throw refuse(`assumes no ${fault} between ${unexpected.join(" and ")}, but the composed system allows them`)
+        throw invalid(`assumes no ${fault} between ${unexpected.join(" and ")}, but the composed system allows them`)
       }
     }
-    if (isWithin(whole.network[fault], network[fault])) continue
-    throw refuse(
-      `assumes a network with ${fault}: ${network[fault]}, but the composed system's has ${whole.network[fault]}`,
+    if (isWithin(composed.network[fault], network[fault])) continue
+    throw invalid(
+      `assumes a network with ${fault}: ${network[fault]}, but the composed system's has ${composed.network[fault]}`,
     )
   }
-  if (clock !== undefined && encode(clock) !== encode(whole.clock ?? null)) {
-    throw refuse("assumes a clock that the composed system does not have")
+  if (clock !== undefined && encode(clock) !== encode(composed.clock ?? null)) {
+    throw invalid("assumes a clock that the composed system does not have")
   }
-  if (network.delay !== undefined && encode(network.delay) !== encode(whole.network.delay ?? null)) {
-    throw refuse("assumes a network delay that the composed system does not have")
+  if (network.delay !== undefined && encode(network.delay) !== encode(composed.network.delay ?? null)) {
+    throw invalid("assumes a network delay that the composed system does not have")
   }
 }
 
 /** Merges fault budgets, so that a fault hits a process only if every applicable budget allows it. */
-const together = (all: ReadonlyArray<PlannedFault>): Faults =>
+const mergeFaults = (all: ReadonlyArray<PlannedFault>): Faults =>
   Object.fromEntries(FAULTS.flatMap((kind): ReadonlyArray<[string, FaultBudget]> => {
     const own = all.filter((fault) => fault.kind === kind)
     const [first, ...others] = own
     if (first === undefined) return []
     if (others.length === 0) return [[kind, bounded(first)]]
-    const isAlike = others.every(({ each }) => each === first.each)
+    const hasSameLimit = others.every(({ each }) => each === first.each)
     const groupsOf = ({ each, groups, of, total }: PlannedFault): ReadonlyArray<FaultGroup> => [
       ...groups,
       { of, atOnce: of.length, total },
-      ...(isAlike ? [] : of.map((name) => ({ of: [name], atOnce: 1, total: each }))),
+      ...(hasSameLimit ? [] : of.map((name) => ({ of: [name], atOnce: 1, total: each }))),
     ]
     return [[kind, {
       total: "unbounded",
-      each: isAlike ? first.each : "unbounded",
+      each: hasSameLimit ? first.each : "unbounded",
       of: [...new Set(own.flatMap(({ of }) => of))],
       groups: own.flatMap(groupsOf),
     }]]
@@ -113,7 +113,7 @@ const DETECTORS: ReadonlyArray<DetectorKind> = ["unreliable", "eventuallyPerfect
  * The composed system's detector: its own, or else the one that its subsystems share, with their wrong suspicions
  * summed.
  */
-const detecting = (
+const composedDetector = (
   own: DetectorKind | Detector | undefined,
   subsystems: ReadonlyArray<Subsystem>,
 ): Detector | DetectorKind | undefined => {
@@ -161,16 +161,16 @@ const withPlainTimeouts = (process: AnyProcess): AnyProcess => {
 const recordingOf = (subsystems: ReadonlyArray<Subsystem>): Recording | undefined => {
   const [first, second] = subsystems.filter(({ recording }) => recording !== undefined)
   if (first === undefined) return undefined
-  const refuse = (reason: string) =>
+  const invalid = (reason: string) =>
     new InvalidDefinition({ reason: `${reason}; give the composed system its own recording` })
   if (second !== undefined) {
-    throw refuse(
+    throw invalid(
       `the subsystems ${first.name} and ${second.name} both have a recording, but a system has only one history`,
     )
   }
   const [played] = Object.keys(first.roles)
   if (played !== undefined) {
-    throw refuse(`the recording of the subsystem ${first.name} cannot observe the process that plays ${played}`)
+    throw invalid(`the recording of the subsystem ${first.name} cannot observe the process that plays ${played}`)
   }
   return first.recording
 }
@@ -222,17 +222,17 @@ export const composedSystem = <
     readonly processes?: L
   },
 ): System<ComposedProcesses<L, S>, N, C, R, G> => {
-  for (const subsystem of subsystems) refuseWeaker(subsystem, definition)
+  for (const subsystem of subsystems) validateGuarantees(subsystem, definition)
   const given: Processes = [...subsystems.flatMap(({ processes }) => processes), ...processes ?? []]
   const isInherited = definition.detector === undefined && subsystems.some(({ detector }) => detector !== undefined)
   const all = isInherited ? given.map(({ name, process }) => named(name, withPlainTimeouts(process))) : given
   const own = plan(definition.faults ?? {}, all.map(({ name }) => name))
-  const detector = detecting(definition.detector, subsystems)
+  const detector = composedDetector(definition.detector, subsystems)
   const recording = definition.recording ?? recordingOf(subsystems)
   return system({
     ...definition,
     processes: all as ComposedProcesses<L, S>,
-    faults: together([...subsystems.flatMap(({ faults }) => faults), ...own]),
+    faults: mergeFaults([...subsystems.flatMap(({ faults }) => faults), ...own]),
     ...(detector !== undefined && { detector }),
     ...(recording !== undefined && { recording }),
     ghosts: Object.assign({}, ...subsystems.map(({ ghosts }) => ghosts), definition.ghosts),

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { InvalidReaction } from "../model/errors.ts"
-import { type Objection, objectionOf } from "../model/objection.ts"
+import { type Validator, validatorOf } from "../model/objection.ts"
 import { quickCheck } from "../model/quick-check.ts"
 import { show } from "../model/show.ts"
 import type { PlannedClock } from "./clock.ts"
@@ -13,33 +13,33 @@ import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } f
 import { type ValidChange, validChange } from "./valid-change.ts"
 
 /** Validates a value against a Schema. Excess fields are caught later, by the variable that stores the value. */
-export const objectionTo = (schema: Schema.Top): Objection => {
+export const lenientValidatorOf = (schema: Schema.Top): Validator => {
   const isValid = quickCheck(schema)
   const is = Schema.is(schema)
-  const objection = objectionOf(schema as Schema.Schema<unknown>)
-  return (value) => isValid(value) || is(value) ? undefined : objection(value)
+  const validate = validatorOf(schema as Schema.Schema<unknown>)
+  return (value) => isValid(value) || is(value) ? undefined : validate(value)
 }
 
-interface Declared {
-  readonly fields: ReadonlyMap<string, Objection>
+interface ProcessValidators {
+  readonly fields: ReadonlyMap<string, Validator>
   readonly changes: ReadonlyMap<string, ValidChange>
-  readonly message: Objection
-  readonly reply: Objection
+  readonly message: Validator
+  readonly reply: Validator
 }
 
-const cache = new WeakMap<AnyProcess, Declared>()
+const cache = new WeakMap<AnyProcess, ProcessValidators>()
 
 /** The validators of a process. They are cached, because every step uses them. */
-const declaredBy = (process: AnyProcess): Declared => {
+const validatorsOf = (process: AnyProcess): ProcessValidators => {
   const known = cache.get(process)
   if (known !== undefined) return known
   const { messages, replies } = process
   const fields = Object.entries(fieldsOf(process))
   const declared = {
-    fields: new Map(fields.map(([field, schema]) => [field, objectionTo(schema)])),
+    fields: new Map(fields.map(([field, schema]) => [field, lenientValidatorOf(schema)])),
     changes: new Map(fields.map(([field, schema]) => [field, validChange(schema)])),
-    message: objectionTo(messages as Schema.Top),
-    reply: replies === undefined ? () => "it declares none" : objectionTo(replies as Schema.Top),
+    message: lenientValidatorOf(messages as Schema.Top),
+    reply: replies === undefined ? () => "it declares none" : lenientValidatorOf(replies as Schema.Top),
   }
   cache.set(process, declared)
   return declared
@@ -60,22 +60,22 @@ export const checkState = (
   after: any,
 ): void => {
   if (after === before) return
-  const { changes, fields } = declaredBy(process)
-  const refuse = (reason: string) => new InvalidReaction({ process: name, event, reason })
+  const { changes, fields } = validatorsOf(process)
+  const invalid = (reason: string) => new InvalidReaction({ process: name, event, reason })
   const undeclared = Object.keys(Object(after)).find((field) => !fields.has(field))
   if (undeclared !== undefined) {
-    throw refuse(
+    throw invalid(
       `returns the undeclared field ${undeclared}; expected one of: ${[...fields.keys()].join(", ")}`,
     )
   }
-  for (const [field, objection] of fields) {
+  for (const [field, validate] of fields) {
     if (!Object.hasOwn(Object(after), field)) {
       if (isOptionalField(fieldsOf(process)[field]!)) continue
-      throw refuse(`returns a state without the field ${field}`)
+      throw invalid(`returns a state without the field ${field}`)
     }
     if (after[field] === before?.[field] || changes.get(field)!(before?.[field], after[field])) continue
-    const reason = objection(after[field])
-    if (reason !== undefined) throw refuse(`sets the field ${field} to a value outside its Schema: ${reason}`)
+    const reason = validate(after[field])
+    if (reason !== undefined) throw invalid(`sets the field ${field} to a value outside its Schema: ${reason}`)
   }
 }
 
@@ -102,7 +102,7 @@ export const checkMessage = (from: string, to: string, receiver: AnyProcess, mes
   const { peers } = receiver
   const reason = peers?.includes(from) === false
     ? `its declared peers are: ${peers.join(", ") || "none"}`
-    : declaredBy(receiver).message(message)
+    : validatorsOf(receiver).message(message)
   if (reason === undefined) return
   throw new InvalidReaction({
     process: from,
@@ -116,7 +116,7 @@ export const checkMessage = (from: string, to: string, receiver: AnyProcess, mes
  * @throws {@link InvalidReaction}
  */
 export const checkReply = (name: string, process: AnyProcess, value: unknown): void => {
-  const reason = declaredBy(process).reply(value)
+  const reason = validatorsOf(process).reply(value)
   if (reason === undefined) return
   throw new InvalidReaction({
     process: name,
@@ -129,7 +129,7 @@ export const checkReply = (name: string, process: AnyProcess, value: unknown): v
  *
  * @throws {@link InvalidReaction}
  */
-export const refuseTime = (name: string, event: Event, clock: PlannedClock | undefined): never => {
+export const rejectClockRead = (name: string, event: Event, clock: PlannedClock | undefined): never => {
   throw new InvalidReaction({
     process: name,
     event,

@@ -30,7 +30,11 @@ export const disconnected = (one: string, other: string): Update => {
  *
  * @param others - the processes that have not crashed.
  */
-export const hungUp = (name: string, names: ReadonlyArray<string>, others: ReadonlyArray<string>): Update => ({
+export const closeConnections = (
+  name: string,
+  names: ReadonlyArray<string>,
+  others: ReadonlyArray<string>,
+): Update => ({
   ...emptied(...names.flatMap((other) => [endOf(name, other), endOf(other, name)])),
   broken: {
     remove: names.map((other) => endOf(name, other)),
@@ -42,19 +46,19 @@ export const hungUp = (name: string, names: ReadonlyArray<string>, others: Reado
  * Routes sent messages over connections. A message is lost if its connection is broken, or if the receiver is down,
  * which the sender may later notice.
  *
- * @param isThere - whether the receiver is running.
- * @param besides - the rest of the step's update, in which an end may notice a break.
+ * @param isRunning - whether the receiver is running.
+ * @param baseUpdate - the rest of the step's update, in which an end may notice a break.
  */
-export const connected = (
+export const routeOverConnections = (
   s: AnyState,
   sent: ReadonlyArray<Envelope>,
-  isThere: (process: string) => boolean,
-  besides: Update,
+  isRunning: (process: string) => boolean,
+  baseUpdate: Update,
 ): { readonly arriving: ReadonlyArray<Envelope>; readonly refused: ReadonlyArray<Channel> } => {
   // A restarting process is still down in `s`, but can send to itself.
-  const isRefused = ({ from, to }: Envelope) => from !== to && !isThere(to)
+  const isRefused = ({ from, to }: Envelope) => from !== to && !isRunning(to)
   const refused = sent.filter(isRefused).map(({ from, to }) => endOf(from, to))
-  const noticed: ReadonlyArray<Channel> = besides["broken"]?.remove ?? []
+  const noticed: ReadonlyArray<Channel> = baseUpdate["broken"]?.remove ?? []
   const isNoticed = ({ from, to }: Envelope) => noticed.some((end) => end.from === from && end.to === to)
   const arriving = sent.filter((envelope) =>
     !isRefused(envelope) && (isNoticed(envelope) || !isBroken(s, envelope.from, envelope.to))

@@ -32,18 +32,18 @@ export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone>
   )
   const tags = new Set([...processes.values()].flatMap(({ receive }) => Object.keys(receive)))
   const sent = [...tags].map(isSent).filter((milestone) => !atStart.has(milestone))
-  const done = [...processes].flatMap(([name, process]): ReadonlyArray<Milestone> => {
+  const processGoals = [...processes].flatMap(([name, process]): ReadonlyArray<Milestone> => {
     const { inputs, receive, timers } = process
-    const does = [
+    const handlerGoals = [
       ...Object.keys(receive).map((tag) => ({ name: receives(name, tag), otherwise, needs: isSent(tag) })),
       ...Object.keys(timers).map((of) => ({ name: timer(name, of), otherwise, needs: "timeout" })),
       ...(process.closed === undefined ? [] : [{ name: closed(name), otherwise, needs: "closed" }]),
     ]
-    return does.length + Object.keys(inputs).length === 0
+    return handlerGoals.length + Object.keys(inputs).length === 0
       ? []
-      : [...does, { name: takesStep(name), otherwise: "none of its handlers ever returned `next`" }]
+      : [...handlerGoals, { name: takesStep(name), otherwise: "none of its handlers ever returned `next`" }]
   })
-  return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...done]
+  return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...processGoals]
 }
 
 /** The milestones and actions that concern only handlers of shipped protocols. */

@@ -75,24 +75,24 @@ export const detector = (
   faults: ReadonlyArray<PlannedFault>,
   hasClock: boolean,
 ): Required<Detector> => {
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
-  const whole: Detector = typeof given === "string" ? { kind: given } : given
-  const { kind, of, recovered = "trusted", wrongSuspicions } = withKnownKeys("a detector", whole, [
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
+  const definition: Detector = typeof given === "string" ? { kind: given } : given
+  const { kind, of, recovered = "trusted", wrongSuspicions } = withKnownKeys("a detector", definition, [
     "kind",
     "wrongSuspicions",
     "of",
     "recovered",
   ])
   if (!DETECTORS.includes(kind)) {
-    throw refuse(`unknown detector ${show(kind)}; expected one of: ${DETECTORS.join(", ")}`)
+    throw invalid(`unknown detector ${show(kind)}; expected one of: ${DETECTORS.join(", ")}`)
   }
   if (hasClock) {
-    throw refuse(
+    throw invalid(
       "a system with a clock cannot have a detector, because its timers fire when they are due; send heartbeats instead",
     )
   }
   if ((kind === "eventuallyPerfect") !== (wrongSuspicions !== undefined)) {
-    throw refuse(
+    throw invalid(
       kind === "eventuallyPerfect"
         ? "an eventuallyPerfect detector makes finitely many mistakes; set wrongSuspicions to their number"
         : `a detector that is ${kind} takes no wrongSuspicions; use eventuallyPerfect, or omit the option`,
@@ -101,43 +101,43 @@ export const detector = (
   // The number must be finite, or the detector would be an unreliable one.
   budget("wrong suspicions", wrongSuspicions === undefined ? 0 : Number(wrongSuspicions))
   if (kind === "failStop" && network.order === "unordered" && network.duplication === "unbounded") {
-    throw refuse(
+    throw invalid(
       "with unbounded duplication a sent message stays in flight forever, so a failStop detector would never suspect",
     )
   }
   if (!RECOVERED.has(recovered)) {
-    throw refuse(`the option recovered of a detector is ${show(recovered)}; expected "trusted" or "suspected"`)
+    throw invalid(`the option recovered of a detector is ${show(recovered)}; expected "trusted" or "suspected"`)
   }
   if (recovered === "suspected") {
-    const returning = faults.filter((fault) => ["crashRecovery", "replacement"].includes(fault.kind))
-    if (kind === "unreliable" || returning.length === 0) {
-      throw refuse(
+    const recoverable = faults.filter((fault) => ["crashRecovery", "replacement"].includes(fault.kind))
+    if (kind === "unreliable" || recoverable.length === 0) {
+      throw invalid(
         kind === "unreliable"
           ? "an unreliable detector may suspect any process, recovered or not; omit `recovered`"
           : "no process recovers in this system, so `recovered` has no effect; omit it",
       )
     }
-    const uncounted = returning.find(({ each }) => each === "unbounded")
+    const uncounted = recoverable.find(({ each }) => each === "unbounded")
     if (uncounted !== undefined) {
-      throw refuse(
+      throw invalid(
         `to suspect recovered processes, the detector needs a budget per process; set \`each\` of ${uncounted.kind} to a number`,
       )
     }
   }
   const names = [...processes.keys()]
-  const nobody = of?.find((name) => !processes.has(name))
-  if (nobody !== undefined) {
-    throw new UnknownProcess({ from: "the detector", to: nobody, sent: undefined, known: names })
+  const unknownName = of?.find((name) => !processes.has(name))
+  if (unknownName !== undefined) {
+    throw new UnknownProcess({ from: "the detector", to: unknownName, sent: undefined, known: names })
   }
   const isAwaited = (name: string) =>
     [...processes].some(([other, process]) =>
       other !== name && Object.keys(process.timers).some((timer) => awaitedBy(process, timer) === name)
     )
-  const idle = of === undefined
+  const unmonitored = of === undefined
     ? names.some(isAwaited) ? undefined : names[0]
     : of.find((name) => !isAwaited(name))
-  if (idle !== undefined) {
-    throw refuse(`the detector monitors ${idle}, but no other process has a timer of that name`)
+  if (unmonitored !== undefined) {
+    throw invalid(`the detector monitors ${unmonitored}, but no other process has a timer of that name`)
   }
   return { kind, wrongSuspicions: wrongSuspicions ?? 0, of: of ?? names.filter(isAwaited), recovered }
 }

@@ -16,7 +16,7 @@ export interface Effects {
   readonly timers: ReadonlyMap<string, number | null>
   readonly replies: ReadonlyArray<Reply>
   /** The observations for the history, in command order, so that a reply precedes the next request. */
-  readonly seen: ReadonlyArray<Observation>
+  readonly observations: ReadonlyArray<Observation>
 }
 
 /**
@@ -36,7 +36,7 @@ export const effectsOf = (
   const sent: Array<Envelope> = []
   const replies: Array<Reply> = []
   const timers = new Map<string, number | null>()
-  const seen: Array<Observation> = []
+  const observations: Array<Observation> = []
   for (const command of commands) {
     switch (command._tag) {
       case "Send": {
@@ -45,7 +45,7 @@ export const effectsOf = (
         if (receiver === undefined) throw new UnknownProcess({ from, to, sent: message, known: [...processes.keys()] })
         checkMessage(from, to, receiver, message)
         sent.push({ _tag: "Envelope", from, to, message })
-        seen.push({ _tag: "Sent", from, to, message })
+        observations.push({ _tag: "Sent", from, to, message })
         break
       }
       case "SetTimer":
@@ -59,20 +59,20 @@ export const effectsOf = (
       case "SendReply":
         checkReply(from, own, command.value)
         replies.push({ _tag: "Reply", from, value: command.value })
-        seen.push({ _tag: "Replied", from, value: command.value })
+        observations.push({ _tag: "Replied", from, value: command.value })
     }
   }
-  return { sent, timers, replies, seen }
+  return { sent, timers, replies, observations }
 }
 
 /** Extends a history with new observations. */
-export const noted = (
+export const extendHistory = (
   { invocation, response }: Recording,
   history: History,
-  seen: ReadonlyArray<Observation>,
+  observations: ReadonlyArray<Observation>,
 ): History =>
-  seen.reduce((noted, observation) => {
-    const [request, answer] = [invocation(observation), response(observation)]
-    const asked = request === undefined ? noted : invoked(noted, request.client, request.operation)
-    return answer === undefined ? asked : returned(asked, answer.client, answer.result)
+  observations.reduce((current, observation) => {
+    const [request, result] = [invocation(observation), response(observation)]
+    const withInvocation = request === undefined ? current : invoked(current, request.client, request.operation)
+    return result === undefined ? withInvocation : returned(withInvocation, result.client, result.result)
   }, history)

@@ -11,11 +11,11 @@ import type { Action, Actions, AnyState } from "../model/action.ts"
 import type { EnabledStep, FairnessRules, Obligation, StepFairness } from "../model/fairness-rules.ts"
 import type { Model } from "../model/model.ts"
 import { FAULT } from "../model/update.ts"
-import { keepsArrived } from "./arrival.ts"
+import { retainsDelivered } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
 import type { Timer } from "./clock.ts"
 import { Horizon } from "./horizon.ts"
-import { ageOf, type Travelling, unqueued } from "./in-flight.ts"
+import { ageOf, type InFlight, unqueued } from "./in-flight.ts"
 import { type Channel, channelName, type Envelope } from "./network.ts"
 import type { AnyProcess } from "./process.ts"
 import type { SystemSteps } from "./step.ts"
@@ -55,7 +55,7 @@ class SystemFairness {
   /** Whether infinitely many messages can disappear. If not, a channel that keeps moving delivers each of them. */
   readonly #losesForever: boolean
   /** Whether untracked copies must be distinguished from duplicates, which stop when the other faults do. */
-  readonly #tellsCopies: boolean
+  readonly #distinguishesCopies: boolean
   /** Whether a message may never reach its minimum delay. */
   readonly #mayStayYoung: boolean
 
@@ -69,7 +69,7 @@ class SystemFairness {
     this.#pausing = faults.find(({ kind }) => kind === "pause")?.of ?? []
     this.#losesForever = network.loss === "unbounded" || network.disconnects === "unbounded" ||
       faults.some(({ kind, total }) => total === "unbounded" && (kind === "crashRecovery" || kind === "replacement"))
-    this.#tellsCopies = steps.arrivals !== undefined && model.assumes !== undefined
+    this.#distinguishesCopies = steps.arrivals !== undefined && model.assumes !== undefined
     // A variant may have guarded `deliver`; then it is unknown whether the message could ever be delivered.
     this.#mayStayYoung = (network.delay?.min ?? 0) > 0 && (this.#losesForever || this.#horizon !== undefined) &&
       model.actions["deliver"] === compiled["deliver"]
@@ -77,7 +77,8 @@ class SystemFairness {
 
   rules(): FairnessRules {
     const horizon = this.#horizon
-    const hasSteps = "timeout" in this.#compiled || this.#losesForever || this.#tellsCopies || horizon !== undefined
+    const hasSteps = "timeout" in this.#compiled || this.#losesForever || this.#distinguishesCopies ||
+      horizon !== undefined
     const hasPending = this.#pausing.length > 0 || this.#mayStayYoung || horizon !== undefined
     const due = this.#plan.names.flatMap((name) => this.#dueInputs(name))
     const described = [...DESCRIPTIONS.flatMap(([actions]) => actions), ...due].filter((name) => this.#isOwn(name))
@@ -91,7 +92,9 @@ class SystemFairness {
       }),
       described,
       descriptions: [
-        ...DESCRIPTIONS.filter(([actions]) => actions.some((name) => described.includes(name))).map(([, said]) => said),
+        ...DESCRIPTIONS.filter(([actions]) => actions.some((name) => described.includes(name))).map(([, description]) =>
+          description
+        ),
         ...horizon === undefined
           ? []
           : ["a reaction that is the same at sampled times beyond the horizon stays the same"],
@@ -119,7 +122,7 @@ class SystemFairness {
     if (action === "timeout") return [this.#firing(timer as Timer)]
     if (action !== "deliver" || envelope === undefined) return [declared]
     // Time waits for a message of the greatest age, so younger copies must not be delivered in its place forever.
-    const isOldest = ageOf(envelope as Travelling) === this.#plan.definition.network.delay?.max
+    const isOldest = ageOf(envelope as InFlight) === this.#plan.definition.network.delay?.max
     return [delivery(envelope as Envelope), ...isOldest ? [{ ...declared, strength: "weak" } as const] : []]
   }
 
@@ -139,7 +142,7 @@ class SystemFairness {
     const head = channel && unqueued(this.#plan.definition.network, channel, s.channels[channelName(channel)][0])
     const delivered = isDelivery ? parameters["envelope"] as Envelope | undefined : undefined
     const isFault = update[FAULT] === true
-    const isDuplicate = this.#tellsCopies && isFault && delivered !== undefined
+    const isDuplicate = this.#distinguishesCopies && isFault && delivered !== undefined
     // Wrong suspicions are optional, but an unreliable detector stays unreliable until the network is synchronous.
     const isWrongSuspicion = action === "timeout" && isFault && this.#plan.detector?.kind === "unreliable" &&
       !this.#plan.isPatient
@@ -152,7 +155,9 @@ class SystemFairness {
       takes: head === undefined ? [] : [delivery(head)],
       resets: set.filter((timer) => this.#isPostponed(s, timer)).map((timer) => this.#firing(timer)),
       needs: [...isDuplicate ? [untrackedCopy(delivered)] : [], ...dependsOnTime ? [TIME_PASSES] : []],
-      supplies: this.#tellsCopies ? this.#steps.arrivals?.untracked(s, update, delivered).map(untrackedCopy) ?? [] : [],
+      supplies: this.#distinguishesCopies
+        ? this.#steps.arrivals?.untracked(s, update, delivered).map(untrackedCopy) ?? []
+        : [],
       outlastsFaults: isDuplicate || isWrongSuspicion,
     }
   }
@@ -216,7 +221,7 @@ export const fairnessRules = (
   model: Model<any>,
 ): FairnessRules => ({
   ...new SystemFairness(plan, steps, compiled, model).rules(),
-  ...(keepsArrived(plan.definition.network) && !plan.remembersArrivals && {
+  ...(retainsDelivered(plan.definition.network) && !plan.remembersArrivals && {
     objection:
       `${model.name} has unbounded duplication and was compiled without a liveness property, so every duplicate would have to arrive; pass the property to the system's model(…) before changing the model`,
   }),

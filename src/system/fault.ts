@@ -109,14 +109,14 @@ export interface PlannedFault extends Required<Omit<FaultBudget, "atOnce">> {
 }
 
 /** Rejects an `atOnce` that exceeds the size of its group: a limit that cannot be reached is probably a mistake. */
-const refuseIdle = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): void => {
+const validateGroupLimit = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): void => {
   budget(`atOnce of ${kind}`, group.atOnce)
-  const concerned = group.of.filter((name) => of.includes(name))
-  if (group.atOnce <= concerned.length) return
+  const affected = group.of.filter((name) => of.includes(name))
+  if (group.atOnce <= affected.length) return
   throw new InvalidDefinition({
     reason: `atOnce is ${group.atOnce}, but ${kind} applies only to: ${
-      concerned.join(", ") || "none"
-    }; use at most ${concerned.length}`,
+      affected.join(", ") || "none"
+    }; use at most ${affected.length}`,
   })
 }
 
@@ -142,24 +142,24 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
   withKnownKeys("the faults of a system", faults, FAULTS)
   return FAULTS.flatMap((kind) => {
     const given = faults[kind] ?? 0
-    const whole: FaultBudget = typeof given === "object" ? given : { total: given }
+    const definition: FaultBudget = typeof given === "object" ? given : { total: given }
     const { atOnce, each = "unbounded", groups = [], of = processes, total } = withKnownKeys(
       `the budget for ${kind}`,
-      whole,
+      definition,
       ["total", "each", "of", "atOnce", "groups"],
     )
     for (const group of groups) {
       withKnownKeys(`a group of ${kind}`, group, ["of", "atOnce", "total"])
       budget(`${kind} of a group`, group.total ?? "unbounded")
     }
-    const nobody = [...of, ...groups.flatMap(({ of }) => of)].find((name) => !processes.includes(name))
-    if (nobody !== undefined) {
-      throw new UnknownProcess({ from: "the faults of the system", to: nobody, sent: undefined, known: processes })
+    const unknownName = [...of, ...groups.flatMap(({ of }) => of)].find((name) => !processes.includes(name))
+    if (unknownName !== undefined) {
+      throw new UnknownProcess({ from: "the faults of the system", to: unknownName, sent: undefined, known: processes })
     }
     budget(kind, total)
     budget(`${kind} of each process`, each)
     const all = [...(atOnce === undefined ? [] : [{ of, atOnce }]), ...groups]
-    for (const group of all) refuseIdle(kind, of, group)
+    for (const group of all) validateGroupLimit(kind, of, group)
     return total === 0 || each === 0 ? [] : [{ kind, total, each, of, groups: all }]
   })
 }

@@ -15,9 +15,9 @@
 import type { Schema } from "effect"
 import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition, InvalidGhost } from "../model/errors.ts"
-import { refuseForeign } from "../model/foreign-schema.ts"
-import { placeOf } from "../model/user-code.ts"
-import { objectionTo } from "./conformance.ts"
+import { rejectForeignSchema } from "../model/foreign-schema.ts"
+import { userLocationOf } from "../model/user-code.ts"
+import { lenientValidatorOf } from "./conformance.ts"
 import { type AnyProcess, type Event, fieldsOf, type Next } from "./process.ts"
 
 /**
@@ -91,12 +91,12 @@ export const ghost = <S, V extends Schema.Top, const N extends string>(
   definition: Ghost<S, V, N>,
 ): Ghost<S, V, N> => {
   const { schema } = withKnownKeys("a ghost", definition, ["of", "schema", "initial", "next"])
-  refuseForeign(schema, "the Schema of a ghost")
+  rejectForeignSchema(schema, "the Schema of a ghost")
   return definition
 }
 
 /** A named ghost of one process. */
-export interface OwnGhost {
+export interface ProcessGhost {
   readonly name: string
   /** Computes its value after a step. */
   readonly next: (ghost: unknown, step: GhostStep<any>) => unknown
@@ -111,34 +111,40 @@ export interface OwnGhost {
 export const ghostsOf = (
   ghosts: Ghosts,
   processes: ReadonlyMap<string, AnyProcess>,
-): ReadonlyMap<string, ReadonlyArray<OwnGhost>> => {
+): ReadonlyMap<string, ReadonlyArray<ProcessGhost>> => {
   for (const [name, { of }] of Object.entries(ghosts)) {
-    const refuse = (reason: string) => new InvalidDefinition({ reason: `the ghost ${name} ${reason}` })
+    const invalid = (reason: string) => new InvalidDefinition({ reason: `the ghost ${name} ${reason}` })
     for (const [of, process] of processes) {
       if (Object.hasOwn(fieldsOf(process), name)) {
-        throw refuse(`has the same name as a field of the process ${of}; rename it`)
+        throw invalid(`has the same name as a field of the process ${of}; rename it`)
       }
     }
-    if (of.length === 0) throw refuse("belongs to no process; list its processes in `of`")
-    const nobody = of.find((process) => !processes.has(process))
-    if (nobody !== undefined) {
-      throw refuse(`belongs to ${nobody}, which does not exist; expected one of: ${[...processes.keys()].join(", ")}`)
+    if (of.length === 0) throw invalid("belongs to no process; list its processes in `of`")
+    const unknownName = of.find((process) => !processes.has(process))
+    if (unknownName !== undefined) {
+      throw invalid(
+        `belongs to ${unknownName}, which does not exist; expected one of: ${[...processes.keys()].join(", ")}`,
+      )
     }
   }
-  const own = Object.entries(ghosts).map(([name, ghost]) => ({ ...ghost, name, objection: objectionTo(ghost.schema) }))
+  const own = Object.entries(ghosts).map(([name, ghost]) => ({
+    ...ghost,
+    name,
+    objection: lenientValidatorOf(ghost.schema),
+  }))
   const next =
-    (process: string, { name, next, objection }: (typeof own)[number]): OwnGhost["next"] => (ghost, step) => {
-      const refuse = (reason: string, thrown: { readonly cause?: unknown; readonly at?: string } = {}) =>
+    (process: string, { name, next, objection }: (typeof own)[number]): ProcessGhost["next"] => (ghost, step) => {
+      const invalid = (reason: string, thrown: { readonly cause?: unknown; readonly at?: string } = {}) =>
         new InvalidGhost({ ghost: name, process, event: step.event, reason, ...thrown })
       let after: unknown
       try {
         after = next(ghost, step)
       } catch (cause) {
-        const at = placeOf(cause)
-        throw refuse(`throws ${String(cause)}`, { cause, ...(at !== undefined && { at }) })
+        const at = userLocationOf(cause)
+        throw invalid(`throws ${String(cause)}`, { cause, ...(at !== undefined && { at }) })
       }
       const reason = after === ghost ? undefined : objection(after)
-      if (reason !== undefined) throw refuse(`returns a value outside its Schema: ${reason}`)
+      if (reason !== undefined) throw invalid(`returns a value outside its Schema: ${reason}`)
       return after
     }
   return new Map(

@@ -18,7 +18,7 @@ import type { AnyProcess, Event } from "./process.ts"
 import type { SystemSteps } from "./step.ts"
 
 /** The sampled distances from the horizon: the next 64 ticks, then powers of two beyond any plausible deadline. */
-const LATER = [
+const SAMPLE_OFFSETS = [
   ...Array.from({ length: 64 }, (_, index) => index + 1),
   ...Array.from({ length: 36 }, (_, index) => 2 ** (index + 7)),
 ]
@@ -27,7 +27,7 @@ const LATER = [
 type Urgency = "owed" | "optional"
 
 /** An event that may happen to a process. */
-interface Possible {
+interface PossibleEvent {
   readonly event: Event
   readonly from?: string
   readonly isOptional?: boolean
@@ -53,15 +53,15 @@ export class Horizon {
     const dependents = new Map<string, Urgency>()
     if (s.clock < (this.#plan.clock?.horizon as number)) return dependents
     for (const name of this.#plan.names) {
-      const changing = this.#possible(s, name).filter((possible) => this.#changesLater(s, name, possible))
-      if (this.#sleepsOn(s, name) || changing.some(({ isOptional }) => isOptional !== true)) {
+      const changing = this.#possibleEvents(s, name).filter((possible) => this.#changesLater(s, name, possible))
+      if (this.#isPausedWithTimer(s, name) || changing.some(({ isOptional }) => isOptional !== true)) {
         dependents.set(name, "owed")
       } else if (changing.length > 0) dependents.set(name, "optional")
     }
     return dependents
   }
 
-  #changesLater(s: AnyState, name: string, { event, from }: Possible): boolean {
+  #changesLater(s: AnyState, name: string, { event, from }: PossibleEvent): boolean {
     const now = this.#steps.now(s, name)
     let readsClock = false
     const reaction = this.#steps.reactAt(s, name, event, from, () => {
@@ -78,22 +78,22 @@ export class Horizon {
       }
     }
     const key = encode([name, s.state[name], s.timers.where({ process: name }), event, from ?? null, now])
-    if (!this.#sampled.has(key)) this.#sampled.set(key, LATER.some(differsAfter))
+    if (!this.#sampled.has(key)) this.#sampled.set(key, SAMPLE_OFFSETS.some(differsAfter))
     return this.#sampled.get(key) as boolean
   }
 
-  #sleepsOn(s: AnyState, process: string): boolean {
+  #isPausedWithTimer(s: AnyState, process: string): boolean {
     return s.status[process] === "paused" &&
       s.timers.where({ process }).some(({ at }: Timer) => this.#steps.now(s, process) < (at as number))
   }
 
-  #possible(s: AnyState, name: string): ReadonlyArray<Possible> {
+  #possibleEvents(s: AnyState, name: string): ReadonlyArray<PossibleEvent> {
     if (!this.#steps.isUp(s, name)) return s.status[name] === "down" ? [{ event: { _tag: "Restart" } }] : []
     const { delay, order } = this.#plan.definition.network
     const { closed, inputs } = this.#plan.processes.get(name) as AnyProcess
     const tracked = this.#steps.next(s)
     const duplicates = this.#steps.arrivals === undefined ? [] : [...s.network]
-    const messages = [...tracked, ...duplicates].flatMap((envelope, index): ReadonlyArray<Possible> => {
+    const messages = [...tracked, ...duplicates].flatMap((envelope, index): ReadonlyArray<PossibleEvent> => {
       const { from, message, to } = envelope
       const isBlocked = to !== name || ageOf(envelope) < (delay?.min ?? 0) || this.#steps.isCut(s, envelope) ||
         (order === "connections" && isBroken(s, to, from))
@@ -106,11 +106,11 @@ export class Horizon {
       ...messages,
       ...(s.timers.where({ process: name }) as ReadonlyArray<Timer>)
         .filter(({ at }) => this.#steps.now(s, name) >= (at as number))
-        .map(({ timer }): Possible => ({ event: { _tag: "Timer", timer } })),
-      ...ends.map(({ to }): Possible => ({ event: { _tag: "Closed", from: to }, from: to })),
+        .map(({ timer }): PossibleEvent => ({ event: { _tag: "Timer", timer } })),
+      ...ends.map(({ to }): PossibleEvent => ({ event: { _tag: "Closed", from: to }, from: to })),
       ...Object.entries(inputs).flatMap(([input, { isDue = false, parameters }]) =>
         bindings(parameters, `${name}.${input}`)
-          .map((args): Possible => ({ event: { _tag: "Input", input, args }, isOptional: !isDue }))
+          .map((args): PossibleEvent => ({ event: { _tag: "Input", input, args }, isOptional: !isDue }))
       ),
     ]
   }

@@ -12,22 +12,22 @@ import type { Tagged } from "./process.ts"
 import type { Ticks } from "./ticks.ts"
 
 /** A message in flight, with its age if it has one. */
-export type Travelling = Envelope | AgedEnvelope
+export type InFlight = Envelope | AgedEnvelope
 
 const ages = ({ max }: Ticks) => Schema.Literals(range(0, max))
 
 /** The Schema of a message in an unordered network, including its sender and receiver. */
-export const travellingOf = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
+export const inFlightSchema = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
   delay === undefined
     ? envelopeOf(message)
     : Schema.TaggedStruct("Envelope", { from: Schema.String, to: Schema.String, message, age: ages(delay) })
 
 /** The Schema of a message in a channel. */
-export const queuedOf = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
+export const queuedSchema = ({ delay }: AnyNetwork, message: Schema.Top): Schema.Top =>
   delay === undefined ? message : Schema.TaggedStruct("Aged", { message, age: ages(delay) })
 
 /** A newly sent message, as an unordered network stores it. */
-export const posted = ({ delay }: AnyNetwork, envelope: Envelope): Travelling =>
+export const posted = ({ delay }: AnyNetwork, envelope: Envelope): InFlight =>
   delay === undefined ? envelope : { ...envelope, age: 0 }
 
 /** A newly sent message, as a channel stores it. */
@@ -35,17 +35,17 @@ export const queued = ({ delay }: AnyNetwork, message: Tagged): Tagged | Aged =>
   delay === undefined ? message : { _tag: "Aged", message, age: 0 }
 
 /** The envelope of a message in a channel. */
-export const unqueued = ({ delay }: AnyNetwork, { from, to }: Channel, kept: Tagged | Aged): Travelling => {
-  if (delay === undefined) return { _tag: "Envelope", from, to, message: kept }
-  const { age, message } = kept as Aged
+export const unqueued = ({ delay }: AnyNetwork, { from, to }: Channel, stored: Tagged | Aged): InFlight => {
+  if (delay === undefined) return { _tag: "Envelope", from, to, message: stored }
+  const { age, message } = stored as Aged
   return { _tag: "Envelope", from, to, message, age }
 }
 
 /** The ticks that a message has been in flight; 0 if the delay is unbounded. */
-export const ageOf = (envelope: Travelling): number => "age" in envelope ? envelope.age : 0
+export const ageOf = (envelope: InFlight): number => "age" in envelope ? envelope.age : 0
 
 /** Ages all messages in flight by one tick. */
-export const older = ({ delay, order }: AnyNetwork, s: AnyState): Update => {
+export const ageMessages = ({ delay, order }: AnyNetwork, s: AnyState): Update => {
   if (delay === undefined) return {}
   const aged = <A extends { readonly age: number }>(one: A): A => ({ ...one, age: Math.min(one.age + 1, delay.max) })
   if (order === "unordered") return { network: Array.from<AgedEnvelope>(s.network).map(aged) }

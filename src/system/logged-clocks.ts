@@ -23,7 +23,7 @@ import { SystemSteps } from "./step.ts"
 const REPLACEMENT: PlannedFault = { kind: "replacement", total: 0, each: 0, of: [], groups: [] }
 
 /** The values of the variables before any process has started. */
-const NOTHING_YET: { readonly [variable: string]: unknown } = {
+const BEFORE_START: { readonly [variable: string]: unknown } = {
   status: () => "wiped",
   network: [],
   channels: () => [],
@@ -33,7 +33,7 @@ const NOTHING_YET: { readonly [variable: string]: unknown } = {
 }
 
 /** The actions that advance clocks. The logged readings replace them. */
-const TIME: ReadonlySet<string> = new Set(["tick", "drift"])
+const CLOCK_ACTIONS: ReadonlySet<string> = new Set(["tick", "drift"])
 
 /** Finds the process that takes each action. For other actions it is the argument `process`. */
 const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
@@ -78,12 +78,12 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
 /** The actions, initial state and clock model that replace the compiled ones in a model with logged clocks. */
 export const logged = (
   { clock, definition: { network }, faults, names }: Blueprint,
-  told: Blueprint,
+  loggedPlan: Blueprint,
   { action }: Language<any>,
   { actions, initial }: { readonly actions: Actions<any>; readonly initial: object },
 ): { readonly actions: Actions<any>; readonly initial: any; readonly clocks: LoggedClocks } => {
   const { horizon, late, rate, skew } = clock as PlannedClock
-  const steps = new SystemSteps(told)
+  const steps = new SystemSteps(loggedPlan)
   const pausing = faults.flatMap(({ kind, of }) => kind === "pause" ? of : [])
   const clocks: LoggedClocks = {
     areRead: horizon !== undefined,
@@ -126,7 +126,7 @@ export const logged = (
     initial: Object.fromEntries(
       Object.entries(initial).map((
         [name, value],
-      ) => [name, Object.hasOwn(NOTHING_YET, name) ? NOTHING_YET[name] : value]),
+      ) => [name, Object.hasOwn(BEFORE_START, name) ? BEFORE_START[name] : value]),
     ),
     actions: {
       begin: action(
@@ -134,7 +134,9 @@ export const logged = (
         (s: AnyState, { process }) => s.status[process] === "wiped" && steps.starts(s, process) as {},
       ),
       ...Object.fromEntries(
-        Object.entries(actions).flatMap(([name, action]) => TIME.has(name) ? [] : [[name, timely(name, action)]]),
+        Object.entries(actions).flatMap(([name, action]) =>
+          CLOCK_ACTIONS.has(name) ? [] : [[name, timely(name, action)]]
+        ),
       ),
     },
   }

@@ -6,10 +6,10 @@
  */
 import { Schema } from "effect"
 import type { Arguments, Parameters } from "../model/action.ts"
-import { refuseWithoutDomain, withKnownKeys } from "../model/definition.ts"
+import { validateParameters, withKnownKeys } from "../model/definition.ts"
 import { encoder } from "../model/encoding.ts"
 import { DurableNotEncodable, InvalidDefinition } from "../model/errors.ts"
-import { refuseForeign } from "../model/foreign-schema.ts"
+import { rejectForeignSchema } from "../model/foreign-schema.ts"
 import { instancesOf } from "../model/instance.ts"
 import { created, watching } from "./discarded-commands.ts"
 import {
@@ -309,7 +309,7 @@ export type MachineState<C> = Constructor<C> extends (state: infer S, ...command
 export type MachineCommand<C> = Constructor<C> extends (...args: any) => Next<any, infer X> ? X : never
 
 /** Rejects a persistent field whose initial value cannot be encoded for a log. */
-const refuseUnencodable = (
+const validateEncodable = (
   kind: "durable" | "unforced",
   fields: Fields,
   initial: { readonly [field: string]: unknown },
@@ -326,19 +326,19 @@ const refuseUnencodable = (
 }
 
 /** Rejects a field that is declared as more than one of durable, unforced and volatile. */
-const refuseTwice = (kinds: { readonly [kind: string]: Fields }): void => {
+const validateDistinctFields = (kinds: { readonly [kind: string]: Fields }): void => {
   const all = Object.entries(kinds)
   for (const [index, [kind, fields]] of all.entries()) {
     for (const [other, others] of all.slice(index + 1)) {
-      const twice = Object.keys(fields).find((field) => Object.hasOwn(others, field))
-      if (twice === undefined) continue
-      throw new InvalidDefinition({ reason: `the field ${twice} of a process is both ${kind} and ${other}` })
+      const duplicate = Object.keys(fields).find((field) => Object.hasOwn(others, field))
+      if (duplicate === undefined) continue
+      throw new InvalidDefinition({ reason: `the field ${duplicate} of a process is both ${kind} and ${other}` })
     }
   }
 }
 
 /** Requires the timer handlers to match the declared timers exactly. */
-const refuseOtherTimers = (declared: ReadonlyArray<string>, handlers: object): void => {
+const validateTimers = (declared: ReadonlyArray<string>, handlers: object): void => {
   const unhandled = declared.find((timer) => !Object.hasOwn(handlers, timer))
   if (unhandled !== undefined) {
     throw new InvalidDefinition({ reason: `a process declares the timer ${unhandled}, but has no handler for it` })
@@ -354,7 +354,7 @@ const refuseOtherTimers = (declared: ReadonlyArray<string>, handlers: object): v
 }
 
 /** Rejects an observed field that is not declared. */
-const refuseUndeclared = (declared: ReadonlyArray<string>, observed: ReadonlyArray<string>): void => {
+const validateObserved = (declared: ReadonlyArray<string>, observed: ReadonlyArray<string>): void => {
   const undeclared = observed.find((field) => !declared.includes(field))
   if (undeclared !== undefined) {
     throw new InvalidDefinition({
@@ -452,13 +452,13 @@ export const machine = <
     declaration,
     ["durable", "unforced", "volatile", "messages", "timers", "replies", "peers"],
   )
-  refuseTwice({ durable, unforced, volatile })
+  validateDistinctFields({ durable, unforced, volatile })
   const fields = fieldsOf({ durable, unforced, volatile })
   for (const [field, schema] of Object.entries(fields)) {
-    refuseForeign(schema, `the field ${field} of a process`)
+    rejectForeignSchema(schema, `the field ${field} of a process`)
   }
-  refuseForeign(messages, `the Schema of a process's messages`)
-  if (replies !== undefined) refuseForeign(replies, `the Schema of a process's replies`)
+  rejectForeignSchema(messages, `the Schema of a process's messages`)
+  if (replies !== undefined) rejectForeignSchema(replies, `the Schema of a process's replies`)
   const process = (behaviour: Behaviour<any, any, string, any>): AnyProcess => {
     const {
       closed,
@@ -479,11 +479,11 @@ export const machine = <
     if (obsolete !== undefined && typeof obsolete !== "function") {
       throw new InvalidDefinition({ reason: "obsolete must be a function (state, message) => boolean" })
     }
-    refuseUnencodable("durable", durable, initial)
-    refuseUnencodable("unforced", unforced, initial)
-    refuseOtherTimers(timers, handlers)
-    refuseUndeclared(Object.keys(fields), observed)
-    for (const [input, { parameters }] of Object.entries(inputs)) refuseWithoutDomain(`input ${input}`, parameters)
+    validateEncodable("durable", durable, initial)
+    validateEncodable("unforced", unforced, initial)
+    validateTimers(timers, handlers)
+    validateObserved(Object.keys(fields), observed)
+    for (const [input, { parameters }] of Object.entries(inputs)) validateParameters(`input ${input}`, parameters)
     const startAgain = start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
     const discardedOnStart: Array<string> = []
     return {

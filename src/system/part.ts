@@ -47,7 +47,7 @@ export const inEnvelope = ({ from, to }: Pick<Channel, "from" | "to">, held: Tag
  * The arguments of a step, with `channel` replaced by the affected message: the head of the channel before the step, or
  * its last message for `loseUnsent`.
  */
-export const aboutMessages = (
+export const withAffectedMessage = (
   { channels }: PlainState,
   { action, parameters }: Pick<TraceStep, "action" | "parameters">,
 ): TraceStep["parameters"] => {

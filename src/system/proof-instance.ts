@@ -37,13 +37,13 @@ export interface ProofInstance {
 }
 
 /** The default for sizes and integers: the smallest at which two processes or two attempts can interfere. */
-const USUAL = 2
+const DEFAULT_SIZE = 2
 
 const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
-const integerFrom = (name: string, value: unknown, least = -Infinity): number => {
-  if (typeof value === "number" && Number.isSafeInteger(value) && value >= least) return value
-  throw invalid(`${name} must be an integer${least === -Infinity ? "" : ` from ${least}`}, but is ${show(value)}`)
+const integerFrom = (name: string, value: unknown, min = -Infinity): number => {
+  if (typeof value === "number" && Number.isSafeInteger(value) && value >= min) return value
+  throw invalid(`${name} must be an integer${min === -Infinity ? "" : ` from ${min}`}, but is ${show(value)}`)
 }
 
 const ANY_BUDGET = "≥ 0 or unbounded"
@@ -52,7 +52,7 @@ const checkBudget = (name: string, value: unknown): void => {
   if (value !== "unbounded") integerFrom(`${name}, unless it is "unbounded",`, value, 0)
 }
 
-const atLeast = (least: number | undefined): string => least === undefined ? "" : ` ≥ ${least}`
+const atLeast = (min: number | undefined): string => min === undefined ? "" : ` ≥ ${min}`
 
 const isStatement = (value: unknown): value is Statement =>
   isRecord(value) && ["always", "step", "lemma"].includes(value["kind"] as string) &&
@@ -73,18 +73,18 @@ const checkedStatements = (statements: unknown): ProofInstance["statements"] => 
 /**
  * Evaluates a definition with these values.
  *
- * @param usualBudget - the value of the budgets that are not given, if it is not that of other integers.
+ * @param defaultBudget - the value of the budgets that are not given, if it is not that of other integers.
  * @throws InvalidDefinition when the definition is malformed, or a value is unknown or out of range.
  */
-export const instantiate = (define: ProofDefinition, given: InstanceValues, usualBudget?: Budget): ProofInstance => {
+export const instantiate = (define: ProofDefinition, given: InstanceValues, defaultBudget?: Budget): ProofInstance => {
   const chosen = typeof given === "number" ? {} : given
   const values = new Map<string, unknown>()
   const unknowns: Array<string> = []
   const fixed: Array<string> = []
   const systems: Array<ProofSystem> = []
-  const declare = <A>(name: string, phrase: string, usual: A, check: (value: A) => unknown): A => {
+  const declare = <A>(name: string, phrase: string, fallback: A, check: (value: A) => unknown): A => {
     if (values.has(name)) throw invalid(`two unknowns of a proof are named ${name}; rename one`)
-    const value = Object.hasOwn(chosen, name) ? chosen[name] as A : usual
+    const value = Object.hasOwn(chosen, name) ? chosen[name] as A : fallback
     check(value)
     values.set(name, value)
     unknowns.push(phrase)
@@ -94,13 +94,13 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, usua
     name: string,
     phrase: string,
     keys: ReadonlyArray<string>,
-    usual: (index: number) => A,
+    fallback: (index: number) => A,
     check: (entry: string, value: A | undefined) => unknown,
   ): (key: string) => A => {
     const entries = declare(
       name,
       phrase,
-      Object.fromEntries(keys.map((key, index) => [key, usual(index)])),
+      Object.fromEntries(keys.map((key, index) => [key, fallback(index)])),
       (entries) => keys.map((key) => check(`${name} of ${key}`, entries[key])),
     )
     return (key) => {
@@ -114,27 +114,28 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, usua
       if (!/^[A-Za-z]+$/.test(prefix)) {
         throw invalid(`a prefix of names must consist of letters, but is ${show(prefix)}`)
       }
-      const usual = typeof given === "number" ? given : USUAL
-      const size = declare(prefix, `any number of ${noun}`, usual, (n) => integerFrom(`the number of ${noun}`, n, 1))
+      const fallback = typeof given === "number" ? given : DEFAULT_SIZE
+      const size = declare(prefix, `any number of ${noun}`, fallback, (n) => integerFrom(`the number of ${noun}`, n, 1))
       return names(prefix, size)
     },
-    integer: (name, least) =>
-      declare(name, `any ${name}${atLeast(least)}`, Math.max(least ?? 0, USUAL), (n) => integerFrom(name, n, least)),
-    integers: (name, keys, least) =>
+    integer: (name, min) =>
+      declare(name, `any ${name}${atLeast(min)}`, Math.max(min ?? 0, DEFAULT_SIZE), (n) => integerFrom(name, n, min)),
+    integers: (name, keys, min) =>
       table(
         name,
-        `any ${name}${atLeast(least)} for each`,
+        `any ${name}${atLeast(min)} for each`,
         keys,
-        (index) => Math.max(least ?? 0, index === 0 ? USUAL : 1),
-        (entry, n) => integerFrom(entry, n, least),
+        (index) => Math.max(min ?? 0, index === 0 ? DEFAULT_SIZE : 1),
+        (entry, n) => integerFrom(entry, n, min),
       ),
-    budget: (name) => declare(name, `any ${name} ${ANY_BUDGET}`, usualBudget ?? USUAL, (n) => checkBudget(name, n)),
+    budget: (name) =>
+      declare(name, `any ${name} ${ANY_BUDGET}`, defaultBudget ?? DEFAULT_SIZE, (n) => checkBudget(name, n)),
     budgets: (name, keys) =>
       table(
         name,
         `any ${name} ${ANY_BUDGET} for each`,
         keys,
-        (index) => usualBudget ?? (index === 0 ? USUAL : 1),
+        (index) => defaultBudget ?? (index === 0 ? DEFAULT_SIZE : 1),
         checkBudget,
       ),
     fixed: (name, value) => {
@@ -148,8 +149,8 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, usua
       }),
     quorums: (name, members) => {
       const majorities = subsets(members, Math.floor(members.length / 2) + 1)
-      const usual = { phase1: majorities, phase2: majorities }
-      const { phase1, phase2 } = declare(name, `any intersecting ${name}`, usual, ({ phase1, phase2 }) => {
+      const fallback = { phase1: majorities, phase2: majorities }
+      const { phase1, phase2 } = declare(name, `any intersecting ${name}`, fallback, ({ phase1, phase2 }) => {
         const isValid = [phase1, phase2].every((phase) =>
           Array.isArray(phase) && phase.length > 0 && phase.flat().every((member) => members.includes(member))
         )

@@ -10,19 +10,19 @@ import { watching } from "./discarded-commands.ts"
 import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
 
 /** Looks up an own property only, since a name such as `constructor` is inherited by every object. */
-const given = <A>(by: { readonly [name: string]: A }, name: string): A | undefined =>
+const ownValue = <A>(by: { readonly [name: string]: A }, name: string): A | undefined =>
   Object.hasOwn(by, name) ? by[name] : undefined
 
 const handler = (process: AnyProcess, event: Event): ((state: unknown, context: any) => unknown) | undefined => {
   switch (event._tag) {
     case "Message": {
-      const on = given(process.receive, event.message._tag)
+      const on = ownValue(process.receive, event.message._tag)
       return on && ((state, context) => on(state, event.message, context))
     }
     case "Timer":
-      return given(process.timers, event.timer)
+      return ownValue(process.timers, event.timer)
     case "Input": {
-      const on = given(process.inputs, event.input)?.on
+      const on = ownValue(process.inputs, event.input)?.on
       return on && ((state, context) => on(state, event.args, context))
     }
     case "Closed":

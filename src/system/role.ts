@@ -35,17 +35,17 @@ type Handler = (state: any, ...event: ReadonlyArray<any>) => Reaction<any>
 type Handlers = { readonly [event: string]: Handler }
 
 /** Runs handlers in order as one step, each on the state that the previous one left. */
-export const inTurn = (handlers: ReadonlyArray<Handler>): Handler => (state, ...event) =>
+export const chainHandlers = (handlers: ReadonlyArray<Handler>): Handler => (state, ...event) =>
   handlers.reduce<Reaction<any>>(
     (before, on) => before._tag === "Ignored" ? on(state, ...event) : andThen(before, (after) => on(after, ...event)),
     ignore,
   )
 
 /** Merges handler tables. Handlers of the same event run in order. */
-const together = (all: ReadonlyArray<Handlers>): Handlers =>
+const mergeHandlers = (all: ReadonlyArray<Handlers>): Handlers =>
   Object.fromEntries(
     [...groupBy(all.flatMap((handlers) => Object.entries(handlers)), ([event]) => event)]
-      .map(([event, handlers]) => [event, inTurn(handlers.map(([, on]) => on))]),
+      .map(([event, handlers]) => [event, chainHandlers(handlers.map(([, on]) => on))]),
   )
 
 /**
@@ -91,18 +91,20 @@ export const roles = <S, M extends Tagged, T extends string, N extends string>(
 ): Role<S, M, T, N> & { readonly timers: Required<NonNullable<Role<S, M, T, N>["timers"]>> } => {
   for (const role of all) knownOptions("roles", role, ["start", "receive", "timers", "inputs", "closed", "restart"])
   const inputs = all.flatMap((role) => Object.entries(role.inputs ?? {}))
-  const twice = inputs.find(([name], index) => inputs.findIndex(([other]) => other === name) !== index)
-  if (twice !== undefined) throw new InvalidDefinition({ reason: `two roles of a process have the input ${twice[0]}` })
+  const duplicate = inputs.find(([name], index) => inputs.findIndex(([other]) => other === name) !== index)
+  if (duplicate !== undefined) {
+    throw new InvalidDefinition({ reason: `two roles of a process have the input ${duplicate[0]}` })
+  }
   const defined = (handlers: ReadonlyArray<Handler | undefined>) => handlers.filter((on) => on !== undefined)
   const starts = defined(all.map(({ start }) => start))
   const ends = defined(all.map(({ closed }) => closed))
   const hasRestart = all.some(({ restart }) => restart !== undefined)
   return {
-    receive: together(all.map(({ receive = {} }) => receive as Handlers)),
-    timers: together(all.map(({ timers = {} }) => timers as Handlers)),
+    receive: mergeHandlers(all.map(({ receive = {} }) => receive as Handlers)),
+    timers: mergeHandlers(all.map(({ timers = {} }) => timers as Handlers)),
     inputs: Object.fromEntries(inputs),
-    ...starts.length > 0 && { start: inTurn(starts) },
-    ...ends.length > 0 && { closed: inTurn(ends) },
-    ...hasRestart && { restart: inTurn(defined(all.map(({ restart, start }) => restart ?? start))) },
+    ...starts.length > 0 && { start: chainHandlers(starts) },
+    ...ends.length > 0 && { closed: chainHandlers(ends) },
+    ...hasRestart && { restart: chainHandlers(defined(all.map(({ restart, start }) => restart ?? start))) },
   } as ReturnType<typeof roles<S, M, T, N>>
 }

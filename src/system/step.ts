@@ -9,18 +9,18 @@ import type { Observation } from "../history/history.ts"
 import type { AnyState } from "../model/action.ts"
 import { isSameValue } from "../model/encoding.ts"
 import { FAULT, merged, MILESTONES, type Update } from "../model/update.ts"
-import { Arrivals, YET_TO_ARRIVE } from "./arrival.ts"
+import { DeliveryTracker, UNDELIVERED } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
 import { type PlannedClock, Timer } from "./clock.ts"
-import { refuseTime } from "./conformance.ts"
-import { connected, hungUp, isBroken } from "./connection.ts"
+import { rejectClockRead } from "./conformance.ts"
+import { closeConnections, isBroken, routeOverConnections } from "./connection.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { warnOfDiscarded, watching } from "./discarded-commands.ts"
-import { type Effects, effectsOf, noted } from "./effects.ts"
+import { type Effects, effectsOf, extendHistory } from "./effects.ts"
 import { groupCounter } from "./fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "./fault.ts"
-import type { OwnGhost } from "./ghost.ts"
-import { posted, queued, type Travelling, unqueued } from "./in-flight.ts"
+import type { ProcessGhost } from "./ghost.ts"
+import { type InFlight, posted, queued, unqueued } from "./in-flight.ts"
 import { type Channel, channelName, type Envelope } from "./network.ts"
 import {
   type AnyProcess,
@@ -33,7 +33,7 @@ import {
   recovered,
 } from "./process.ts"
 import { react } from "./reaction.ts"
-import { type Unforced, writesUnforced, written } from "./unforced.ts"
+import { trackUnforcedWrites, type Unforced, writesUnforced } from "./unforced.ts"
 import { channelsOf } from "./variables.ts"
 
 /** A fault by which a process may crash in the middle of a step. */
@@ -49,12 +49,12 @@ export class SystemSteps {
   readonly #mayLoseWrites: ReadonlySet<string>
   readonly #mayStop: ReadonlySet<string>
   /** Tracks undelivered messages, if the model needs that. */
-  readonly arrivals: Arrivals | undefined
+  readonly arrivals: DeliveryTracker | undefined
 
   constructor(blueprint: Blueprint) {
     this.#blueprint = blueprint
     this.#mayBeDown = new Set(blueprint.faults.flatMap(({ kind, of }) => kind === "pause" ? [] : of))
-    this.arrivals = blueprint.remembersArrivals ? new Arrivals(this, blueprint.remembersIgnored) : undefined
+    this.arrivals = blueprint.remembersArrivals ? new DeliveryTracker(this, blueprint.remembersIgnored) : undefined
     this.#isConnected = blueprint.definition.network.order === "connections"
     this.#channels = channelsOf(blueprint.names)
     this.#mayLoseWrites = new Set(
@@ -112,19 +112,19 @@ export class SystemSteps {
   /**
    * The messages that the ordering allows to be delivered next. If first deliveries are tracked, the undelivered ones.
    */
-  next(s: AnyState): ReadonlyArray<Travelling> {
+  next(s: AnyState): ReadonlyArray<InFlight> {
     const { network } = this.#blueprint.definition
-    if (this.arrivals !== undefined) return [...s[YET_TO_ARRIVE]]
+    if (this.arrivals !== undefined) return [...s[UNDELIVERED]]
     return network.order === "unordered"
       ? [...s.network]
       : this.#channels.flatMap((channel) => this.#nextIn(s, channel))
   }
 
   /** Like `next`, for one channel. */
-  #nextIn(s: AnyState, channel: Channel): ReadonlyArray<Travelling> {
+  #nextIn(s: AnyState, channel: Channel): ReadonlyArray<InFlight> {
     const { network } = this.#blueprint.definition
     if (network.order === "unordered") {
-      return (this.arrivals === undefined ? s.network : s[YET_TO_ARRIVE]).where({ from: channel.from, to: channel.to })
+      return (this.arrivals === undefined ? s.network : s[UNDELIVERED]).where({ from: channel.from, to: channel.to })
     }
     const [first] = s.channels[channelName(channel)]
     return first === undefined ? [] : [unqueued(network, channel, first)]
@@ -138,7 +138,7 @@ export class SystemSteps {
   }
 
   /** Whether a message is in flight from one process to another. */
-  #isOnItsWay(s: AnyState, from: string, to: string): boolean {
+  #hasInFlight(s: AnyState, from: string, to: string): boolean {
     return this.#blueprint.definition.network.order === "unordered"
       ? s.network.some({ _tag: "Envelope", from, to })
       : s.channels[channelName({ from, to })].length > 0
@@ -181,10 +181,10 @@ export class SystemSteps {
     const [process, other] = [timer.process, this.watchedBy(timer)]
     if (detector === undefined || other === undefined) return {}
     if (this.isCut(s, { from: other, to: process })) return {}
-    const isRight = this.isDown(s, other)
-      ? detector.kind !== "failStop" || !this.#isOnItsWay(s, other, process)
+    const isAccurate = this.isDown(s, other)
+      ? detector.kind !== "failStop" || !this.#hasInFlight(s, other, process)
       : detector.recovered === "suspected" && this.#hasFailed(s, other)
-    if (isRight) return {}
+    if (isAccurate) return {}
     if (detector.kind === "unreliable") return { [FAULT]: true }
     const spent = detector.wrongSuspicions > 0 && this.spend(s, "wrongSuspicions")
     return spent && { ...spent, [FAULT]: true }
@@ -198,7 +198,7 @@ export class SystemSteps {
   }
 
   /** Whether a fault has reached its concurrency limit in a group that contains this process. */
-  #isFull(s: AnyState, { groups, kind }: PlannedFault, process: string): boolean {
+  #isAtLimit(s: AnyState, { groups, kind }: PlannedFault, process: string): boolean {
     return groups.some(({ atOnce, of, total }) =>
       of.includes(process) &&
       (total === 0 || of.filter((name) => s.status[name] === STATUS_AFTER[kind]).length >= atOnce)
@@ -209,7 +209,7 @@ export class SystemSteps {
   spend(s: AnyState, kind: string, process?: string): Update | false {
     const fault = process === undefined ? undefined : this.#blueprint.faults.find((fault) => fault.kind === kind)
     const isCounted = fault !== undefined && fault.each !== "unbounded"
-    if (fault !== undefined && this.#isFull(s, fault, process as string)) return false
+    if (fault !== undefined && this.#isAtLimit(s, fault, process as string)) return false
     const groups = fault?.groups.filter(({ of }) => of.includes(process as string)) ?? []
     const finite = [kind, ...groups.map((group) => groupCounter((fault as PlannedFault).kind, group))]
       .filter((counter) => this.#blueprint.budgets.has(counter))
@@ -226,7 +226,7 @@ export class SystemSteps {
   react(s: AnyState, name: string, event: Event, from?: string, state = s.state[name]): Reaction<any> {
     const { clock } = this.#blueprint
     // Lazy, so that the clock enters the read set only if the handler reads it.
-    const now = () => clock?.horizon === undefined ? refuseTime(name, event, clock) : this.now(s, name)
+    const now = () => clock?.horizon === undefined ? rejectClockRead(name, event, clock) : this.now(s, name)
     return this.#react(s, name, event, from, state, now)
   }
 
@@ -261,8 +261,8 @@ export class SystemSteps {
    * The update for a step of a process.
    *
    * @param event - the event that it handles.
-   * @param seen - the observations that precede those of its commands.
-   * @param besides - the other changes of the step.
+   * @param observations - the observations that precede those of its commands.
+   * @param baseUpdate - the other changes of the step.
    * @param crash - the fault, if the process crashes after writing its state and before sending anything.
    */
   step(
@@ -270,8 +270,8 @@ export class SystemSteps {
     name: string,
     event: Event,
     reaction: Next<any>,
-    seen: ReadonlyArray<Observation>,
-    besides: Update,
+    observations: ReadonlyArray<Observation>,
+    baseUpdate: Update,
     crash?: CrashInStep,
   ): Update | false {
     const { state } = reaction
@@ -280,17 +280,17 @@ export class SystemSteps {
         this.#blueprint.faults.some(({ kind, of }) => kind === crash && of.includes(name))
       const spent = isTorn && this.spend(s, crash, name)
       return spent && merged(
-        besides,
+        baseUpdate,
         spent,
         crash === "crashRecovery"
           ? this.down(s, name, state)
-          : { ...this.#becomes(s, name, state), ...this.stopped(s, name) },
+          : { ...this.#setState(s, name, state), ...this.stopped(s, name) },
         this.#ghosts(s, name, event, reaction),
-        this.#history(s, seen),
+        this.#history(s, observations),
       )
     }
     const update = merged(
-      this.reacting(s, name, event, reaction, seen, besides),
+      this.reacting(s, name, event, reaction, observations, baseUpdate),
       { [MILESTONES]: [...reachedBy(name, event), ...this.#blueprint.definition.remarks ?? []] },
     )
     return merged(update, this.arrivals?.after(s, name, update) ?? {})
@@ -302,10 +302,13 @@ export class SystemSteps {
     name: string,
     event: Event,
     reaction: Next<any>,
-    seen: ReadonlyArray<Observation>,
-    besides: Update,
+    observations: ReadonlyArray<Observation>,
+    baseUpdate: Update,
   ): Update {
-    return merged(this.#goesOn(s, name, reaction, seen, besides), this.#ghosts(s, name, event, reaction))
+    return merged(
+      this.#applyReaction(s, name, reaction, observations, baseUpdate),
+      this.#ghosts(s, name, event, reaction),
+    )
   }
 
   /**
@@ -314,40 +317,40 @@ export class SystemSteps {
    */
   #isTorn(name: string, { commands }: Next<any>, crash: CrashInStep): boolean {
     if (crash === "crashRecovery" || commands.length === 0) return commands.length > 0
-    const { seen } = effectsOf(this.#blueprint.processes, name, commands)
-    return seen.some((observation) => observation._tag === "Replied" || this.#isNoted(observation))
+    const { observations } = effectsOf(this.#blueprint.processes, name, commands)
+    return observations.some((observation) => observation._tag === "Replied" || this.#isRecorded(observation))
   }
 
   /** The update that sets a process's next state and executes its commands. */
-  #goesOn(
+  #applyReaction(
     s: AnyState,
     name: string,
     { commands, state }: Next<any>,
-    seen: ReadonlyArray<Observation>,
-    besides: Update,
+    observations: ReadonlyArray<Observation>,
+    baseUpdate: Update,
   ): Update {
-    const { sent, seen: seenThen, timers, replies } = effectsOf(this.#blueprint.processes, name, commands)
+    const { sent, observations: emitted, timers, replies } = effectsOf(this.#blueprint.processes, name, commands)
     return merged(
-      besides,
-      this.#becomes(s, name, state),
-      this.#send(s, besides, sent),
+      baseUpdate,
+      this.#setState(s, name, state),
+      this.#send(s, baseUpdate, sent),
       this.#setTimers(s, name, timers),
       replies.length === 0 ? {} : { replies: { add: replies } },
-      this.#history(s, [...seen, ...seenThen]),
+      this.#history(s, [...observations, ...emitted]),
       { [MILESTONES]: sentBy(sent) },
     )
   }
 
   /** Starts a blank process in place of a lost one. Starting is not a step, so ghosts do not observe it. */
   starts(s: AnyState, name: string): Update {
-    const update = this.#goesOn(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start, [], {
+    const update = this.#applyReaction(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start, [], {
       status: { [name]: "up" },
     })
     return merged(update, this.arrivals?.after(s, name, update) ?? {})
   }
 
   /** The update that sets a process's local state, with its observed fields and its unforced writes. */
-  #becomes(s: AnyState, name: string, state: any): Update {
+  #setState(s: AnyState, name: string, state: any): Update {
     const before = s.state[name]
     const process = this.#blueprint.processes.get(name) as AnyProcess
     const observed = process.observed as ReadonlyArray<string>
@@ -355,28 +358,29 @@ export class SystemSteps {
     return {
       state: { [name]: state },
       ...Object.fromEntries(changed.map((field) => [field, { [name]: state[field] }])),
-      ...(this.#mayLoseWrites.has(name) && written(name, process, s.unforced.where({ process: name }), before, state)),
+      ...(this.#mayLoseWrites.has(name) &&
+        trackUnforcedWrites(name, process, s.unforced.where({ process: name }), before, state)),
     }
   }
 
   /** Marks all of a process's writes so far as persisted. */
-  #settled(s: AnyState, process: string): Update {
+  #persisted(s: AnyState, process: string): Update {
     return this.#mayLoseWrites.has(process) ? { unforced: { remove: s.unforced.where({ process }) } } : {}
   }
 
   /** Marks a process as up. The writes that survived its crash are now on disk. */
   up(s: AnyState, process: string): Update {
-    return { status: { [process]: "up" }, ...this.#settled(s, process) }
+    return { status: { [process]: "up" }, ...this.#persisted(s, process) }
   }
 
   /** Loses an unforced write of a crashed process, and all later ones. */
-  loses(s: AnyState, { before, process }: Unforced): Update {
-    return { ...this.#becomes(s, process, { ...s.state[process], ...before }), ...this.#settled(s, process) }
+  loseWrite(s: AnyState, { before, process }: Unforced): Update {
+    return { ...this.#setState(s, process, { ...s.state[process], ...before }), ...this.#persisted(s, process) }
   }
 
   /** Updates the ghosts of a process for its step. */
   #ghosts(s: AnyState, process: string, event: Event, reaction: Next<any>): Update {
-    const own = this.#blueprint.ghosts.get(process) as ReadonlyArray<OwnGhost>
+    const own = this.#blueprint.ghosts.get(process) as ReadonlyArray<ProcessGhost>
     return Object.fromEntries(own.flatMap(({ name, next }) => {
       const ghost = s[name][process]
       const after = next(ghost, { before: s.state[process], event, reaction })
@@ -390,61 +394,61 @@ export class SystemSteps {
     const undeliverable = network.order === "unordered"
       ? { network: { remove: s.network.where({ _tag: "Envelope", to: name }) } }
       : { channels: Object.fromEntries(names.map((from) => [channelName({ from, to: name }), []])) }
-    return merged(undeliverable, this.leaves(s, name, "stopped"))
+    return merged(undeliverable, this.takeDown(s, name, "stopped"))
   }
 
   /** Takes a process down, which drops its timers and its connections. */
-  leaves(s: AnyState, name: string, status: Status): Update {
+  takeDown(s: AnyState, name: string, status: Status): Update {
     const { names } = this.#blueprint
     return {
       status: { [name]: status },
       timers: { remove: s.timers.where({ process: name }) },
       ...this.arrivals?.without(s, name, status),
-      ...(status !== "down" && this.#settled(s, name)),
+      ...(status !== "down" && this.#persisted(s, name)),
       ...(this.#isConnected &&
-        hungUp(name, names, names.filter((other) => other !== name && !this.isDown(s, other)))),
+        closeConnections(name, names, names.filter((other) => other !== name && !this.isDown(s, other)))),
     }
   }
 
   /** Wipes a process and its disk. Its state becomes that of the replacement, which has not started yet. */
   wiped(s: AnyState, name: string): Update {
     return {
-      ...this.#becomes(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start.state),
-      ...this.leaves(s, name, "wiped"),
+      ...this.#setState(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start.state),
+      ...this.takeDown(s, name, "wiped"),
     }
   }
 
   /** Crashes a process, which resets its volatile state. */
   down(s: AnyState, name: string, state: any): Update {
     return {
-      ...this.#becomes(s, name, recovered(this.#blueprint.processes.get(name) as AnyProcess, state)),
-      ...this.leaves(s, name, "down"),
+      ...this.#setState(s, name, recovered(this.#blueprint.processes.get(name) as AnyProcess, state)),
+      ...this.takeDown(s, name, "down"),
     }
   }
 
   /** Removes a message from the network; in an ordered network, the head of its channel. */
   without(s: AnyState, envelope: Envelope): Update {
     if (this.#blueprint.definition.network.order === "unordered") {
-      return { network: { remove: [envelope] }, ...this.arrivals?.of([envelope]) }
+      return { network: { remove: [envelope] }, ...this.arrivals?.untrack([envelope]) }
     }
     const name = channelName(envelope)
     return { channels: { [name]: s.channels[name].slice(1) } }
   }
 
   /** Puts messages in flight. `baseUpdate` has the step's other changes to channels and connections. */
-  #send(s: AnyState, besides: Update, all: ReadonlyArray<Envelope>): Update {
+  #send(s: AnyState, baseUpdate: Update, all: ReadonlyArray<Envelope>): Update {
     const { network } = this.#blueprint.definition
     // Drop messages to stopped processes. Connections handle this below, since the sender may notice the failure.
     const sent = this.#isConnected ? all : all.filter(({ to }) => !this.#mayStop.has(to) || s.status[to] !== "stopped")
     if (sent.length === 0) return {}
     if (network.order === "unordered") return { network: { add: sent.map((envelope) => posted(network, envelope)) } }
     const { arriving, refused } = this.#isConnected
-      ? connected(s, sent, (name) => !this.isDown(s, name), besides)
+      ? routeOverConnections(s, sent, (name) => !this.isDown(s, name), baseUpdate)
       : { arriving: sent, refused: [] }
     const channels: { [channel: string]: ReadonlyArray<unknown> } = {}
     for (const envelope of arriving) {
       const name = channelName(envelope)
-      const before = channels[name] ?? besides["channels"]?.[name] ?? s.channels[name]
+      const before = channels[name] ?? baseUpdate["channels"]?.[name] ?? s.channels[name]
       channels[name] = [...before, queued(network, envelope.message)]
     }
     return { channels, ...(refused.length > 0 && { broken: { add: refused } }) }
@@ -465,15 +469,15 @@ export class SystemSteps {
     return { timers: update }
   }
 
-  #history(s: AnyState, seen: ReadonlyArray<Observation>): Update {
+  #history(s: AnyState, observations: ReadonlyArray<Observation>): Update {
     const { recording } = this.#blueprint.definition
     // Read the history only if there is something to record.
-    return recording !== undefined && seen.some((observation) => this.#isNoted(observation))
-      ? { history: noted(recording, s.history, seen) }
+    return recording !== undefined && observations.some((observation) => this.#isRecorded(observation))
+      ? { history: extendHistory(recording, s.history, observations) }
       : {}
   }
 
-  #isNoted(observation: Observation): boolean {
+  #isRecorded(observation: Observation): boolean {
     const { recording } = this.#blueprint.definition
     return (recording?.invocation(observation) ?? recording?.response(observation)) !== undefined
   }

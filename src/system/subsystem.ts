@@ -22,7 +22,7 @@ import { type AnyProcess, awaitedBy, type Command, ignore, type MessageContext, 
  *
  * @category Composition
  */
-export type Players = { readonly [process: string]: string }
+export type RoleBindings = { readonly [process: string]: string }
 
 /** The process of this name. */
 type ProcessOf<L extends Processes, N extends string> = L[number] extends infer E
@@ -30,7 +30,7 @@ type ProcessOf<L extends Processes, N extends string> = L[number] extends infer 
   : never
 
 /** The processes, under their prefixed names. */
-type NamedAfter<L extends Processes, N extends string> = L[number] extends infer E
+type Prefixed<L extends Processes, N extends string> = L[number] extends infer E
   ? E extends Named<infer M, infer P> ? Named<`${N}.${M}`, P> : never
   : never
 
@@ -39,10 +39,14 @@ type NamedAfter<L extends Processes, N extends string> = L[number] extends infer
  *
  * @category Composition
  */
-export interface Subsystem<N extends string = string, L extends Processes = Processes, P extends Players = Players> {
+export interface Subsystem<
+  N extends string = string,
+  L extends Processes = Processes,
+  P extends RoleBindings = RoleBindings,
+> {
   readonly name: N
   /** The processes that no outer process plays, under their prefixed names. */
-  readonly processes: ReadonlyArray<NamedAfter<L, N>>
+  readonly processes: ReadonlyArray<Prefixed<L, N>>
   /** The processes that outer processes play, by inner name. Use them as roles of a {@link composedProcess}. */
   readonly roles: { readonly [process in keyof P & string]: ProcessOf<L, process> }
   /** The original definition. */
@@ -84,7 +88,7 @@ export interface Subsystem<N extends string = string, L extends Processes = Proc
  *
  * @category Composition
  */
-export const subsystem = <const N extends string, const L extends Processes, const P extends Players = {}>(
+export const subsystem = <const N extends string, const L extends Processes, const P extends RoleBindings = {}>(
   name: N,
   definition: SystemDefinition<L>,
   players: P = {} as P,
@@ -113,10 +117,10 @@ export const subsystem = <const N extends string, const L extends Processes, con
       } plays; define a ghost of ${players[played]} in the composed system instead`
       throw new InvalidDefinition({ reason })
     }
-    return [`${name}.${ghost}`, seenInside({ ...own, of: all(own.of) }, inside)] as const
+    return [`${name}.${ghost}`, embeddedGhost({ ...own, of: all(own.of) }, inside)] as const
   })
   const processes = definition.processes.map(({ name, process }) =>
-    [name, inWhole(process, name, { inside, outside }, detector?.of ?? [])] as const
+    [name, embeddedProcess(process, name, { inside, outside }, detector?.of ?? [])] as const
   )
   return {
     name,
@@ -139,12 +143,12 @@ export const subsystem = <const N extends string, const L extends Processes, con
     })),
     detector: detector && { ...detector, of: all(detector.of) },
     ghosts: Object.fromEntries(ghosts),
-    recording: definition.recording && notedInside(definition.recording, { inside, outside }),
+    recording: definition.recording && embeddedRecording(definition.recording, { inside, outside }),
   }
 }
 
 /** Maps outer process names to inner ones (`inside`), and back (`outside`). */
-interface Names {
+interface NameMaps {
   readonly inside: ReadonlyMap<string, string>
   readonly outside: ReadonlyMap<string, string>
 }
@@ -153,23 +157,23 @@ const renamed = (command: Command, names: ReadonlyMap<string, string>): Command 
   command._tag === "Send" ? { ...command, to: names.get(command.to) ?? command.to } : command
 
 /** Wraps a subsystem's process so that it uses outer names for receivers, senders and monitored processes. */
-const inWhole = (
+const embeddedProcess = (
   process: AnyProcess,
   name: string,
-  { inside, outside }: Names,
+  { inside, outside }: NameMaps,
   watched: ReadonlyArray<string>,
 ): AnyProcess => {
-  const sending = (command: Command): Command => {
+  const toOuterCommand = (command: Command): Command => {
     if (command._tag === "Send" && !outside.has(command.to)) {
       throw new UnknownProcess({ from: name, to: command.to, sent: command.message, known: [...outside.keys()] })
     }
     return renamed(command, outside)
   }
-  const said = <A extends Reaction<any>>(reaction: A): A =>
-    reaction._tag === "Next" ? { ...reaction, commands: reaction.commands.map(sending) } : reaction
+  const toOuterReaction = <A extends Reaction<any>>(reaction: A): A =>
+    reaction._tag === "Next" ? { ...reaction, commands: reaction.commands.map(toOuterCommand) } : reaction
   type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
-  const saying = <H extends Handler>(on: H) => ((...event) => said(on(...event))) as H
-  const hearing = (context: MessageContext): MessageContext => ({
+  const wrapHandler = <H extends Handler>(on: H) => ((...event) => toOuterReaction(on(...event))) as H
+  const toInnerContext = (context: MessageContext): MessageContext => ({
     from: inside.get(context.from) as string,
     get now() {
       return context.now
@@ -180,23 +184,26 @@ const inWhole = (
     Object.fromEntries(Object.entries(by).map(([name, on]) => [name, change(on)]))
   const { awaits: _, closed, obsolete, peers = [...outside.keys()], receive, restart, start, startAgain, timers } =
     process
-  const restarting = saying(restart)
+  const restarting = wrapHandler(restart)
   return {
     ...process,
     peers: peers.flatMap((inner) => outside.get(inner) ?? []),
-    start: said(start),
-    receive: handlers(receive, (on) => saying((state, message, context) => on(state, message, hearing(context)))),
-    timers: handlers(timers, saying),
+    start: toOuterReaction(start),
+    receive: handlers(
+      receive,
+      (on) => wrapHandler((state, message, context) => on(state, message, toInnerContext(context))),
+    ),
+    timers: handlers(timers, wrapHandler),
     inputs: Object.fromEntries(
-      Object.entries(process.inputs).map(([input, given]) => [input, { ...given, on: saying(given.on) }]),
+      Object.entries(process.inputs).map(([input, given]) => [input, { ...given, on: wrapHandler(given.on) }]),
     ),
     closed: closed &&
-      saying((state, context) => inside.has(context.from) ? closed(state, hearing(context)) : ignore),
+      wrapHandler((state, context) => inside.has(context.from) ? closed(state, toInnerContext(context)) : ignore),
     ...obsolete !== undefined && {
       obsolete: (state, message, { from }) => obsolete(state, message, { from: inside.get(from) as string }),
     },
     restart: restarting,
-    startAgain: startAgain && (startAgain === restart ? restarting as typeof startAgain : saying(startAgain)),
+    startAgain: startAgain && (startAgain === restart ? restarting as typeof startAgain : wrapHandler(startAgain)),
     unwatched: Object.keys(timers).filter((timer) => !watched.includes(awaitedBy(process, timer) ?? "")),
     awaits: Object.fromEntries(
       Object.keys(timers).flatMap((timer) => {
@@ -208,7 +215,7 @@ const inWhole = (
 }
 
 /** Wraps a ghost so that it observes steps with inner names. */
-const seenInside = (ghost: Ghost<any, any>, inside: Names["inside"]): Ghost<any, any> => ({
+const embeddedGhost = (ghost: Ghost<any, any>, inside: NameMaps["inside"]): Ghost<any, any> => ({
   ...ghost,
   next: (value, { before, event, reaction }: GhostStep<any>) =>
     ghost.next(value, {
@@ -219,7 +226,7 @@ const seenInside = (ghost: Ghost<any, any>, inside: Names["inside"]): Ghost<any,
 })
 
 /** Translates an observation to inner names; undefined if it involves a process outside the subsystem. */
-const observedInside = (seen: Observation, inside: Names["inside"]): Observation | undefined => {
+const toInnerObservation = (seen: Observation, inside: NameMaps["inside"]): Observation | undefined => {
   const own = (name: string) => inside.get(name) as string
   switch (seen._tag) {
     case "Sent":
@@ -235,13 +242,13 @@ const observedInside = (seen: Observation, inside: Names["inside"]): Observation
 }
 
 /** Wraps a recording so that it sees only the subsystem's observations, with inner names. */
-const notedInside = ({ invocation, response }: Recording, { inside, outside }: Names): Recording => {
-  const noting =
-    <A extends { readonly client: string }>(note: (seen: Observation) => A | undefined) =>
+const embeddedRecording = ({ invocation, response }: Recording, { inside, outside }: NameMaps): Recording => {
+  const wrap =
+    <A extends { readonly client: string }>(classify: (seen: Observation) => A | undefined) =>
     (observation: Observation): A | undefined => {
-      const seen = observedInside(observation, inside)
-      const noted = seen && note(seen)
-      return noted && { ...noted, client: outside.get(noted.client) ?? noted.client }
+      const seen = toInnerObservation(observation, inside)
+      const entry = seen && classify(seen)
+      return entry && { ...entry, client: outside.get(entry.client) ?? entry.client }
     }
-  return { invocation: noting(invocation), response: noting(response) }
+  return { invocation: wrap(invocation), response: wrap(response) }
 }

@@ -63,8 +63,8 @@ import { isLiveness } from "../model/liveness.ts"
 import type { Model, Properties } from "../model/model.ts"
 import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variable.ts"
 import { SystemActions } from "./actions.ts"
-import { alikeIn, nameEncodingOf } from "./alike.ts"
-import { askForEnd, keepsArrived } from "./arrival.ts"
+import { nameEncodingOf, symmetricSetsOf } from "./alike.ts"
+import { dependsOnProgress, retainsDelivered } from "./arrival.ts"
 import { type Blueprint, blueprint, type Named, type Processes, type SystemDefinition } from "./blueprint.ts"
 import { boundsOf } from "./bounds.ts"
 import type { Budget } from "./budget.ts"
@@ -117,7 +117,7 @@ type Writes<L extends Processes> = L[number] extends infer E
   : never
 
 /** The intersection of all process states. A ghost may read only fields that some process has. */
-type Everybody<L extends Processes> = (
+type AllStates<L extends Processes> = (
   L[number]["process"] extends infer P ? P extends AnyProcess ? (state: StateOf<P>) => void : never : never
 ) extends (state: infer S) => void ? S : never
 
@@ -275,12 +275,12 @@ const compile = <V extends Variables>(plan: Blueprint) => {
       fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
-        ...(plan.clock === undefined && !keepsArrived(plan.definition.network) &&
+        ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&
           { canDeliver: (s: AnyState) => steps.canDeliver(s) }),
       },
     },
     bounds: {
-      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => system.goesOn(s) }),
+      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => system.continuesPastHorizon(s) }),
       ...(system.isBounded && { boundOf: (s: AnyState) => system.boundOf(s) }),
     },
   }
@@ -326,7 +326,7 @@ export const system = <
   N extends AnyNetwork,
   C extends Clock | undefined = undefined,
   R extends Recording | undefined = undefined,
-  G extends Ghosts<Everybody<L>> = {},
+  G extends Ghosts<AllStates<L>> = {},
 >(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => {
   const plan = blueprint(definition)
   type Of = SystemVariables<L, N, C, R, G>
@@ -337,25 +337,25 @@ export const system = <
   for (const [name, { discardedOnStart = [] }] of plan.processes) {
     for (const command of discardedOnStart) plan.warnings.add(warnOfDiscarded(name, undefined, command))
   }
-  const alike = alikeIn(plan)
+  const symmetricSets = symmetricSetsOf(plan)
   /** The variants for eventual synchrony and for delivery tracking, compiled on demand. */
-  const others = new Map<string, typeof compiled>()
+  const variants = new Map<string, typeof compiled>()
   const compiledFor = (
     needed: Pick<Blueprint, "isPatient" | "remembersArrivals" | "remembersIgnored">,
   ): typeof compiled => {
     if (!needed.isPatient && !needed.remembersArrivals) return compiled
     const key = JSON.stringify(needed)
-    const other = others.get(key) ?? compile<Of>({ ...plan, ...needed })
-    others.set(key, other)
+    const other = variants.get(key) ?? compile<Of>({ ...plan, ...needed })
+    variants.set(key, other)
     return other
   }
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
-    const told = withLoggedClocks(plan)
-    const { assumed: _, language, ...compiled } = compile<Of>(told)
-    const { clocks, ...parts } = logged(plan, told, language, compiled)
+    const loggedPlan = withLoggedClocks(plan)
+    const { assumed: _, language, ...compiled } = compile<Of>(loggedPlan)
+    const { clocks, ...parts } = logged(plan, loggedPlan, language, compiled)
     return { ...language.model({ name: definition.name, ...parts, milestones, remarks }), processes, clocks }
   }
   const modelOf = (
@@ -363,7 +363,7 @@ export const system = <
     constraint: ((state: State<Of>) => boolean) | undefined,
     isPatient: boolean,
   ): Model<Of> => {
-    const remembersArrivals = keepsArrived(definition.network) && askForEnd(properties)
+    const remembersArrivals = retainsDelivered(definition.network) && dependsOnProgress(properties)
     const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
     const { actions, assumed, bounds, initial, language } = compiledFor({
       isPatient,
@@ -384,13 +384,13 @@ export const system = <
       handlers,
       mayBeUnexercised,
       warnings: () => [...plan.warnings],
-      ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
+      ...(symmetricSets.length > 0 && { alike: symmetricSets, nameEncoding: nameEncodingOf(plan) }),
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
       ...assumed,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
-        withLoggedClocks: (asked) => asked === actions ? clocked ??= clockedModel() : undefined,
+        withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,
       }),
       ...(plan.clock === undefined && { patient: () => modelOf(properties, constraint, true) }),
     }

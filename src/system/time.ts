@@ -10,7 +10,7 @@ import type { Language } from "../model/language.ts"
 import { merged, type Update } from "../model/update.ts"
 import type { Blueprint } from "./blueprint.ts"
 import type { PlannedClock, Timer } from "./clock.ts"
-import { ageOf, older } from "./in-flight.ts"
+import { ageMessages, ageOf } from "./in-flight.ts"
 import type { SystemSteps } from "./step.ts"
 
 /** The number of local ticks that pass for each process. */
@@ -36,15 +36,15 @@ export class TimeActions {
     const tick = equivariantGiven(
       (s) => this.#isAnyMessageOverdue(s),
       (s: AnyState, { by = evenly }: { readonly by?: Elapsed } = {}) =>
-        (this.#maySome(s, clock) && this.#after(s, clock, by)) as {},
+        (this.#mayAdvance(s, clock) && this.#tickUpdate(s, clock, by)) as {},
     )
     const moved = (s: AnyState, process: string, by: number) => ({ offset: { [process]: s.offset[process] + by } })
     return {
       tick: min === max ? action(tick) : action({ by: functions(names, range(min, max)) }, tick),
       ...(skew > 0 && {
         drift: action({ process: names, by: [-1, 1] }, (s: AnyState, { by, process }) => {
-          const isWaitedFor = by > 0 && this.#isAnyWaitedFor(s.timers.where({ _tag: "Timer", process }), s)
-          return Math.abs(s.offset[process] + by) <= skew && !isWaitedFor && moved(s, process, by)
+          const isOverdue = by > 0 && this.#isAnyTimerOverdue(s.timers.where({ _tag: "Timer", process }), s)
+          return Math.abs(s.offset[process] + by) <= skew && !isOverdue && moved(s, process, by)
         }),
       }),
       ...(jumps.total !== 0 && {
@@ -57,7 +57,7 @@ export class TimeActions {
   }
 
   /** Whether time waits for one of these timers to fire. */
-  #isAnyWaitedFor(timers: Iterable<Timer>, s: AnyState): boolean {
+  #isAnyTimerOverdue(timers: Iterable<Timer>, s: AnyState): boolean {
     return Array.from(timers).some((timer) => this.#steps.isOverdue(s, timer))
   }
 
@@ -65,9 +65,9 @@ export class TimeActions {
    * Whether time may advance: the horizon is not reached, and no timer or deliverable message is overdue. Undeliverable
    * messages do not count, or they would stop time forever.
    */
-  #maySome(s: AnyState, { horizon }: PlannedClock): boolean {
+  #mayAdvance(s: AnyState, { horizon }: PlannedClock): boolean {
     if (horizon !== undefined && s.clock >= horizon) return false
-    return !this.#isAnyWaitedFor(s.timers, s) && !this.#isAnyMessageOverdue(s)
+    return !this.#isAnyTimerOverdue(s.timers, s) && !this.#isAnyMessageOverdue(s)
   }
 
   /** Whether a message that can be delivered has reached the maximum delay. */
@@ -80,7 +80,7 @@ export class TimeActions {
   }
 
   /** Whether something is due after the horizon: a timer, or a message that has not reached its minimum delay. */
-  goesOn(s: AnyState): boolean {
+  continuesPastHorizon(s: AnyState): boolean {
     const { clock, definition: { network: { delay } } } = this.#blueprint
     if (clock?.horizon === undefined || s.clock < clock.horizon) return false
     return Array.from<Timer>(s.timers).some(({ at, process }) =>
@@ -92,8 +92,8 @@ export class TimeActions {
   }
 
   /** The update for one tick of the global clock. */
-  #after(s: AnyState, clock: PlannedClock, elapsed: Elapsed): Update {
-    return { ...this.#clocks(s, clock, elapsed), ...older(this.#blueprint.definition.network, s) }
+  #tickUpdate(s: AnyState, clock: PlannedClock, elapsed: Elapsed): Update {
+    return { ...this.#clocks(s, clock, elapsed), ...ageMessages(this.#blueprint.definition.network, s) }
   }
 
   #clocks(s: AnyState, { horizon, late }: PlannedClock, elapsed: Elapsed): Update {

@@ -24,7 +24,7 @@ const guarding = (
   guardOf: (model: Model<any>) => (s: AnyState, timer: Timer) => boolean,
 ): Model<any> => {
   // `variant` recognises an unchanged model by the identity of its actions.
-  const made = new WeakMap<object, Actions<any>>()
+  const guardedActions = new WeakMap<object, Actions<any>>()
   const guarded = (model: Model<any>): Model<any> => {
     const { actions, assumptions = [], patient, withProperties } = model
     const may = guardOf(model)
@@ -33,12 +33,15 @@ const guarding = (
       run: (s, args: { readonly timer: Timer }) => may(s, args.timer) && timeout.run(s, args),
     })
     const entries = Object.entries<Action<any>>(actions)
-    if (!made.has(actions)) {
-      made.set(actions, Object.fromEntries(entries.map(([name, one]) => [name, TIMEOUTS.has(name) ? guard(one) : one])))
+    if (!guardedActions.has(actions)) {
+      guardedActions.set(
+        actions,
+        Object.fromEntries(entries.map(([name, one]) => [name, TIMEOUTS.has(name) ? guard(one) : one])),
+      )
     }
     return {
       ...model,
-      actions: made.get(actions) as Actions<any>,
+      actions: guardedActions.get(actions) as Actions<any>,
       assumptions: [...assumptions, { kind: "guard", description }],
       ...(patient !== undefined && { patient: () => guarded(patient()) }),
       ...(withProperties !== undefined && { withProperties: (properties) => guarded(withProperties(properties)) }),
@@ -47,7 +50,7 @@ const guarding = (
   return guarded(given)
 }
 
-const refuseWithoutTimers = (caller: string, model: Model<any>): void => {
+const requireTimers = (caller: string, model: Model<any>): void => {
   if (model?.processes !== undefined && "timeout" in model.actions) return
   const reason = `${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`
   throw new InvalidDefinition({ reason })
@@ -91,7 +94,7 @@ export const timersWhen = <M extends Model<any>>(
   description: string,
   mayFire: (state: StateOfModel<M>, timer: Timer) => boolean,
 ): M => {
-  refuseWithoutTimers("timersWhen", model)
+  requireTimers("timersWhen", model)
   if (typeof description !== "string" || description.trim() === "" || typeof mayFire !== "function") {
     const reason =
       "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean"
@@ -131,23 +134,23 @@ export const longTimeouts = <M extends Model<any>>(
   model: M,
   options: { readonly timers?: ReadonlyArray<string> } = {},
 ): M => {
-  refuseWithoutTimers("longTimeouts", model)
+  requireTimers("longTimeouts", model)
   const { timers } = withKnownKeys("the options of longTimeouts", options, ["timers"])
-  const refuse = (reason: string) => new InvalidDefinition({ reason })
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
   const { timing } = model
   if (timing?.canDeliver === undefined) {
-    throw refuse(
+    throw invalid(
       "tick" in model.actions
         ? `${model.name} has a clock, so longTimeouts does not apply; give the network a delay and the timers a length`
         : `in ${model.name} duplication is unbounded, so a message can always be delivered and no long timeout would fire; bound it, or use eventuallySynchronous`,
     )
   }
   if (timers !== undefined && (!Array.isArray(timers) || timers.length === 0)) {
-    throw refuse(`the timers of longTimeouts are ${show(timers)}; list at least one name, or leave the option out`)
+    throw invalid(`the timers of longTimeouts are ${show(timers)}; list at least one name, or leave the option out`)
   }
   const unknown = timers?.find((name) => !timing.timers.includes(name))
   if (unknown !== undefined) {
-    throw refuse(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
+    throw invalid(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
   }
   const which = timers === undefined ? "timeouts are" : `the timeouts ${timers.join(", ")} are`
   const description = `${which} longer than a round trip: they fire only when no message can be delivered`

@@ -58,7 +58,7 @@ const pick = ({ unforced }: AnyProcess, state: any) =>
  * @param before - the state before the step.
  * @param after - the state after it.
  */
-export const written = (
+export const trackUnforcedWrites = (
   name: string,
   process: AnyProcess,
   earlier: ReadonlyArray<Unforced>,

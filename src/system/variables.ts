@@ -9,14 +9,14 @@ import { distinctNames } from "../model/definition.ts"
 import { range } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { bag, record, set, struct, type StructOf, type Variables } from "../model/variable.ts"
-import { keepsArrived, YET_TO_ARRIVE } from "./arrival.ts"
+import { retainsDelivered, UNDELIVERED } from "./arrival.ts"
 import type { Blueprint } from "./blueprint.ts"
 import type { Budget } from "./budget.ts"
 import { Timer } from "./clock.ts"
-import { effectsOf, noted } from "./effects.ts"
+import { effectsOf, extendHistory } from "./effects.ts"
 import { groupBudgets } from "./fault-group.ts"
 import { type BudgetName, type Fault, type Status, STATUS_AFTER } from "./fault.ts"
-import { posted, queued, queuedOf, travellingOf } from "./in-flight.ts"
+import { inFlightSchema, posted, queued, queuedSchema } from "./in-flight.ts"
 import { Channel, channelName, type Envelope } from "./network.ts"
 import { fieldsOf, type Reply } from "./process.ts"
 import { unforcedOf, writesUnforced } from "./unforced.ts"
@@ -38,7 +38,7 @@ const COMMON: ReadonlySet<string> = new Set([
   "offset",
   "left",
   "leftOf",
-  YET_TO_ARRIVE,
+  UNDELIVERED,
 ])
 
 /** The observed fields, as variables. */
@@ -85,7 +85,7 @@ const budgetsOf = (
 }
 
 /** The initial per-process budget of each fault. */
-const budgetsOfEach = (
+const perProcessBudgets = (
   { faults, names }: Blueprint,
 ): { readonly [kind in Fault]: { readonly [process: string]: Budget } } => {
   const each = (kind: Fault) => {
@@ -101,16 +101,16 @@ const budgetsOfEach = (
 }
 
 /** The domain of a remaining budget. For a budget of 0 or `unbounded`, it is a constant. */
-const counter = (most: Budget) => most === "unbounded" ? Schema.Literal(most) : Schema.Literals(range(0, most))
+const counter = (limit: Budget) => limit === "unbounded" ? Schema.Literal(limit) : Schema.Literals(range(0, limit))
 
 const counters = (budgets: { readonly [name: string]: Budget }) =>
-  struct(Object.fromEntries(Object.entries(budgets).map(([name, most]) => [name, counter(most)])))
+  struct(Object.fromEntries(Object.entries(budgets).map(([name, limit]) => [name, counter(limit)])))
 
 /** The variables of a system's model. */
 export const variablesOf = (blueprint: Blueprint): Variables => {
   const { clock, definition: { ghosts = {}, network, processes, recording }, drifts, faults, names } = blueprint
   const messages = Schema.Union([...new Set(processes.map(({ process }) => process.messages as Schema.Top))])
-  const envelope = travellingOf(network, messages) as Schema.Schema<unknown>
+  const envelope = inFlightSchema(network, messages) as Schema.Schema<unknown>
   const values = new Set(processes.flatMap(({ process }) => (process.replies ?? []) as Schema.Top | []))
   const writing = processes.filter(({ process }) => writesUnforced(process))
   const statuses: ReadonlySet<Status> = new Set([
@@ -142,11 +142,11 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
             { named: "channels", remedy: "rename the processes" },
             channelsOf(names).map(channelName),
           ),
-          Schema.Array(queuedOf(network, messages)),
+          Schema.Array(queuedSchema(network, messages)),
         ),
       }
-      : { network: keepsArrived(network) ? set(envelope) : bag(envelope) }),
-    ...(blueprint.remembersArrivals && { [YET_TO_ARRIVE]: set(envelope) }),
+      : { network: retainsDelivered(network) ? set(envelope) : bag(envelope) }),
+    ...(blueprint.remembersArrivals && { [UNDELIVERED]: set(envelope) }),
     ...(network.order === "connections" && { broken: set(Channel) }),
     ...(writing.length > 0 && {
       unforced: set(Schema.Union(writing.map(({ name, process }) => unforcedOf(name, process)))),
@@ -162,7 +162,7 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
     }),
     left: counters(budgetsOf(blueprint)),
     leftOf: struct(
-      Object.fromEntries(Object.entries(budgetsOfEach(blueprint)).map(([kind, each]) => [kind, counters(each)])),
+      Object.fromEntries(Object.entries(perProcessBudgets(blueprint)).map(([kind, each]) => [kind, counters(each)])),
     ),
   }
 }
@@ -183,7 +183,7 @@ export const initialOf = (blueprint: Blueprint, variables: Variables): { readonl
         timers.push(Timer.make({ process: name, timer, at: clock === undefined ? null : after }))
       }
     }
-    if (recording !== undefined) history = noted(recording, history, effects.seen)
+    if (recording !== undefined) history = extendHistory(recording, history, effects.observations)
   }
   const states = Object.fromEntries(processes.map(({ name, process }) => [name, process.start.state]))
   const all: { readonly [variable: string]: unknown } = {
@@ -204,7 +204,7 @@ export const initialOf = (blueprint: Blueprint, variables: Variables): { readonl
           sent.filter((envelope) => channelName(envelope) === name).map(({ message }) => queued(network, message)),
       }
       : { network: sent.map((envelope) => posted(network, envelope)) }),
-    [YET_TO_ARRIVE]: sent,
+    [UNDELIVERED]: sent,
     timers,
     replies,
     history,
@@ -213,7 +213,7 @@ export const initialOf = (blueprint: Blueprint, variables: Variables): { readonl
     clock: 0,
     offset: () => 0,
     left: budgetsOf(blueprint),
-    leftOf: budgetsOfEach(blueprint),
+    leftOf: perProcessBudgets(blueprint),
   }
   return Object.fromEntries(Object.keys(variables).map((name) => [name, all[name]]))
 }

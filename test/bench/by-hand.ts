@@ -53,10 +53,10 @@ const readersWriters = (actors: number): number =>
     (_, { readers, writers }) => !(readers && writers) && (writers & writers - 1) === 0,
   )
 
-const coffeeCan = (most: number): number =>
+const coffeeCan = (maxBeans: number): number =>
   search(
-    upTo(most + 1).flatMap((black) =>
-      upTo(most + 1 - black).filter((white) => black + white > 0).map((white) => ({ black, white }))
+    upTo(maxBeans + 1).flatMap((black) =>
+      upTo(maxBeans + 1 - black).filter((white) => black + white > 0).map((white) => ({ black, white }))
     ),
     ({ black, white }) => {
       const next = []

@@ -56,12 +56,12 @@ export const ReadersWriters = (actors: number): Model<any> => {
  * A can of black and white beans, from which two are drawn repeatedly (`CoffeeCan`). The actions read two counters, and
  * every pair of counts is a state.
  */
-export const CoffeeCan = (most: number): Model<any> => {
+export const CoffeeCan = (maxBeans: number): Model<any> => {
   const { action, model, step } = variables({ black: Schema.Int, white: Schema.Int })
   return model({
     name: "CoffeeCan",
-    initial: range(0, most).flatMap((black) =>
-      range(0, most - black).filter((white) => black + white > 0).map((white) => ({ black, white }))
+    initial: range(0, maxBeans).flatMap((black) =>
+      range(0, maxBeans - black).filter((white) => black + white > 0).map((white) => ({ black, white }))
     ),
     actions: {
       pickBlack: action((s) => s.black >= 2 && { black: s.black - 1 }),

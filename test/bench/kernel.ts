@@ -10,17 +10,19 @@ import { columns } from "../../model-check/report/text.ts"
 import { load, names } from "./thread-models.ts"
 
 /** The length of a time slice, in milliseconds. */
-const TURN = 60
+const SLICE_MILLISECONDS = 60
 
 /** The state limit of a search. */
-const MOST = 11_000_000
+const MAX_STATES = 11_000_000
 
 const row = async (name: string): Promise<ReadonlyArray<string>> => {
   const model = await load(name)
-  const searches = [{ kernel: Infinity }, {}].map((parts) => new ExplicitSearch(model, { maxStates: MOST }, parts))
+  const searches = [{ kernel: Infinity }, {}].map((parts) =>
+    new ExplicitSearch(model, { maxStates: MAX_STATES }, parts)
+  )
   for (const open = new Set(searches); open.size > 0;) {
     const behind = [...open].reduce((one, other) => one.progress().distinct <= other.progress().distinct ? one : other)
-    if (behind.run(TURN)) open.delete(behind)
+    if (behind.run(SLICE_MILLISECONDS)) open.delete(behind)
   }
   const [without, within] = searches.map((search) => search.progress().seconds) as [number, number]
   const counts = new Set(searches.map((search) => search.progress().distinct.toLocaleString("en")))

@@ -25,10 +25,10 @@ import {
 } from "../../src/index.ts"
 
 /** A model without its refinements, and the liveness properties to check under weak fairness. */
-interface Promised {
+interface LivenessCase {
   readonly name: string
   readonly model: Model<any>
-  readonly promise: Properties
+  readonly liveness: Properties
 }
 
 const weaklyFair = (model: Model<any>): Model<any> =>
@@ -37,16 +37,16 @@ const weaklyFair = (model: Model<any>): Model<any> =>
     properties: Object.fromEntries(Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")),
   }))
 
-const twoPhase = (): Promised => {
+const twoPhase = (): LivenessCase => {
   const model = TwoPhase({ rms: 7 })
   const { eventually } = variables(model.variables)
   const ends = eventually((s) =>
     names("rm", 7).every((rm) => s.rmState[rm] === "committed" || s.rmState[rm] === "aborted")
   )
-  return { name: "TwoPhase, 7 RMs", model: weaklyFair(model), promise: { ends } }
+  return { name: "TwoPhase, 7 RMs", model: weaklyFair(model), liveness: { ends } }
 }
 
-const paxos = (): Promised => {
+const paxos = (): LivenessCase => {
   const model = Paxos({ acceptors: 3, values: 2, ballots: 3 })
   const { eventually } = variables(model.variables)
   const chosen = eventually((s) =>
@@ -58,14 +58,14 @@ const paxos = (): Promised => {
       )
     )
   )
-  return { name: "Paxos, ballots 0..2", model: weaklyFair(model), promise: { chosen } }
+  return { name: "Paxos, ballots 0..2", model: weaklyFair(model), liveness: { chosen } }
 }
 
 /**
  * Dijkstra, Feijen and van Gasteren's detection of termination on a ring (*Derivation of a termination detection algorithm for distributed
  * computations*, Information Processing Letters 16(5), 1983; EWD840), from all states of the nodes.
  */
-const EWD840 = (nodes: number): Promised => {
+const EWD840 = (nodes: number): LivenessCase => {
   const Node = range(0, nodes - 1)
   const Color = Schema.Literals(["white", "black"])
   const { action, always, leadsTo, model } = variables({
@@ -75,7 +75,7 @@ const EWD840 = (nodes: number): Promised => {
     tokenColor: Color,
   })
   type Of = { readonly [node: number]: boolean }
-  const isOver = (s: { readonly active: Of }) => Node.every((node) => s.active[node] === false)
+  const isTerminated = (s: { readonly active: Of }) => Node.every((node) => s.active[node] === false)
   const isDetected = (s: any): boolean =>
     s.token === 0 && s.tokenColor === "white" && s.color[0] === "white" && s.active[0] === false
   return {
@@ -118,9 +118,9 @@ const EWD840 = (nodes: number): Promised => {
           }),
         deactivate: action({ node: Node }, (s, { node }) => s.active[node] === true && { active: { [node]: false } }),
       },
-      properties: { right: always((s) => !isDetected(s) || isOver(s)) },
+      properties: { right: always((s) => !isDetected(s) || isTerminated(s)) },
     }) as Model<any>,
-    promise: { detected: leadsTo(isOver, isDetected) },
+    liveness: { detected: leadsTo(isTerminated, isDetected) },
   }
 }
 
@@ -137,11 +137,11 @@ const median = (numbers: ReadonlyArray<number>): number =>
 
 const ROUNDS = 9
 
-const row = ({ model, name, promise }: Promised): ReadonlyArray<string> => {
-  const promising = variant(model, model.name, () => ({ properties: { ...model.properties, ...promise } }))
+const row = ({ model, name, liveness }: LivenessCase): ReadonlyArray<string> => {
+  const withLiveness = variant(model, model.name, () => ({ properties: { ...model.properties, ...liveness } }))
   const rounds = Array.from(
     { length: ROUNDS },
-    () => [measure(model), measure(promising), measure(promising, Infinity)] as const,
+    () => [measure(model), measure(withLiveness), measure(withLiveness, Infinity)] as const,
   )
   const [safe, live] = [measure(model, Infinity), rounds[0]![2]]
   const { distinct } = safe.report

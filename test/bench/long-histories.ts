@@ -28,7 +28,7 @@ const WORKLOADS = [
 ] as const
 
 /** A check that takes longer is stopped. */
-const MOST_SECONDS = 120
+const MAX_SECONDS = 120
 
 /** Preloaded into each process, which then prints its resource usage when it exits. */
 const USAGE = "data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))"
@@ -40,19 +40,19 @@ const LIBRARY = `
   const { HistoryReader, judge, recordableObjects } = await import(oracle)
   const reader = new HistoryReader(name)
   for await (const piece of createReadStream(file, "utf8")) reader.readText(piece)
-  const { verdict } = judge(recordableObjects[name].make({}), reader.end(), { milliseconds: ${1_000 * MOST_SECONDS} })
+  const { verdict } = judge(recordableObjects[name].make({}), reader.end(), { milliseconds: ${1_000 * MAX_SECONDS} })
   process.exitCode = ["consistent", "inconsistent", "unknown"].indexOf(verdict)
 `
 
 /** The arguments of Node for each way to check a file with the package in a folder. */
-const WAYS = {
+const MODES = {
   library: (folder: string, file: string, name: string) => {
     const oracle = pathToFileURL(resolve(folder, "dist/model-check/oracle/index.js"))
     return ["--input-type=module", "--eval", LIBRARY, oracle.href, file, name]
   },
   command: (folder: string, file: string, name: string) => {
     const command = resolve(folder, "dist/model-check/main.js")
-    return [command, "judge", file, "--as", name, "--max-seconds", String(MOST_SECONDS)]
+    return [command, "judge", file, "--as", name, "--max-seconds", String(MAX_SECONDS)]
   },
 }
 
@@ -66,8 +66,8 @@ const write = (file: string, events: Iterable<HistoryEvent>): void => {
 }
 
 /** CPU seconds and megabytes of resident memory. */
-const measured = (words: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const { status, stderr } = spawnSync(process.execPath, ["--import", USAGE, ...words], { encoding: "utf8" })
+const measured = (args: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const { status, stderr } = spawnSync(process.execPath, ["--import", USAGE, ...args], { encoding: "utf8" })
   const lines = stderr.trim().split("\n")
   if ((status !== 0 && status !== 2) || lines.length > 1) throw new Error(`the check exits with ${status}: ${stderr}`)
   const { maxRSS, systemCPUTime, userCPUTime } = JSON.parse(lines[0]) as NodeJS.ResourceUsage
@@ -87,12 +87,12 @@ export const longHistories = (operations: number, release: string | undefined, o
   try {
     const rows = WORKLOADS.flatMap(([title, name, processes, operationOf]) => {
       const object = recordableObjects[name].make({})
-      const ways = Object.entries(WAYS).filter(([way]) => `${title}, ${way}`.includes(only))
-      if (ways.length === 0 || !("apply" in object)) return []
+      const modes = Object.entries(MODES).filter(([mode]) => `${title}, ${mode}`.includes(only))
+      if (modes.length === 0 || !("apply" in object)) return []
       write(file, concurrentEvents(object, operations, processes, operationOf))
-      return ways.map((
-        [way, words],
-      ) => [`${title}, ${way}`, ...packages.flatMap((one) => measured(words(one, file, name)))])
+      return modes.map((
+        [mode, args],
+      ) => [`${title}, ${mode}`, ...packages.flatMap((one) => measured(args(one, file, name)))])
     })
     const headings = ["CPU s", "MB", ...release === undefined ? [] : ["release, CPU s", "MB"]]
     return columns([`${count(operations)} operations`, ...headings], rows)

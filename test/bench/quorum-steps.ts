@@ -47,11 +47,11 @@ const explored = (model: Model<any>, isReduced: boolean): { readonly states: num
   /** Whether a variable belongs to a process or to one of its incoming channels. */
   const isOf = (process: unknown, variable: string) =>
     variable.endsWith(`.${process}`) || variable.endsWith(` → ${process}`)
-  const kept = new Map(
+  const stored = new Map(
     model.initial.map((_, index) => compiled.initial(index)).map((one) => [compiled.fingerprint(one), one]),
   )
   let steps = 0
-  for (const state of kept.values()) {
+  for (const state of stored.values()) {
     const between = new Set<string>()
     const expand = (from: CompiledState, only?: unknown): void => {
       for (const step of compiled.enabled(from)) {
@@ -60,7 +60,7 @@ const explored = (model: Model<any>, isReduced: boolean): { readonly states: num
         steps++
         const key = compiled.fingerprint(step.state)
         const isSilent = variables.includes(`state.${receiver}`) && variables.every((one) => isOf(receiver, one))
-        if (!isReduced || !isSilent) kept.set(key, step.state)
+        if (!isReduced || !isSilent) stored.set(key, step.state)
         else if (!between.has(key)) {
           between.add(key)
           expand(step.state, receiver)
@@ -69,7 +69,7 @@ const explored = (model: Model<any>, isReduced: boolean): { readonly states: num
     }
     expand(state)
   }
-  return { states: kept.size, steps }
+  return { states: stored.size, steps }
 }
 
 const rows: Array<ReadonlyArray<string>> = []

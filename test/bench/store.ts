@@ -31,21 +31,21 @@ const VALUE = "x".repeat(100)
 
 /** Writes for `seconds`, and returns the latencies in milliseconds. */
 const measured = async (write: Write): Promise<ReadonlyArray<number>> => {
-  const taken: Array<number> = []
+  const latencies: Array<number> = []
   const end = performance.now() + seconds * 1_000
   await Promise.all(Array.from({ length: clients }, async (_, client) => {
     for (let turn = 0; performance.now() < end; turn++) {
-      const began = performance.now()
+      const startedAt = performance.now()
       await write(client, `key ${client}.${turn % 100}`, VALUE)
-      taken.push(performance.now() - began)
+      latencies.push(performance.now() - startedAt)
     }
   }))
-  return taken
+  return latencies
 }
 
 const touchstone = async (servers: number): Promise<AsyncDisposable & { readonly write: Write }> => {
   const cluster = await Cluster.start({ system: "store", servers, clients }, 1, { isLinked: false, hasClients: false })
-  const { system, clients: names, options } = cluster.whole
+  const { system, clients: names, options } = cluster.deployment
   const nodes = await Promise.all(names.map(async (name) => {
     const { directory, peers } = cluster.settings(name)
     const node: RunningNode = await run(system, { name, directory, peers, trace: false, ...options(name, () => node) })
@@ -69,7 +69,7 @@ const etcd = async (servers: number): Promise<AsyncDisposable & { readonly write
     new Promise((resolve, reject) => {
       const { port } = cluster.servers[client % servers]!
       request({ agent, host: "127.0.0.1", port, path: "/v3/kv/put", method: "POST" }, (response) => {
-        text(response).then((said) => response.statusCode === 200 ? resolve(said) : reject(new Error(said)), reject)
+        text(response).then((body) => response.statusCode === 200 ? resolve(body) : reject(new Error(body)), reject)
       }).on("error", reject).end(JSON.stringify({ key: base64(key), value: base64(value) }))
     })
   return {
@@ -81,10 +81,10 @@ const etcd = async (servers: number): Promise<AsyncDisposable & { readonly write
   }
 }
 
-const row = (name: string, servers: number, taken: ReadonlyArray<number>): string => {
-  const sorted = taken.toSorted((one, other) => one - other)
+const row = (name: string, servers: number, latencies: ReadonlyArray<number>): string => {
+  const sorted = latencies.toSorted((one, other) => one - other)
   const at = (share: number) => (sorted[Math.floor(share * (sorted.length - 1))] ?? 0).toFixed(1)
-  return `| ${name} | ${servers} | ${Math.round(taken.length / seconds / ROUNDS)} | ${at(0.5)} | ${at(0.99)} |`
+  return `| ${name} | ${servers} | ${Math.round(latencies.length / seconds / ROUNDS)} | ${at(0.5)} | ${at(0.99)} |`
 }
 
 console.log(`${clients} clients, values of ${VALUE.length} bytes, ${ROUNDS} × ${seconds} s each\n`)
@@ -95,10 +95,10 @@ for (const servers of [3, 5]) {
   const stores = [["touchstone", own.write], ["etcd", other.write]] as const
   // Warm up: wait for leader election and the JIT compiler.
   for (const [, write] of stores) await measured(write)
-  const taken = new Map<string, ReadonlyArray<number>>()
+  const latencies = new Map<string, ReadonlyArray<number>>()
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [name, write] of stores) taken.set(name, [...taken.get(name) ?? [], ...await measured(write)])
+    for (const [name, write] of stores) latencies.set(name, [...latencies.get(name) ?? [], ...await measured(write)])
   }
-  for (const [name, all] of taken) console.log(row(name, servers, all))
+  for (const [name, all] of latencies) console.log(row(name, servers, all))
 }
 process.exit()

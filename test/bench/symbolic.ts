@@ -14,7 +14,7 @@ import type { Model } from "../../src/index.ts"
 import { smallRaft } from "./small-raft.ts"
 
 /** Explicit search is not tried on more states than this. */
-const MOST_EXPLICIT = 30_000_000
+const MAX_EXPLICIT_STATES = 30_000_000
 
 const shipped = (path: string): readonly [string, () => Model<any>] => [path, () => {
   const found = suites.flatMap(({ configurations, name }) =>
@@ -51,7 +51,7 @@ const row = (name: string, whole: Model<any>): ReadonlyArray<string> => {
   const properties = Object.fromEntries(Object.entries(whole.properties).filter(([, { kind }]) => kind === "always"))
   const model = { ...whole, properties }
   const symbolic = measured(() => new SymbolicSearch(model))
-  const explicit = symbolic.distinct > MOST_EXPLICIT
+  const explicit = symbolic.distinct > MAX_EXPLICIT_STATES
     ? undefined
     : measured(() => new ExplicitSearch(model, { symmetry: false }))
   if (explicit !== undefined && explicit.distinct !== symbolic.distinct) {

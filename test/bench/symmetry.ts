@@ -14,7 +14,7 @@ import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { type Model, names } from "../../src/index.ts"
 import { jobQueue, renewedLease } from "./symmetric-models.ts"
 
-const [SAVED, MOST] = [3, 1.3]
+const [SAVED, MAX_COST] = [3, 1.3]
 
 /** A shipped configuration. Only its own suite is loaded. */
 const shipped = (suite: string, exported: string, name: string) => ({
@@ -66,8 +66,8 @@ const compare = (name: string): ReadonlyArray<string> => {
     rounds.map((round) => round[at]!).reduce((one, other) => other.seconds < one.seconds ? other : one)
   ) as [Measurement, Measurement]
   const cost = reduced.seconds / whole.seconds
-  const isKept = whole.distinct >= SAVED * reduced.distinct ? cost < 1 : cost <= MOST
-  if (!isKept) process.exitCode = 1
+  const meetsRule = whole.distinct >= SAVED * reduced.distinct ? cost < 1 : cost <= MAX_COST
+  if (!meetsRule) process.exitCode = 1
   const both = (show: (one: Measurement) => string) => [show(whole), show(reduced)]
   return [
     name,
@@ -76,7 +76,7 @@ const compare = (name: string): ReadonlyArray<string> => {
     ...both(({ bytes }) => (bytes / 2 ** 20).toFixed(0)),
     ...both(({ seconds }) => seconds.toFixed(2)),
     cost.toFixed(2),
-    isKept ? "kept" : "MISSED",
+    meetsRule ? "kept" : "MISSED",
   ]
 }
 

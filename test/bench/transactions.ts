@@ -5,14 +5,14 @@
  */
 import { type IsolationLevel, judgeTransactions, type RecordedTransaction } from "../../model-check/oracle/index.ts"
 import { record } from "../model-check/oracle/transactions/database.ts"
-import { dice } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/dice.ts"
 
 const levels = ["read-committed", "snapshot-isolation", "serializable", "strict-serializable"] as const
 
 /** The history of 20 clients of a strictly serializable database. */
 const history = (isList: boolean): ReadonlyArray<RecordedTransaction> => {
-  const throwDice = dice(1)
-  const choose = (choices: number): number => Math.floor(throwDice() * choices)
+  const nextRandom = seededRandom(1)
+  const choose = (choices: number): number => Math.floor(nextRandom() * choices)
   const workload = { isList, clients: 20, keys: 1_000, steps: 4, events: 550_000, lost: 100 }
   return record({ level: "strict-serializable", ...workload }, choose).slice(0, 100_000)
 }

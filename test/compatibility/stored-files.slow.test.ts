@@ -10,7 +10,7 @@ import * as twoPhaseCommit from "../../model-check/suites/commit/two-phase-commi
 import { replay, traceCodec } from "../../model-check/testing/replay.ts"
 import type { Model } from "../../src/index.ts"
 import { run } from "../model-check/cli/in-process.ts"
-import { runnersInMemory, searched } from "../model-check/engine/cluster/runners-in-memory.ts"
+import { runnersInMemory, searchAsRunner } from "../model-check/engine/cluster/runners-in-memory.ts"
 import { releaseReservedMemory } from "../model-check/engine/threads/reserved-memory.ts"
 import { RELEASED, releasedProject } from "./project.ts"
 
@@ -36,7 +36,7 @@ describe("a checkpoint of 0.3.0", () => {
     const together = (maxDepth: number) =>
       Promise.all(
         runnersInMemory(2).map((runners) =>
-          searched(examples.lossy, { maxDepth }, runners, join(project, `checkpoints/runner-${runners.self + 1}`))
+          searchAsRunner(examples.lossy, { maxDepth }, runners, join(project, `checkpoints/runner-${runners.self + 1}`))
         ),
       )
     expect(await together(1)).toMatchObject([{ distinct: 101 }, { distinct: 101 }])

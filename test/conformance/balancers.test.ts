@@ -14,7 +14,7 @@ import {
   haproxyRoundRobin,
   smoothWeightedRoundRobin,
 } from "../../src/balance/index.ts"
-import { dice } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/dice.ts"
 import { haproxyServer, nginxServer } from "./servers/balancer.ts"
 
 type Weights = Readonly<Record<string, number>>
@@ -24,10 +24,12 @@ const BALANCERS = [
   { name: "HAProxy", start: haproxyServer, balancer: haproxyRoundRobin },
 ]
 
-const roll = dice(42)
+const nextRandom = seededRandom(42)
 const random = (): Weights =>
   Object.fromEntries(
-    ["a", "b", "c", "d", "e"].slice(0, 2 + Math.floor(roll() * 4)).map((name) => [name, 1 + Math.floor(roll() * 9)]),
+    ["a", "b", "c", "d", "e"].slice(0, 2 + Math.floor(nextRandom() * 4)).map((
+      name,
+    ) => [name, 1 + Math.floor(nextRandom() * 9)]),
   )
 
 const WEIGHTS: ReadonlyArray<Weights> = [
@@ -102,15 +104,15 @@ test.each(BALANCERS)(
     const weights = { a: 3, b: 2, c: 1 }
     await using real = await started(start, weights)
     const history = new HistoryRecorder<BalancedOperation, BalancedResult>()
-    const ask = async (client: string, times: number): Promise<void> => {
+    const sendRequests = async (client: string, times: number): Promise<void> => {
       for (let time = 0; time < times; time++) {
         await history.run(client, { _tag: "Choose" }, async () => ({ _tag: "ChooseOk", backend: await real.ask() }))
       }
     }
-    await Promise.all([ask("ann", 15), ask("bob", 15)])
+    await Promise.all([sendRequests("ann", 15), sendRequests("bob", 15)])
     await Promise.all([
-      ask("ann", 15),
-      ask("bob", 15),
+      sendRequests("ann", 15),
+      sendRequests("bob", 15),
       history.run("test", { _tag: "SetHealth", backend: "b", healthy: false }, async () => {
         await real.kill("b")
         return { _tag: "SetHealthOk" }

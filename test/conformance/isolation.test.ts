@@ -6,7 +6,7 @@ import {
   type RecordedTransaction,
   type TransactionStep,
 } from "../../model-check/oracle/index.ts"
-import { dice } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/dice.ts"
 import { postgresServer } from "./servers/postgres.ts"
 import type { Server } from "./servers/server.ts"
 
@@ -39,11 +39,11 @@ beforeEach(async () => {
 })
 
 /** The optimistic version check failed: another transaction changed the row after it was read. */
-class Outdated extends Error {}
+class VersionConflict extends Error {}
 
 /** Whether the transaction lost a conflict. SQLSTATE class 40 covers serialization failures and deadlocks. */
-const isRefusal = (error: unknown): boolean =>
-  error instanceof Outdated || (error instanceof DatabaseError && error.code?.startsWith("40") === true)
+const isConflict = (error: unknown): boolean =>
+  error instanceof VersionConflict || (error instanceof DatabaseError && error.code?.startsWith("40") === true)
 
 /** Starts a transaction, which is recorded whether it commits or aborts. */
 const begin = async (client: number, level: Level) => {
@@ -66,7 +66,7 @@ const begin = async (client: number, level: Level) => {
       } catch (error) {
         await session.query("ROLLBACK")
         record("Failed")
-        if (!isRefusal(error)) throw error
+        if (!isConflict(error)) throw error
         return false
       }
     },
@@ -102,7 +102,7 @@ const read = async (client: number, level: Level, { reads, writes }: Plan, check
         }`,
         [value, writes, ...checksVersion ? [versions.get(writes)] : []],
       )
-      if (rowCount === 0) throw new Outdated()
+      if (rowCount === 0) throw new VersionConflict()
     })
 }
 
@@ -134,15 +134,15 @@ test.each<[Level, IsolationLevel]>([
   ["READ COMMITTED", "read-committed"],
   ["REPEATABLE READ", "snapshot-isolation"],
   ["SERIALIZABLE", "serializable"],
-])("PostgreSQL provides the guarantees of %s under a random workload", async (level, promise) => {
-  const roll = dice(42)
+])("PostgreSQL provides the guarantees of %s under a random workload", async (level, guarantee) => {
+  const nextRandom = seededRandom(42)
   const work = async (client: number): Promise<void> => {
     for (let transaction = 0; transaction < 50; transaction++) {
       const { end, session, steps } = await begin(client, level)
       await end(async () => {
         for (let step = 0; step < 3; step++) {
-          const key = "xyz"[Math.floor(3 * roll())] as string
-          if (roll() < 0.5) {
+          const key = "xyz"[Math.floor(3 * nextRandom())] as string
+          if (nextRandom() < 0.5) {
             const value = clock++
             steps.push({ _tag: "Append", key, value })
             await session.query("UPDATE lists SET value = value || $1::integer WHERE key = $2", [value, key])
@@ -155,6 +155,6 @@ test.each<[Level, IsolationLevel]>([
     }
   }
   await Promise.all(sessions.map((_, client) => work(client)))
-  expect(judgeTransactions(promise, history)).toMatchObject({ verdict: "consistent" })
+  expect(judgeTransactions(guarantee, history)).toMatchObject({ verdict: "consistent" })
   expect(history.filter(({ outcome }) => outcome._tag === "Ok").length).toBeGreaterThan(10)
 })

@@ -41,12 +41,12 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
    * A snapshot of the reader's files before each command, in a folder of its own, and the changed files to type-check.
    */
   const written = new Map<string, string>()
-  const asked: Array<string> = []
+  const toCheck: Array<string> = []
   let moments = 0
   const onChange = (files: ReadonlyMap<string, string>, changed: ReadonlyArray<string>): void => {
     const moment = `moment-${moments++}`
     for (const [name, text] of files) written.set(`${moment}/${name}`, text)
-    asked.push(...changed.filter((name) => /\.m?ts$/.test(name)).map((name) => `${moment}/${name}`))
+    toCheck.push(...changed.filter((name) => /\.m?ts$/.test(name)).map((name) => `${moment}/${name}`))
   }
 
   beforeAll(async () => {
@@ -57,8 +57,8 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
 
   it("the tutorial, on the oldest supported Node or on TOUCHSTONE_NODE", async () => {
     const node = await installNode(process.env["TOUCHSTONE_NODE"] ?? "22.19.0")
-    const told = await transcribe(read("docs/tutorial.md"), { folder: parent, node, onChange })
-    await expect(told).toMatchFileSnapshot(join(root, "docs/tutorial.md"))
+    const actual = await transcribe(read("docs/tutorial.md"), { folder: parent, node, onChange })
+    await expect(actual).toMatchFileSnapshot(join(root, "docs/tutorial.md"))
   })
 
   /** The project for all other pages. Installation is slow, so the tutorial's is reused if it exists. */
@@ -84,11 +84,11 @@ describe("the transcripts in the guides (npm run test:slow -- documents --update
   })
 
   it("have code that compiles before each command", async () => {
-    const problems = problemsOf(await installed(), written, AS_INITIALIZED, asked)
-    const told = Array.from(problems).flatMap(([path, found]) =>
+    const problems = problemsOf(await installed(), written, AS_INITIALIZED, toCheck)
+    const actual = Array.from(problems).flatMap(([path, found]) =>
       found.map(({ message, start }) => ({ message, in: path, at: written.get(path)?.slice(start).split("\n", 1)[0] }))
     )
-    expect(told).toEqual([])
+    expect(actual).toEqual([])
   })
 })
 
@@ -108,10 +108,10 @@ describe("the tables", () => {
     const results = rows("docs/limits.md", "configuration")
     expect(results.length).toBeGreaterThan(0)
     for (const [, , configuration = "", ...counts] of results) {
-      const told = ["distinct", "generated", "depth"].flatMap((name, index) =>
+      const actual = ["distinct", "generated", "depth"].flatMap((name, index) =>
         counts[index] === "" ? [] : [[name, Number(counts[index]?.replaceAll(",", ""))]]
       )
-      expect(expected.get(configuration)).toMatchObject({ verdict: "holds", ...Object.fromEntries(told) })
+      expect(expected.get(configuration)).toMatchObject({ verdict: "holds", ...Object.fromEntries(actual) })
     }
   })
 

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { problemsOf } from "../compiler.ts"
-import { doors } from "../doors.ts"
+import { entryPointSources } from "../doors.ts"
 import { examples, moduleOf, tested } from "./examples.ts"
 
 const root = new URL("../../", import.meta.url).pathname
@@ -15,7 +15,7 @@ const modules = new Map(examples.map((example, at) => [pathToFileURL(join(root, 
 const hooks = registerHooks({
   resolve: (specifier, context, next) => {
     if (modules.has(specifier)) return { url: specifier, shortCircuit: true }
-    const entryPoint = modules.has(context.parentURL ?? "") ? doors.get(specifier) : undefined
+    const entryPoint = modules.has(context.parentURL ?? "") ? entryPointSources.get(specifier) : undefined
     return next(entryPoint === undefined ? specifier : `./${entryPoint}`, context)
   },
   load: (url, context, next) => {
@@ -60,7 +60,7 @@ it("the compiler accepts the examples as a reader would write them", () => {
   const { compilerOptions } = JSON.parse(readFileSync(join(root, "tsconfig.json"), "utf8")) as {
     readonly compilerOptions: object
   }
-  const paths = Object.fromEntries(Array.from(doors, ([name, file]) => [name, [`./${file}`]]))
+  const paths = Object.fromEntries(Array.from(entryPointSources, ([name, file]) => [name, [`./${file}`]]))
   const codes = new Map(examples.map(({ code }, index) => [`example-${index}.ts`, code]))
   const problems = Array.from(problemsOf(root.slice(0, -1), codes, { ...compilerOptions, paths }).values())
     .flatMap((found, index) => found.map(({ message }) => `${examples[index]?.name}: ${message}`))

@@ -71,7 +71,7 @@ export const examples: ReadonlyArray<Example> = [
 ]
 
 /** The expected value in the comment after a statement, if any. */
-const promised = (code: string, statement: ts.Statement): string | undefined => {
+const expectedValue = (code: string, statement: ts.Statement): string | undefined => {
   const [, comment] = /^\s*((?:\/\/.*\n[^\S\n]*)+)/.exec(code.slice(statement.end)) ?? []
   const lines = (comment ?? "").trimEnd().split("\n").map((line) => line.trimStart())
   const first = lines.findIndex((line) => line.startsWith("// =>"))
@@ -90,7 +90,7 @@ export const tested = ({ code, name }: Example): string => {
   const source = ts.createSourceFile(`${name}.ts`, code, ts.ScriptTarget.Latest, true)
   let tests = 0
   const statements = source.statements.map((statement) => {
-    const value = promised(code, statement)
+    const value = expectedValue(code, statement)
     if (value === undefined) return statement.getText()
     if (!ts.isExpressionStatement(statement)) throw new Error(`${name}: no expression: ${statement.getText()}`)
     tests++

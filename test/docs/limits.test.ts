@@ -16,7 +16,7 @@ const checked = (domain: unknown) =>
   Effect.runSync(check(modelWith({ actions: { choose: action({ x: untyped(domain) }, () => false) } })))
 
 /** The documented limits, each with an attempt to exceed it. Lifting one fails this test until the page is updated. */
-const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, message: string | RegExp]> = [
+const limits: ReadonlyArray<readonly [claim: string, attempt: () => unknown, message: string | RegExp]> = [
   ["Parameters must be finite", () => checked(Schema.String), "is infinite"],
   [
     "An enumerated domain has at most 65,536 values",
@@ -67,7 +67,7 @@ const refused: ReadonlyArray<readonly [claim: string, attempt: () => unknown, me
 ]
 
 describe("the documented limits", () => {
-  it.each(refused)("%s", (claim, attempt, message) => {
+  it.each(limits)("%s", (claim, attempt, message) => {
     expect(page).toContain(claim)
     expect(attempt).toThrow(message)
   })

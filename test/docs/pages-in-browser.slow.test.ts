@@ -11,7 +11,7 @@ import { sitePage } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
 import { judge, operationsOf, timeLinePage } from "../../model-check/oracle/index.ts"
-import { inWords } from "../../model-check/report/outcome-text.ts"
+import { textRenderer } from "../../model-check/report/outcome-text.ts"
 import { page, withDiagrams } from "../../model-check/report/page.ts"
 import { renderOutcome } from "../../model-check/report/rendered.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../src/index.ts"
@@ -39,7 +39,9 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     ...await assets(pages.flatMap(({ search = [] }) => search)),
     ...Object.fromEntries(pages.map((page) => [page.path, sitePage(page, navigation({}))])),
     // The reports that the CLI writes.
-    "results.html": [...page([{ outcome: renderOutcome(subjects[0]!.checked[1]!.outcome, withDiagrams(inWords)) }], [])]
+    "results.html": [
+      ...page([{ outcome: renderOutcome(subjects[0]!.checked[1]!.outcome, withDiagrams(textRenderer)) }], []),
+    ]
       .join(""),
     "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),
   }
@@ -77,15 +79,15 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     await open(`${address("specifications/commit-two-phase-commit.html")}#one-aborts-one-commits`)
     const story = "document.querySelector('#one-aborts-one-commits')"
     expect(await value(`${story}.open`)).toBe(true)
-    const said = () => value(`${story}.querySelector('.end').textContent`)
-    expect(await said()).toBe("One participant has committed, and the other has aborted.")
+    const caption = () => value(`${story}.querySelector('.end').textContent`)
+    expect(await caption()).toBe("One participant has committed, and the other has aborted.")
     await value(`${story}.querySelector('.steps button:last-of-type').focus()`)
     await press("Enter")
-    expect(await said()).toBe("The coordinator requests all votes.")
+    expect(await caption()).toBe("The coordinator requests all votes.")
     await press("ArrowRight")
-    expect(await said()).toBe("p1 receives the request.")
+    expect(await caption()).toBe("p1 receives the request.")
     await press("ArrowLeft")
-    expect(await said()).toBe("The coordinator requests all votes.")
+    expect(await caption()).toBe("The coordinator requests all votes.")
 
     await showAs("print")
     await resize(720, 1_000)

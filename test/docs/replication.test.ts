@@ -94,9 +94,9 @@ describe("the comparison of replication protocols", () => {
       if (leader !== undefined) run.timeout(leader, "election")
       run.settle()
       const costOf = (operation: typeof READ | typeof WRITE): ReadonlyArray<number> => {
-        run.countAnew()
+        run.resetCosts()
         const answered = run.replies.length
-        run.happens("c1", { _tag: "Input", input: "ask", args: { operation } })
+        run.dispatch("c1", { _tag: "Input", input: "ask", args: { operation } })
         const delays = run.settle(() => run.replies.length > answered)
         run.settle()
         return [run.sent, delays]
@@ -116,11 +116,11 @@ describe("the comparison of replication protocols", () => {
     )
     const named = (rows: ReadonlyArray<ReadonlyArray<string>>) =>
       rows.flat().flatMap((cell) => Array.from(cell.matchAll(/`([\w-]+\/[\w-]+)`/g), ([, name = ""]) => name))
-    const promised = named(rowsWith("available while"))
+    const guaranteed = named(rowsWith("available while"))
     const dangerous = named(rowsWith("pitfall"))
-    expect(promised.length).toBeGreaterThan(10)
+    expect(guaranteed.length).toBeGreaterThan(10)
     expect(dangerous.length).toBeGreaterThan(3)
-    expect(promised.filter((name) => verdicts.get(name) !== "holds")).toEqual([])
+    expect(guaranteed.filter((name) => verdicts.get(name) !== "holds")).toEqual([])
     expect(dangerous.filter((name) => verdicts.get(name) !== "violated")).toEqual([])
   })
 })

@@ -6,7 +6,7 @@ import { specificationPage } from "../../docs/generator/specification-page.ts"
 import { linked } from "../../docs/generator/subject.ts"
 import { SYMPTOMS } from "../../docs/generator/symptoms.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
-import { wayIn } from "../../model-check/report/way.ts"
+import { parsePath } from "../../model-check/report/way.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 import { links, subjectOf } from "./subjects.ts"
@@ -35,8 +35,8 @@ const shown = (document: ReturnType<typeof documentOf>): string => {
 describe("the page of a specification", () => {
   it("annotates traces with the suite's show expressions if it has no narration", async () => {
     const subject = await subjectOf("tla/paxos", ["sabotage-two-values"])
-    const { page: _, ...untold } = subject.suite!
-    const page = documentOf(specificationPage({ ...subject, suite: untold }, links))
+    const { page: _, ...withoutPage } = subject.suite!
+    const page = documentOf(specificationPage({ ...subject, suite: withoutPage }, links))
     const steps = [...page.querySelectorAll(".trace li")].map(({ textContent }) => textContent)
     expect(steps.at(-1)).toContain("phase2b(acc: a2, bal: 0, val: v2)")
     expect(steps.at(-1)).toContain("» votes = {0: {v1: [a1, a2], v2: [a1, a2]}}")
@@ -85,7 +85,7 @@ describe("the page of a specification", () => {
     const url = story.querySelector("a[href^='../explore.html']")!.getAttribute("href")!
     const [{ outcome: { configuration, model } }] = subject.checked as [typeof subject.checked[number]]
     const { claims, lost, trace } = new Explorer(model, {}, undefined, { page: subject.suite!.page!, configuration })
-      .look(wayIn(url))
+      .sceneAt(parsePath(url))
     const sentences = (html: string) => Array.from(html.matchAll(/class="says">([^<]*)/g), ([, says]) => says)
     expect(lost).toBeUndefined()
     expect(sentences(trace).length).toBeGreaterThan(5)
@@ -158,7 +158,7 @@ describe("the page text of the suites", () => {
     const { assumes, configurations, costs = "", doesNotPromise, promises, purpose, surprise } = page
     expect(words(purpose)).toBeLessThanOrEqual(30)
     expect(words(surprise)).toBeLessThanOrEqual(25)
-    for (const said of [promises, assumes, doesNotPromise, costs]) expect(words(said)).toBeLessThanOrEqual(50)
+    for (const text of [promises, assumes, doesNotPromise, costs]) expect(words(text)).toBeLessThanOrEqual(50)
     const stories = Object.values(configurations).flatMap(({ story }) => story ?? [])
     expect(stories.length).toBeGreaterThan(0)
     expect(stories.filter(({ title }) => words(title) > 10)).toEqual([])
@@ -168,8 +168,8 @@ describe("the page text of the suites", () => {
 
   it.each(pages)("%s refers only to existing configurations", (name, { configurations, good }) => {
     const all = suites.find((suite) => suite.name === name)?.configurations.map(({ name }) => name) ?? []
-    const told = [...Object.keys(configurations), ...good === undefined ? [] : [good.configuration]]
-    expect(told.filter((name) => !all.includes(name))).toEqual([])
+    const mentioned = [...Object.keys(configurations), ...good === undefined ? [] : [good.configuration]]
+    expect(mentioned.filter((name) => !all.includes(name))).toEqual([])
   })
 
   it.each(pages)("%s describes the scenario of each passing configuration", (name, { configurations }) => {
@@ -183,10 +183,10 @@ describe("the page text of the suites", () => {
   })
 
   it("uses only symptoms that the index lists", () => {
-    const troubles = pages.flatMap(([, { configurations }]) =>
+    const symptoms = pages.flatMap(([, { configurations }]) =>
       Object.values(configurations).flatMap(({ story }) => story?.troubles ?? [])
     )
-    expect(troubles.filter((trouble) => !Object.hasOwn(SYMPTOMS, trouble))).toEqual([])
+    expect(symptoms.filter((symptom) => !Object.hasOwn(SYMPTOMS, symptom))).toEqual([])
   })
 })
 

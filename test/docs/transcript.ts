@@ -109,7 +109,7 @@ export const transcribe = async (
   let folder = start
   const files = new Map<string, string>()
   const changed = new Set<string>()
-  const tell = async ({ command, output: shown }: Exchange): Promise<string> => {
+  const runExchange = async ({ command, output: shown }: Exchange): Promise<string> => {
     const asShown = [`$ ${command}`, ...shown].join("\n")
     const actual = instead?.has(command) === true ? instead.get(command) : command
     if (actual === undefined) return asShown
@@ -124,9 +124,9 @@ export const transcribe = async (
     if (token.type !== "code" || typeof token["text"] !== "string") return token.raw
     const [language, name] = String(token["lang"] ?? "").split(" ")
     if (language === "console") {
-      const told: Array<string> = []
-      for (const exchange of exchanges(token["text"])) told.push(await tell(exchange))
-      return token.raw.replace(token["text"], () => told.join("\n"))
+      const parts: Array<string> = []
+      for (const exchange of exchanges(token["text"])) parts.push(await runExchange(exchange))
+      return token.raw.replace(token["text"], () => parts.join("\n"))
     }
     if (name === undefined) return token.raw
     changed.add(name)
@@ -136,7 +136,7 @@ export const transcribe = async (
     files.set(name, text)
     return token.raw
   }
-  let told = ""
-  for (const token of marked.lexer(document)) told += await play(token)
-  return told
+  let corrected = ""
+  for (const token of marked.lexer(document)) corrected += await play(token)
+  return corrected
 }

@@ -120,18 +120,18 @@ const fuzz = (model: Model<any>, enough: number, depth: number): void => {
 }
 
 describe("no walk violates a property", () => {
-  it.each(large.filter(isRun))("of %s/%s with %j", (suite, configuration, constants, most) => {
+  it.each(large.filter(isRun))("of %s/%s with %j", (suite, configuration, constants, depth) => {
     const model = modelOf(suite, configuration, constants)
     expect(Object.keys(model.properties)).not.toEqual([])
-    fuzz(model, models(10), most)
+    fuzz(model, models(10), depth)
   })
 
-  it.each(larger.filter(isRun))("of %s/%s with %j, excluding refinement", (suite, configuration, constants, most) => {
+  it.each(larger.filter(isRun))("of %s/%s with %j, excluding refinement", (suite, configuration, constants, depth) => {
     const model = modelOf(suite, configuration, constants)
     const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")
     expect(properties.length).toBeGreaterThan(1)
     const unrefined = variant(model, model.name, () => ({ properties: Object.fromEntries(properties) }))
-    fuzz(unrefined, models(10), most)
+    fuzz(unrefined, models(10), depth)
   })
 })
 

@@ -6,7 +6,7 @@
  * @module
  */
 import { writeMeasured } from "../mutation/measured.ts"
-import { find, type Sabotage, sabotages } from "./runs-to-find.ts"
+import { find, type SeededBug, seededBugs } from "./runs-to-find.ts"
 
 /** The number of seeds, counted from 1. */
 const SEEDS = 20
@@ -25,7 +25,7 @@ const walks = (number = Infinity): string =>
   Number.isFinite(number) ? number.toLocaleString("en") : `more than ${BOUND.toLocaleString("en")}`
 
 /** The row of one seeded bug. */
-const measure = ({ model, name, shortest }: Sabotage): string => {
+const measure = ({ model, name, shortest }: SeededBug): string => {
   const all = Array.from({ length: SEEDS }, (_, index) => find(model, index + 1, BOUND, index < SHRUNK))
   const runs = all.map((found) => found?.runs ?? Infinity)
   const shrunk = medianOf(all.flatMap((found) => found?.steps ?? []))
@@ -36,17 +36,17 @@ const measure = ({ model, name, shortest }: Sabotage): string => {
 }
 
 const named = process.argv.slice(2)
-const all = sabotages()
-const isMeant = (one: string) => ({ name }: Sabotage): boolean => name === one || name.startsWith(`${one}/`)
-const unknown = named.find((one) => !all.some(isMeant(one)))
+const all = seededBugs()
+const matches = (one: string) => ({ name }: SeededBug): boolean => name === one || name.startsWith(`${one}/`)
+const unknown = named.find((one) => !all.some(matches(one)))
 if (unknown !== undefined) {
   console.error(`unknown seeded bug ${unknown}; name a configuration that is expected to be violated, or its suite`)
   process.exitCode = 2
 } else {
-  const chosen = named.length === 0 ? all : all.filter((sabotage) => named.some((one) => isMeant(one)(sabotage)))
+  const chosen = named.length === 0 ? all : all.filter((bug) => named.some((one) => matches(one)(bug)))
   console.log(HEAD)
-  const rows = chosen.map((sabotage) => {
-    const row = measure(sabotage)
+  const rows = chosen.map((bug) => {
+    const row = measure(bug)
     console.log(row)
     return row
   })

@@ -20,7 +20,7 @@ export interface Failing {
 /** Searches for a violation in at most `maxWalks` walks of at most `steps` steps, with slow steps or in `bursts`. */
 export const searchGuided = (
   model: Model<any>,
-  most: number,
+  maxWalks: number,
   steps: number,
   seed: number,
   bursts = false,
@@ -35,7 +35,7 @@ export const searchGuided = (
       if (walked.violation !== undefined) failing = walked.segments
       return walked.violation === undefined
     }),
-    { seed, numRuns: most, endOnFailure: true },
+    { seed, numRuns: maxWalks, endOnFailure: true },
   )
   return failed ? { segments: failing, walks: numRuns } : undefined
 }

@@ -14,7 +14,7 @@ const STEPS = 59
 export const STEPS_AMONG_FIVE = [STEPS, 100]
 
 /** A configuration that is expected to violate a property. */
-export interface Sabotage {
+export interface SeededBug {
   readonly name: string
   readonly model: Model<any>
   /** The length of a shortest counterexample, in steps. */
@@ -40,9 +40,9 @@ const FIVE: { readonly [suite: string]: { readonly [constant: string]: number } 
  *
  * @param constantsOf - maps the name and the constants of a configuration to other constants, or to `undefined` to skip it.
  */
-export const sabotages = (
+export const seededBugs = (
   constantsOf: (name: string, own: object) => object | undefined = (_, own) => own,
-): ReadonlyArray<Sabotage> =>
+): ReadonlyArray<SeededBug> =>
   suites.flatMap(({ configurations, name: suite }) =>
     configurations.flatMap(({ constants, expected, model: build, name }) => {
       const given = constantsOf(`${suite}/${name}`, constants)
@@ -59,8 +59,8 @@ const termsOfFive = (own: object): object =>
   "terms" in own && Array.isArray(own.terms) ? { terms: [...own.terms, 0, 0, 0, 0].slice(0, 5) } : {}
 
 /** The seeded bugs of the replication protocols, with five replicas. */
-export const amongFive = (): ReadonlyArray<Sabotage> =>
-  sabotages((name, own) => {
+export const amongFive = (): ReadonlyArray<SeededBug> =>
+  seededBugs((name, own) => {
     const suite = name.slice(0, name.lastIndexOf("/"))
     return FIVE[suite] && { ...own, ...termsOfFive(own), ...FIVE[suite], ...BUDGETS[suite], ...BUDGETS[name] }
   })

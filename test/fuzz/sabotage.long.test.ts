@@ -2,24 +2,24 @@ import { describe, expect, it } from "vitest"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import { all, replay } from "../replay.ts"
 import { searchGuided, shrink } from "./guided-walks.ts"
-import { amongFive, find, type Sabotage, sabotages, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
+import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
 
 describe("the fuzzer finds the seeded bug", () => {
   it("in two of three configurations within 300 walks", () => {
-    const variants = sabotages().filter((_, index) => all || index % 8 === 0)
+    const variants = seededBugs().filter((_, index) => all || index % 8 === 0)
     const found = variants.filter(({ model }) => find(model, replay.seed, 300, false) !== undefined)
     expect(found.length).toBeGreaterThan(variants.length * 2 / 3)
   })
 
   // The hardest take some ten thousand walks.
-  it.each(all ? sabotages() : [])("in $name", ({ model }) => {
+  it.each(all ? seededBugs() : [])("in $name", ({ model }) => {
     expect(find(model, replay.seed, 1_000_000, false)).toBeDefined()
   })
 })
 
 describe("with five replicas, guidedWalks finds", () => {
   /** These bugs need whole rounds of messages to be delivered while other messages are delayed. */
-  const takesBursts = ({ name }: Sabotage): boolean =>
+  const takesBursts = ({ name }: SeededBug): boolean =>
     name.startsWith("replication/viewstamped-replication/") || [
       "replication/primary-backup/sabotage-not-fenced",
       "replication/chain-replication/sabotage-history-without-sent",
@@ -43,7 +43,7 @@ describe("with five replicas, guidedWalks finds", () => {
 })
 
 describe("a walk that fails", () => {
-  const model = sabotages().find(({ name }) => name === "tla/two-phase/sabotage-one-missing-2-rms")?.model
+  const model = seededBugs().find(({ name }) => name === "tla/two-phase/sabotage-one-missing-2-rms")?.model
   if (model === undefined) throw new Error("there is no such sabotage")
   const { segments } = searchGuided(model, 1_000, 59, 1) ?? { segments: [] }
   const { counterexample, errorInstance } = shrink(model, segments)
@@ -56,8 +56,8 @@ describe("a walk that fails", () => {
   })
 
   it("is replayed by the numbers that it prints", () => {
-    const told = JSON.parse(/segments: (.*)\):$/.exec(String(first))?.[1] ?? "[]") as typeof segments
-    expect(told).toEqual(counterexample?.[0])
-    expect(walks(model)(...told)).toMatchObject({ length: 5, violation: { property: "consistent" } })
+    const printed = JSON.parse(/segments: (.*)\):$/.exec(String(first))?.[1] ?? "[]") as typeof segments
+    expect(printed).toEqual(counterexample?.[0])
+    expect(walks(model)(...printed)).toMatchObject({ length: 5, violation: { property: "consistent" } })
   })
 })

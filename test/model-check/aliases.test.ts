@@ -19,9 +19,9 @@ const known: ReadonlyArray<readonly [name: string, distinct: number, generated: 
 it.each(known)(
   "%s resolves by its former name, and expects the published counts",
   async (name, distinct, generated, depth) => {
-    const [suite, asked = ""] = suiteNamed(await Effect.runPromise(suitesFor([name])), name) ?? []
-    expect(suite?.name).toBe(`tla/${asked}`)
-    const configuration = suite?.configurations.find((one) => `${asked}/${one.name}` === name)
+    const [suite, alias = ""] = suiteNamed(await Effect.runPromise(suitesFor([name])), name) ?? []
+    expect(suite?.name).toBe(`tla/${alias}`)
+    const configuration = suite?.configurations.find((one) => `${alias}/${one.name}` === name)
     expect(configuration?.expected).toEqual({ verdict: "holds", distinct, generated, depth })
   },
 )

@@ -21,13 +21,13 @@ const verdictOf = (properties: Properties, options = {}) => {
   const { properties: results, verdict } = report(counter(properties), options)
   return [verdict, ...results.map((result) => [result.verdict, (result.trace?.steps.length ?? 0) - 1])]
 }
-const refusal = (model: Model<any>) => Effect.runSync(Effect.flip(check(model))).reason
+const errorOf = (model: Model<any>) => Effect.runSync(Effect.flip(check(model))).reason
 
 describe.each([{}, { exact: true }, { search: "dfs" }, { search: "dfs", maxDepth: 20 }])(
   "within a constraint, %j",
-  (how) => {
+  (mode) => {
     it("states outside are counted and not explored further", () => {
-      expect(report(counter({ positive: always((s) => s.n >= 0) }), how)).toMatchObject({
+      expect(report(counter({ positive: always((s) => s.n >= 0) }), mode)).toMatchObject({
         verdict: "holds",
         distinct: 6,
         generated: 6,
@@ -36,29 +36,29 @@ describe.each([{}, { exact: true }, { search: "dfs" }, { search: "dfs", maxDepth
     })
 
     it("states outside, and steps to them, are checked; states beyond are not", () => {
-      expect(verdictOf({ small: always((s) => s.n < 5) }, how)).toEqual(["violated", ["violated", 5]])
-      expect(verdictOf({ small: always((s) => s.n < 6) }, how)).toEqual(["holds", ["holds", -1]])
-      expect(verdictOf({ small: step((_, after) => after.n < 5) }, how)).toEqual(["violated", ["violated", 5]])
-      expect(verdictOf({ small: step((_, after) => after.n < 6) }, how)).toEqual(["holds", ["holds", -1]])
+      expect(verdictOf({ small: always((s) => s.n < 5) }, mode)).toEqual(["violated", ["violated", 5]])
+      expect(verdictOf({ small: always((s) => s.n < 6) }, mode)).toEqual(["holds", ["holds", -1]])
+      expect(verdictOf({ small: step((_, after) => after.n < 5) }, mode)).toEqual(["violated", ["violated", 5]])
+      expect(verdictOf({ small: step((_, after) => after.n < 6) }, mode)).toEqual(["holds", ["holds", -1]])
       const abstract = model({
         name: "up to four",
         initial: { n: 0 },
         actions: { increment: action((s) => s.n < 4 && { n: s.n + 1 }) },
       })
-      expect(verdictOf({ small: refines(abstract, { n: (s) => s.n }) }, how)).toEqual(["violated", ["violated", 5]])
+      expect(verdictOf({ small: refines(abstract, { n: (s) => s.n }) }, mode)).toEqual(["violated", ["violated", 5]])
     })
 
     it("a state outside is not a deadlock", () => {
-      expect(verdictOf({ goesOn: deadlockFree() }, how)).toEqual(["holds", ["holds", -1]])
+      expect(verdictOf({ goesOn: deadlockFree() }, mode)).toEqual(["holds", ["holds", -1]])
     })
 
     it("an unreached goal is incomplete, since it may lie beyond", () => {
-      expect(verdictOf({ five: reachable((s) => s.n === 5) }, how)).toEqual(["holds", ["holds", 5]])
-      expect(verdictOf({ six: reachable((s) => s.n === 6) }, how)).toEqual(["incomplete", ["incomplete", -1]])
+      expect(verdictOf({ five: reachable((s) => s.n === 5) }, mode)).toEqual(["holds", ["holds", 5]])
+      expect(verdictOf({ six: reachable((s) => s.n === 6) }, mode)).toEqual(["incomplete", ["incomplete", -1]])
     })
 
     it("an initial state outside is rejected", () => {
-      const outside = refusal(counter({}, (s) => s.n > 0))
+      const outside = errorOf(counter({}, (s) => s.n > 0))
       expect(outside._tag).toBe("InitialStateOutside")
       expect(outside.message).toContain("the constraint of the model counter is false in initial state 1")
     })
@@ -78,10 +78,10 @@ describe("a constraint", () => {
   })
 
   it("must return a boolean, and read only declared variables", () => {
-    expect(refusal(counter({}, (s) => (s.n < 5 ? undefined : false) as unknown as boolean)).message).toBe(
+    expect(errorOf(counter({}, (s) => (s.n < 5 ? undefined : false) as unknown as boolean)).message).toBe(
       "the constraint of counter returns undefined; it must return true or false, synchronously",
     )
-    expect(refusal(counter({}, (s) => (s as unknown as { readonly m: number }).m < 5)).message).toContain(
+    expect(errorOf(counter({}, (s) => (s as unknown as { readonly m: number }).m < 5)).message).toContain(
       "the constraint of counter reads m, which is not declared",
     )
     expect(() => counter({}, 5 as unknown as () => boolean)).toThrow("the constraint of the model counter is 5")

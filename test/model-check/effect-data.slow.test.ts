@@ -481,7 +481,7 @@ it.each(Object.entries(ROWS))("%s", (_, row) => {
 })
 
 /** Invalid values, each with a pattern for the class and the reason in its error. */
-const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: () => unknown, message: RegExp] } = {
+const REJECTED: { readonly [name: string]: readonly [schema: Schema.Top, make: () => unknown, message: RegExp] } = {
   "a label that the Schema does not know": [
     Schema.Redacted(Schema.String),
     () => Redacted.make("secret", { label: "key" }),
@@ -566,7 +566,7 @@ const REFUSED: { readonly [name: string]: readonly [schema: Schema.Top, make: ()
 }
 
 describe("an invalid value is rejected with its reason", () => {
-  it.each(Object.entries(REFUSED))("%s", (_, [schema, make, message]) => {
+  it.each(Object.entries(REJECTED))("%s", (_, [schema, make, message]) => {
     const { action, model } = variables({ value: Schema.NullOr(schema), seen: set(schema) })
     for (const change of [(): unknown => ({ value: make() }), () => ({ seen: add(make()) })]) {
       const gives = model({

@@ -58,7 +58,7 @@ describe("a state view stored in an instance", () => {
   const Votes = Schema.Struct({ a: Schema.Boolean, b: Schema.Boolean })
 
   it.each<
-    readonly [of: string, Schema.Schema<any>, (votes: object) => unknown, (kept: any) => { readonly a: boolean }]
+    readonly [of: string, Schema.Schema<any>, (votes: object) => unknown, (unwrap: any) => { readonly a: boolean }]
   >([
     ["Option", Schema.Option(Votes), Option.some, Option.getOrThrow],
     ["Option of what is unknown", Schema.Option(Schema.Unknown), Option.some, Option.getOrThrow],
@@ -69,18 +69,18 @@ describe("a state view stored in an instance", () => {
       (it) => HashMap.make(["v", it]),
       (it) => HashMap.getUnsafe(it, "v"),
     ],
-  ])("is snapshotted inside %s", (_, of, keep, kept) => {
+  ])("is snapshotted inside %s", (_, of, wrap, unwrap) => {
     const { action, always, model } = variables({ votes, saved: Schema.NullOr(of), sent: set(of) })
     const saves = model({
       name: "saved",
       initial: { votes: () => false, saved: null, sent: [] },
       actions: {
         vote: action({ who: ["a", "b"] }, (s, { who }) => !s.votes[who] && { votes: { [who]: true } }),
-        save: action((s) => s.saved === null && { saved: keep(s.votes), sent: add(keep(s.votes)) } as never),
+        save: action((s) => s.saved === null && { saved: wrap(s.votes), sent: add(wrap(s.votes)) } as never),
       },
       properties: {
-        saved: always((s) => s.saved === null || kept(s.saved).a === s.votes.a),
-        sent: always((s) => [...s.sent].every((it) => kept(it).a === s.votes.a)),
+        saved: always((s) => s.saved === null || unwrap(s.saved).a === s.votes.a),
+        sent: always((s) => [...s.sent].every((it) => unwrap(it).a === s.votes.a)),
       },
     })
     expect(verdicts(saves)).toEqual(everywhere("violated", 13))

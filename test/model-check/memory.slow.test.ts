@@ -6,9 +6,11 @@ import { growing, type Grown } from "./fixtures/growing.ts"
 import { env } from "./touchstone.ts"
 
 /** `TOUCHSTONE_MEMORY=200,500,2048` checks all models, each with these limits in MiB. */
-const asked = process.env["TOUCHSTONE_MEMORY"]
-const LIMITS = (asked ?? "200").split(",").map((mebibytes) => Number(mebibytes) * 2 ** 20)
-const NAMES = asked === undefined ? ["wide states, exactly", "long strings", "long sequences"] : Object.keys(growing)
+const requested = process.env["TOUCHSTONE_MEMORY"]
+const LIMITS = (requested ?? "200").split(",").map((mebibytes) => Number(mebibytes) * 2 ** 20)
+const NAMES = requested === undefined
+  ? ["wide states, exactly", "long strings", "long sequences"]
+  : Object.keys(growing)
 
 const run = promisify(execFile)
 
@@ -24,7 +26,7 @@ describe.each(LIMITS)("a memory limit of %d bytes", (limit) => {
 
   it.each(NAMES)("is respected: %s", { timeout: 300_000 }, async (name) => {
     const { resident, stopped } = await grown(name, limit)
-    expect(["memory", ...(asked === undefined ? [] : ["interrupted"])]).toContain(stopped)
+    expect(["memory", ...(requested === undefined ? [] : ["interrupted"])]).toContain(stopped)
     expect(resident).toBeLessThan(1.05 * (limit + (await empty).resident))
   })
 })

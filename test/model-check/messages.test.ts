@@ -7,7 +7,7 @@ import { machine, type Model, named, set, struct, system, unordered, variables }
 const untyped = (of: unknown) => of as never
 
 /** The error of a faulty model, whether it occurs during construction or exploration. */
-const said = async (make: () => Model<any>): Promise<{ readonly _tag: string; readonly message: string }> =>
+const errorOf = async (make: () => Model<any>): Promise<{ readonly _tag: string; readonly message: string }> =>
   Effect.runPromise(
     Effect.suspend(() => check(make())).pipe(
       Effect.as({ _tag: "Nothing", message: "" }),
@@ -22,12 +22,12 @@ const sets = variables({ s: set(["a", "b"]) })
 const nested = variables({ x: Schema.Struct({ message: Schema.Struct({ n: Schema.Number }) }) })
 
 /** A model whose only action gives `x` this value. */
-const giving = (value: unknown) => () =>
+const assigning = (value: unknown) => () =>
   any.model({ name: "m", initial: { x: 1 }, actions: { go: any.action(() => ({ x: value })) } })
 const setting = (update: unknown) => () =>
   sets.model({ name: "m", initial: { s: [] }, actions: { go: sets.action(() => ({ s: untyped(update) })) } })
 /** A model with a property that searches a set for this element. */
-const looking = (element: unknown) => () =>
+const searching = (element: unknown) => () =>
   sets.model({
     name: "m",
     initial: { s: [] },
@@ -56,19 +56,19 @@ describe("an error message names the problem and its location", () => {
     ],
     [
       "a function as a value",
-      giving({ f: () => 1 }),
+      assigning({ f: () => 1 }),
       "UnencodableValue",
       "action go assigns an invalid value to x: () => 1 is not",
     ],
     [
       "an object in itself",
-      giving(cyclic),
+      assigning(cyclic),
       "UnencodableValue",
       `to x: {"self":[Circular]} is circular`,
     ],
-    ["an array in itself", giving([cyclic]), "UnencodableValue", "is circular, or nested too deeply"],
-    ["a map in itself", giving(cyclicMap), "UnencodableValue", "is circular, or nested too deeply"],
-    ["a value without end", giving(deep), "UnencodableValue", "is circular, or nested too deeply"],
+    ["an array in itself", assigning([cyclic]), "UnencodableValue", "is circular, or nested too deeply"],
+    ["a map in itself", assigning(cyclicMap), "UnencodableValue", "is circular, or nested too deeply"],
+    ["a value without end", assigning(deep), "UnencodableValue", "is circular, or nested too deeply"],
     [
       "an initial state in itself",
       () => any.model({ name: "m", initial: { x: cyclic }, actions: {} }),
@@ -89,13 +89,13 @@ describe("an error message names the problem and its location", () => {
     ],
     [
       "an element that cannot be there",
-      looking("z"),
+      searching("z"),
       "ValueOutsideDomain",
       `property missing searches s for "z", which is`,
     ],
     [
       "a function in a set",
-      looking(() => 1),
+      searching(() => 1),
       "UnencodableValue",
       "property missing searches s for an invalid value",
     ],
@@ -193,14 +193,14 @@ describe("an error message names the problem and its location", () => {
       "the elements of the set x must be a Schema or an array of values",
     ],
   ])("%s", async ([, make, tag, message]) => {
-    const reason = await said(make)
+    const reason = await errorOf(make)
     expect(reason._tag).toBe(tag)
     expect(reason.message).toContain(message)
     expect(reason.message.length).toBeLessThan(3_000)
   })
 
   it("a property that searches for a value outside the domain", async () => {
-    expect(await said(looking("z"))).toMatchObject({
+    expect(await errorOf(searching("z"))).toMatchObject({
       isSought: true,
       at: expect.stringMatching(/messages\.test\.ts:\d+/),
     })
@@ -264,7 +264,7 @@ describe("an invalid reaction is attributed to its process", () => {
     ["a value", next({ n: 0.5 }), "sets the field n to a value outside its Schema: Expected an integer"],
     ["no reaction", null, "it returns null; return next(…) or ignore"],
   ])("%s", async ([, reaction, message]) => {
-    const reason = await said(reacting(reaction))
+    const reason = await errorOf(reacting(reaction))
     expect(reason.message).toContain(message)
     expect(reason.message).not.toContain("threw")
   })
@@ -288,7 +288,7 @@ describe("an impure function ends the search and trace reconstruction", () => {
   }
 
   it("if its result changes", async () => {
-    expect(await said(counting((calls) => calls % 7 === 6 ? 2 : 1))).toMatchObject({ _tag: "ImpureFunction" })
+    expect(await errorOf(counting((calls) => calls % 7 === 6 ? 2 : 1))).toMatchObject({ _tag: "ImpureFunction" })
   })
 
   it("if it starts to throw", async () => {
@@ -296,6 +296,6 @@ describe("an impure function ends the search and trace reconstruction", () => {
       if (calls > 20) throw new Error("tired")
       return 1
     })
-    expect(await said(tired)).toMatchObject({ _tag: "FunctionThrew", message: "action go threw: tired" })
+    expect(await errorOf(tired)).toMatchObject({ _tag: "FunctionThrew", message: "action go threw: tired" })
   })
 })

@@ -22,7 +22,7 @@ const reports = (model: Model<any>, options: CheckOptions = {}) =>
   MODES.map((mode) => Effect.runSync(check(model, { ...mode, ...options })))
 
 /** The error message of a model in each search mode and in a random walk. */
-const refusals = (model: Model<any>): ReadonlyArray<string> => [
+const errorsOf = (model: Model<any>): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
     try {
@@ -62,7 +62,7 @@ describe("a set pattern", () => {
     any: set(Schema.Unknown),
   })
   const initial = { sent: [], listed: [], names: [], any: [] }
-  const asked = (sought: unknown, of: "sent" | "listed" | "names" | "any" = "sent") =>
+  const searching = (sought: unknown, of: "sent" | "listed" | "names" | "any" = "sent") =>
     model({
       name: "asked",
       initial,
@@ -92,7 +92,7 @@ describe("a set pattern", () => {
       ["c", "names", `one of "a", "b"`],
     ] as const,
   )("is rejected if it can never match: %j in %s", (sought, of, reason) => {
-    for (const message of refusals(asked(sought, of))) {
+    for (const message of errorsOf(searching(sought, of))) {
       expect(message).toMatch(/^property none searches \w+ for .*, which is outside its domain: /)
       expect(message.endsWith(reason)).toBe(true)
     }
@@ -110,7 +110,7 @@ describe("a set pattern", () => {
       ["anything", "any", "holds"],
     ] as const,
   )("is accepted if it could match: %j in %s", (sought, of, verdict) => {
-    expect(reports(asked(sought, of)).map((report) => report.verdict)).toEqual(MODES.map(() => verdict))
+    expect(reports(searching(sought, of)).map((report) => report.verdict)).toEqual(MODES.map(() => verdict))
   })
 
   it("is rejected in a parameter if it can never match", () => {
@@ -119,7 +119,7 @@ describe("a set pattern", () => {
       initial,
       actions: { count: action({ vote: each("sent", untyped({ _tag: "Vot" })) }, () => ({ names: ["a"] })) },
     })
-    expect(refusals(never)).toEqual(
+    expect(errorsOf(never)).toEqual(
       Array.from(
         { length: 5 },
         () =>
@@ -180,7 +180,7 @@ describe("a function with an invalid result is rejected by name", () => {
     ["nothing", reachable(untyped(() => undefined)), /property p returns undefined/],
     ["text", step(untyped(() => "yes")), /property p returns "yes"/],
   ])("%s for a property", (_, p, message) => {
-    for (const refusal of refusals(with_({ p }))) expect(refusal).toMatch(message)
+    for (const errorText of errorsOf(with_({ p }))) expect(errorText).toMatch(message)
   })
 
   it.each([
@@ -190,8 +190,8 @@ describe("a function with an invalid result is rejected by name", () => {
   ])(
     "%s for an action",
     (_, run, message) => {
-      for (const refusal of refusals(with_({}, run))) {
-        expect(refusal).toMatch(message)
+      for (const errorText of errorsOf(with_({}, run))) {
+        expect(errorText).toMatch(message)
       }
     },
   )
@@ -239,7 +239,7 @@ describe("reading an undeclared name is an error", () => {
     ],
     ["after a step", step(untyped((_: any, after: any) => after.y === undefined)), "reads y, which is not declared"],
   ])("%s", (_, p, message) => {
-    for (const refusal of refusals(reading({ p }))) expect(refusal).toContain(message)
+    for (const errorText of errorsOf(reading({ p }))) expect(errorText).toContain(message)
   })
 
   it("in an action too", () => {
@@ -248,7 +248,7 @@ describe("reading an undeclared name is an error", () => {
       initial: { x: () => 0, local: { on: false, seen: [] } },
       actions: { go: action(untyped((s: any) => s.x.n7 === 0 && { local: { on: true } })) },
     })
-    for (const refusal of refusals(lost)) expect(refusal).toContain("action go reads x.n7, which is not declared")
+    for (const errorText of errorsOf(lost)) expect(errorText).toContain("action go reads x.n7, which is not declared")
   })
 
   it("but spreading, enumerating and serialising a record still work", () => {

@@ -7,7 +7,7 @@ import type { Report } from "../../model-check/engine/report.ts"
 import type { Expected } from "../../model-check/suite-definition/expected.ts"
 
 /** `npm test` checks the configurations that generate at most this many states, and none that is fuzzed. */
-export const MOST_QUICK = 5_000
+export const MAX_QUICK_STATES = 5_000
 /** The list of the others. A configuration that is missing from it is checked by `npm test`. */
 export const LARGE = new URL("large-configurations.txt", import.meta.url).pathname
 

@@ -4,7 +4,7 @@ import type { Report } from "../../model-check/engine/report.ts"
 import { untested } from "../../model-check/report/untested.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../replay.ts"
-import { LARGE, MOST_QUICK, outcome } from "./suite-tiers.ts"
+import { LARGE, MAX_QUICK_STATES, outcome } from "./suite-tiers.ts"
 
 const large: Array<string> = []
 
@@ -20,7 +20,7 @@ describe.each(suites)("the suite $name", (suite) => {
     const { constants, expected } = configuration
     expect(Object.keys(constants).toSorted()).toEqual(Object.keys(suite.constants).toSorted())
     const report = await reportOf(configuration)
-    if (Math.max(report.distinct, report.generated) > MOST_QUICK && configuration.long !== true) {
+    if (Math.max(report.distinct, report.generated) > MAX_QUICK_STATES && configuration.long !== true) {
       large.push(`${suite.name}/${configuration.name}\n`)
     }
     // Fields that the expectation omits are not compared.
@@ -33,8 +33,8 @@ describe.each(suites)("the suite $name", (suite) => {
     const found: Array<Report> = []
     for (const configuration of holding) found.push(await reportOf(configuration))
     // Some `unreachable` entries refer to long-running configurations that were skipped.
-    const isNamedElsewhere = (said: string): boolean => holding.length < hold.length && said.endsWith("does not exist")
-    expect(untested(suite, found).filter((said) => !isNamedElsewhere(said))).toEqual([])
+    const isNamedElsewhere = (gap: string): boolean => holding.length < hold.length && gap.endsWith("does not exist")
+    expect(untested(suite, found).filter((gap) => !isNamedElsewhere(gap))).toEqual([])
   })
 })
 

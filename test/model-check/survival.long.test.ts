@@ -12,20 +12,23 @@ const folder = mkdtempSync(join(tmpdir(), "touchstone-survival-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 /** Searches in a child process, which is killed after `milliseconds`. Returns its result if it finished first. */
-const searched = async (kept: string, threads: number, milliseconds = 2 ** 30) => {
+const searched = async (checkpoint: string, threads: number, milliseconds = 2 ** 30) => {
   const script = new URL("fixtures/kept-search.ts", import.meta.url).pathname
-  const child = spawn(process.execPath, [script, kept, String(threads)], { env, stdio: ["ignore", "pipe", "inherit"] })
-  let [said, began] = ["", 0]
+  const child = spawn(process.execPath, [script, checkpoint, String(threads)], {
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  })
+  let [output, startedAt] = ["", 0]
   child.stdout.setEncoding("utf8").on("data", (text) => {
-    said += text
-    if (began > 0) return
-    began = performance.now()
+    output += text
+    if (startedAt > 0) return
+    startedAt = performance.now()
     setTimeout(() => child.kill("SIGKILL"), milliseconds).unref()
   })
   const [, signal] = await once(child, "close") as [number, string | null]
   return {
-    found: signal === null ? JSON.parse(said.slice("begun\n".length)) as unknown : undefined,
-    took: performance.now() - began,
+    found: signal === null ? JSON.parse(output.slice("begun\n".length)) as unknown : undefined,
+    took: performance.now() - startedAt,
   }
 }
 
@@ -46,20 +49,20 @@ it(`gives the same result after ${kills} kills at arbitrary moments`, async () =
 }, 7_200_000)
 
 /** Resolves once a search has written its first checkpoint. */
-const isKept = (kept: string) =>
-  expect.poll(() => existsSync(join(kept, "run-1/0.1")), { timeout: 300_000, interval: 10 }).toBe(true)
+const firstCheckpoint = (checkpoint: string) =>
+  expect.poll(() => existsSync(join(checkpoint, "run-1/0.1")), { timeout: 300_000, interval: 10 }).toBe(true)
 
 const SEVEN = { verdict: "holds", distinct: 296_448, generated: 2_744_706, depth: 23 }
 
 it("resumes after SIGKILL, but not while the owner is only suspended", async () => {
-  const kept = join(folder, "command")
-  const { child, run } = start("check", "two-phase/3-rms", "--set", "rms=7", "--checkpoint", kept)
-  await isKept(kept)
+  const checkpoint = join(folder, "command")
+  const { child, run } = start("check", "two-phase/3-rms", "--set", "rms=7", "--checkpoint", checkpoint)
+  await firstCheckpoint(checkpoint)
   child.kill("SIGSTOP")
-  const second = await touchstone("resume", kept).finally(() => child.kill("SIGKILL"))
+  const second = await touchstone("resume", checkpoint).finally(() => child.kill("SIGKILL"))
   expect(second).toMatchObject({ status: 2, stderr: expect.stringContaining(`is in use by process ${child.pid}`) })
   await run
-  const { status, stdout } = await touchstone("resume", kept, "--json")
+  const { status, stdout } = await touchstone("resume", checkpoint, "--json")
   expect(status).toBe(0)
   expect(JSON.parse(stdout)).toMatchObject({
     suite: "tla/two-phase",
@@ -70,7 +73,7 @@ it("resumes after SIGKILL, but not while the owner is only suspended", async () 
 })
 
 it("checkpoints all discovered states on an interrupt", async () => {
-  const kept = join(folder, "interrupted")
+  const checkpoint = join(folder, "interrupted")
   const { child, run } = start(
     "check",
     "two-phase/3-rms",
@@ -80,28 +83,28 @@ it("checkpoints all discovered states on an interrupt", async () => {
     "1",
     "--json",
     "--checkpoint",
-    kept,
+    checkpoint,
   )
-  await isKept(kept)
+  await firstCheckpoint(checkpoint)
   child.kill("SIGINT")
   const { distinct, stopped } = JSON.parse((await run).stdout)
-  const loaded = JSON.parse((await touchstone("resume", kept, "--json", "--max-depth", "1")).stdout)
+  const loaded = JSON.parse((await touchstone("resume", checkpoint, "--json", "--max-depth", "1")).stdout)
   expect([stopped, loaded.distinct]).toEqual(["interrupted", distinct])
-  const further = JSON.parse((await touchstone("resume", kept, "--json", "--max-seconds", "0.3")).stdout)
+  const further = JSON.parse((await touchstone("resume", checkpoint, "--json", "--max-seconds", "0.3")).stdout)
   expect(further.stopped).toBe("max-seconds")
   expect(further.distinct).toBeGreaterThan(distinct)
 })
 
 it("completes in a cluster of three after a runner is killed and restarted", async () => {
   const runners = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
-  const keptBy = (runner: number) => join(folder, `runner-${runner}`)
+  const checkpointOf = (runner: number) => join(folder, `runner-${runner}`)
   const started = (runner: number) =>
     start(
-      ...["cluster", "two-phase/3-rms", "--set", "rms=7", "--json", "--checkpoint", keptBy(runner)],
+      ...["cluster", "two-phase/3-rms", "--set", "rms=7", "--json", "--checkpoint", checkpointOf(runner)],
       ...["--runners", runners.join(), "--as", runners[runner] as string],
     )
   const [first, killed, third] = [started(0), started(1), started(2)]
-  await isKept(keptBy(1))
+  await firstCheckpoint(checkpointOf(1))
   killed.child.kill("SIGKILL")
   await killed.run
   const runs = await Promise.all([first, started(1), third].map(({ run }) => run))
@@ -109,5 +112,5 @@ it("completes in a cluster of three after a runner is killed and restarted", asy
     expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 0, ...SEVEN })
   }
   expect(runs[0]?.stderr).toContain("touchstone: a runner was replaced")
-  expect((await touchstone("resume", keptBy(0))).stderr).toContain("holds the checkpoint of one cluster runner")
+  expect((await touchstone("resume", checkpointOf(0))).stderr).toContain("holds the checkpoint of one cluster runner")
 })

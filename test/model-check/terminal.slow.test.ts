@@ -11,10 +11,10 @@ const visible = (sent: string): string =>
 
 it.concurrent("prints progress every ten seconds without a terminal", async () => {
   const { child, run } = start("check", "test/model-check/fixtures/slow.ts/slow", "--max-seconds", "12")
-  let said = ""
-  child.stderr?.on("data", (text) => said += String(text))
+  let output = ""
+  child.stderr?.on("data", (text) => output += String(text))
   expect((await run).stderr).not.toContain("generated/s")
-  expect(said.match(PROGRESS)?.[0]).toMatch(
+  expect(output.match(PROGRESS)?.[0]).toMatch(
     /^\d+:\d\d · [\d.KM]+ distinct · [\d.KM]+ generated\/s · test.*slow \S+ /,
   )
 }, 120_000)

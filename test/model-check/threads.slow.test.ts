@@ -11,7 +11,7 @@ const module = new URL("fixtures/announced-model.ts", import.meta.url)
  * Checks TwoPhase with 8 resource managers, waiting for the second thread to load so that it joins even on a busy
  * machine.
  */
-const helped = (rms: number | undefined) => {
+const checkInParallel = (rms: number | undefined) => {
   const loaded = new Int32Array(new SharedArrayBuffer(4))
   return Effect.runPromise(check(TwoPhase({ rms: 8 }), {
     threads: { count: 2, module, given: { rms, loaded } },
@@ -23,17 +23,17 @@ const helped = (rms: number | undefined) => {
 }
 
 it("searches a large state space with several threads", async () => {
-  const report = await helped(8)
+  const report = await checkInParallel(8)
   expect(report).toMatchObject({ verdict: "holds", distinct: 1_745_408, generated: 18_507_778, depth: 26, queue: 0 })
   expect(report.remarks).toBeUndefined()
   expect(report.peakMemoryBytes).toBeGreaterThanOrEqual(report.memoryBytes)
   // Each thread fills its own cache of model calls.
-  const alone = await Effect.runPromise(check(TwoPhase({ rms: 8 })))
-  expect(report.userCalls).toBeGreaterThan(alone.userCalls)
+  const sequential = await Effect.runPromise(check(TwoPhase({ rms: 8 })))
+  expect(report.userCalls).toBeGreaterThan(sequential.userCalls)
 })
 
 long("explains why the search ran on a single thread", async () => {
-  const { remarks, verdict } = await helped(undefined)
+  const { remarks, verdict } = await checkInParallel(undefined)
   expect(verdict).toBe("holds")
   expect(remarks).toEqual([
     `the search ran on a single thread: ${module.href} exports neither the model TwoPhase nor a load function that builds it`,
@@ -53,6 +53,6 @@ it.each([
       `threads.module must be the URL of a module that exports the model, such as new URL("./model.ts", import.meta.url)`,
   },
 ])("rejects $threads", async ({ reason, threads }) => {
-  const { reason: said } = await Effect.runPromise(Effect.flip(check(TwoPhase({ rms: 1 }), { threads })))
-  expect(said).toEqual(new InvalidDefinition({ reason }))
+  const { reason: actual } = await Effect.runPromise(Effect.flip(check(TwoPhase({ rms: 1 }), { threads })))
+  expect(actual).toEqual(new InvalidDefinition({ reason }))
 })

@@ -17,9 +17,9 @@ describe("a suite", () => {
     ["an action", never("action", "p"), { ...nothing, coverage: [{ name: "p", enabled: 1, fresh: 0 }] }],
     ["a milestone", never("milestone", "p"), { ...nothing, reached: ["p"] }],
   ])("covers %s if any configuration exercises it", (_, without, within) => {
-    const said = ["p is not exercised by any configuration that holds: it never was"]
-    expect(untested(none, [without])).toEqual(said)
-    expect(untested(none, [without, without])).toEqual(said)
+    const gaps = ["p is not exercised by any configuration that holds: it never was"]
+    expect(untested(none, [without])).toEqual(gaps)
+    expect(untested(none, [without, without])).toEqual(gaps)
     expect(untested(none, [without, within])).toEqual([])
     expect(untested(none, [within, without])).toEqual([])
   })
@@ -81,10 +81,10 @@ describe("a suite", () => {
 
 describe.concurrent("touchstone check", () => {
   const file = "test/model-check/fixtures/idle.ts"
-  const asked = (...args: ReadonlyArray<string>) => touchstone("check", ...args)
+  const runCheck = (...args: ReadonlyArray<string>) => touchstone("check", ...args)
 
   it("reports the coverage gaps of a whole suite", async () => {
-    const { status, stderr, stdout } = await asked(`${file}/idle`)
+    const { status, stderr, stdout } = await runCheck(`${file}/idle`)
     expect(stdout).toContain("2 configurations: 2 as expected, 0 not")
     expect(stderr).toBe(
       ["a", "b"].map((name) =>
@@ -100,21 +100,21 @@ describe.concurrent("touchstone check", () => {
   })
 
   it("reports no gaps that are declared unreachable, or for a partly checked suite", async () => {
-    const excused = asked(`${file}/excused`)
-    for (const run of [excused, asked(`${file}/idle/ringing`), asked(`${file}/idle`, "--max-states", "1")]) {
+    const excused = runCheck(`${file}/excused`)
+    for (const run of [excused, runCheck(`${file}/idle/ringing`), runCheck(`${file}/idle`, "--max-states", "1")]) {
       expect((await run).stderr).not.toContain("is not exercised")
     }
     expect((await excused).status).toBe(0)
   })
 
   it("reports stale unreachable entries, based on the configurations checked", async () => {
-    const { status, stderr } = await asked(`${file}/excuses`, "--json")
+    const { status, stderr } = await runCheck(`${file}/excuses`, "--json")
     expect(stderr).toBe(
       "skipped long-running configurations (--all includes them): excuses/ringing\n" +
         "touchstone: excuses: a receives Ping is declared unreachable, but is reached\n",
     )
     expect(status).toBe(1)
-    const all = await asked(`${file}/excuses`, "--all")
+    const all = await runCheck(`${file}/excuses`, "--all")
     for (const name of ["a: timer alarm", "b: timer alarm", "timeout"]) {
       expect(all.stderr).toContain(`excuses: ${name} is declared unreachable, but is reached\n`)
     }

@@ -12,7 +12,7 @@ const verdicts = (model: Model<any>) => MODES.map((mode) => Effect.runSync(check
 const everywhere = (verdict: string) => MODES.map(() => verdict)
 
 /** The error message of a model in each search mode and in a random walk. */
-const refusals = (model: Model<any>): ReadonlyArray<string> => [
+const errorsOf = (model: Model<any>): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
     try {
@@ -145,16 +145,16 @@ describe("an updater function", () => {
   it("is rejected with the action's name if it throws or returns an invalid value", () => {
     const failing = (n: unknown) =>
       model({ name: "failing", initial: { log: [], n: 0 }, actions: { act: action(() => ({ n: untyped(n) })) } })
-    for (const refusal of refusals(failing(() => "one"))) {
-      expect(refusal).toContain("action act sets n to \"one\"")
+    for (const errorText of errorsOf(failing(() => "one"))) {
+      expect(errorText).toContain("action act sets n to \"one\"")
     }
-    for (const refusal of refusals(failing(() => () => 1))) expect(refusal).toContain("action act")
+    for (const errorText of errorsOf(failing(() => () => 1))) expect(errorText).toContain("action act")
     for (
-      const refusal of refusals(failing(() => {
+      const errorText of errorsOf(failing(() => {
         throw new Error("no")
       }))
     ) {
-      expect(refusal).toContain("action act threw: no")
+      expect(errorText).toContain("action act threw: no")
     }
   })
 })
@@ -206,8 +206,8 @@ describe("an invalid sequence is rejected with its reason", () => {
     ["a value after a function", [{ x: { a: (n: number) => n + 1 } }, { x: { a: 2 } }], "x.a"],
     ["all members after an addition", [{ local: { sent: add(1) } }, { local: { sent: [2] } }], "local.sent"],
   ])("%s", (_, updates, lost) => {
-    for (const refusal of refusals(having(...updates))) {
-      expect(refusal).toBe(
+    for (const errorText of errorsOf(having(...updates))) {
+      expect(errorText).toBe(
         `action write writes ${lost} twice in a sequence, so the first value is lost; make the second update a function of the current value`,
       )
     }
@@ -224,8 +224,8 @@ describe("an invalid sequence is rejected with its reason", () => {
       initial: { x: () => 0, local: { sent: [] } },
       actions: { write: action(() => untyped(update)) },
     })
-    for (const refusal of refusals(spreading)) {
-      expect(refusal).toBe(
+    for (const errorText of errorsOf(spreading)) {
+      expect(errorText).toBe(
         "action write spreads a sequence into an object, which loses updates; combine them with sequence(one, other)",
       )
     }
@@ -237,7 +237,7 @@ describe("an invalid sequence is rejected with its reason", () => {
     ["what is no update", [false], "action write returns false where"],
     ["a function for a record", [{ x: () => ({}) }], "action write sets x to"],
   ])("undeclared or malformed: %s", (_, updates, message) => {
-    for (const refusal of refusals(having(...updates))) expect(refusal).toContain(message)
+    for (const errorText of errorsOf(having(...updates))) expect(errorText).toContain(message)
   })
 })
 
@@ -283,6 +283,6 @@ describe("an update with an undeclared name or an invalid value is rejected", ()
     ["a list for a record", { x: [1] }, "sets x to [1]"],
     ["a list of updates", [{ one: 1 }], "returns [{\"one\":1}] where"],
   ])("%s", (_, update, message) => {
-    for (const refusal of refusals(returning(update))) expect(refusal).toContain(`action write ${message}`)
+    for (const errorText of errorsOf(returning(update))) expect(errorText).toContain(`action write ${message}`)
   })
 })

@@ -43,11 +43,11 @@ export const codeOf = (file: string): string => {
 const fileOf = (key: string): string => join(FOLDER, key.slice(0, 2), `${key.slice(2)}.json`)
 
 /** The cached value for a key, boxed to distinguish an empty value from a miss. */
-export const recall = <A>(key: string): { readonly value: A } | undefined =>
+export const readCache = <A>(key: string): { readonly value: A } | undefined =>
   existsSync(fileOf(key)) ? JSON.parse(readFileSync(fileOf(key), "utf8")) as { readonly value: A } : undefined
 
 /** Caches a value, and returns it. */
-export const keep = <A>(key: string, value: A): A => {
+export const writeCache = <A>(key: string, value: A): A => {
   const file = fileOf(key)
   mkdirSync(dirname(file), { recursive: true })
   // Write atomically, so that readers never see a partial file.

@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from "node:url"
 import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 
-const ANEW = /^(src\/(?!model\/|history\/|system\/|oracle\/)[^/]+\/|spec\/|model-check\/suites\/)/
+const RELOADED = /^(src\/(?!model\/|history\/|system\/|oracle\/)[^/]+\/|spec\/|model-check\/suites\/)/
 const QUERY = "?change="
 
 /** The changes so far, by number. */
@@ -22,7 +22,7 @@ const dependent = (url: string): string | undefined => {
   if (!url.startsWith("file:")) return undefined
   const path = fileURLToPath(url)
   const file = path.startsWith(ROOT) ? path.slice(ROOT.length) : ""
-  return ANEW.test(file) ? file : undefined
+  return RELOADED.test(file) ? file : undefined
 }
 
 registerHooks({

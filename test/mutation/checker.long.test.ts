@@ -10,25 +10,25 @@ describe("a process that checks mutants", () => {
   afterAll(() => checker.end())
 
   const check = (text?: string) =>
-    checker.ask({
+    checker.request({
       _tag: "Check",
       changes: text === undefined ? [] : [{ file, text }],
       suite: "model-check/suites/commit/two-phase-commit.ts",
       configuration: "commit/two-phase-commit/nothing-fails-2",
       effort: { maxStates: 1_000 },
     })
-  const asItIs = {
+  const baseline = {
     _tag: "Checked",
     observed: { _tag: "Reported", verdict: "holds", distinct: 76, violated: [], differences: [] },
   }
 
   it("checks the original file, then a change, then the original again", async () => {
-    expect(await check()).toMatchObject(asItIs)
-    expect(await check(original.replace(`"Commit" : "Abort"`, `"Abort" : "Commit"`))).toMatchObject(asItIs)
+    expect(await check()).toMatchObject(baseline)
+    expect(await check(original.replace(`"Commit" : "Abort"`, `"Abort" : "Commit"`))).toMatchObject(baseline)
     expect(await check(original.replace("Commit: {}", "Commit: { never: 1 }"))).toMatchObject({
       observed: { _tag: "Failed" },
     })
-    expect(await check()).toMatchObject(asItIs)
+    expect(await check()).toMatchObject(baseline)
   })
 
   it("reports the error of a file that fails to load", async () => {
@@ -43,11 +43,11 @@ describe("a process that checks mutants", () => {
     expect(await check(`${original}\nAtomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`)).toEqual({
       _tag: "Silent",
     })
-    expect(await check()).toMatchObject(asItIs)
+    expect(await check()).toMatchObject(baseline)
   })
 
   it("is replaced if it exits", async () => {
     expect(await check(`${original}\nprocess.exit(3)`)).toEqual({ _tag: "Died", reason: "the process ended (3)" })
-    expect(await check()).toMatchObject(asItIs)
+    expect(await check()).toMatchObject(baseline)
   })
 })

@@ -5,24 +5,24 @@
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { readFileSync } from "node:fs"
-import type { Answer, Question } from "./question.ts"
+import type { CheckerRequest, CheckerResponse } from "./question.ts"
 
 const PROGRAM = new URL("checking-process.ts", import.meta.url)
 
 /** Milliseconds of CPU time without a message, after which a process counts as hanging. */
-const PATIENCE = 10_000
+const TIMEOUT = 10_000
 /** A process that uses less than this fraction of the elapsed time is blocked, even on a busy machine. */
 const IDLE = 1 / 100
 /** Linux counts processor time in hundredths of a second. */
 const TICK = 10
 /** The timeout multiplier for tests, which load all their modules before the first one finishes. */
-const FOR_TESTS = 6
+const TEST_TIMEOUT_FACTOR = 6
 /** Modules are never unloaded, so a process is replaced once it has more resident 4 KiB pages than this. */
-const MOST_PAGES = 2 ** 19
+const MAX_PAGES = 2 ** 19
 
 /** The result of a request. */
-export type Said<Q extends Question = Question> =
-  | Extract<Answer, { readonly _tag: `${Q["_tag"]}ed` }>
+export type RequestResult<Q extends CheckerRequest = CheckerRequest> =
+  | Extract<CheckerResponse, { readonly _tag: `${Q["_tag"]}ed` }>
   /** A function of the mutant does not return. */
   | { readonly _tag: "Silent" }
   | { readonly _tag: "Died"; readonly reason: string }
@@ -52,7 +52,7 @@ const spent = (pid: number | undefined): number => {
 /** Whether a process uses too much memory; false without `/proc`. */
 const isFull = (pid: number | undefined): boolean => {
   try {
-    return Number(readFileSync(`/proc/${pid}/statm`, "utf8").split(" ")[1]) > MOST_PAGES
+    return Number(readFileSync(`/proc/${pid}/statm`, "utf8").split(" ")[1]) > MAX_PAGES
   } catch {
     return false
   }
@@ -60,45 +60,45 @@ const isFull = (pid: number | undefined): boolean => {
 
 /** Runs requests sequentially in one child process, replacing it as needed. */
 export class Checker {
-  readonly #patience: number
+  readonly #timeout: number
   #child: ChildProcess | undefined
 
-  constructor(patience: number = PATIENCE) {
-    this.#patience = patience
+  constructor(timeout: number = TIMEOUT) {
+    this.#timeout = timeout
     // A hanging mutant would otherwise outlive this process.
     process.once("exit", () => this.end())
   }
 
   /** Sends a request and waits for its result. */
-  async ask<const Q extends Question>(question: Q): Promise<Said<Q>> {
+  async request<const Q extends CheckerRequest>(request: Q): Promise<RequestResult<Q>> {
     if (this.#child?.connected === false || isFull(this.#child?.pid)) this.end()
     this.#child ??= await started()
     const child = this.#child
     return new Promise((resolve) => {
-      let complaint = ""
-      const end = (said: Said<Q>): void => {
+      let stderr = ""
+      const end = (result: RequestResult<Q>): void => {
         clearInterval(timer)
         child.removeAllListeners()
         child.stderr?.removeAllListeners()
-        if (said._tag === "Silent" || said._tag === "Died") this.end()
-        resolve(said)
+        if (result._tag === "Silent" || result._tag === "Died") this.end()
+        resolve(result)
       }
-      const patience = this.#patience * (question._tag === "Test" ? FOR_TESTS : 1)
-      let heard = { at: Date.now(), spent: spent(child.pid) }
+      const timeout = this.#timeout * (request._tag === "Test" ? TEST_TIMEOUT_FACTOR : 1)
+      let lastHeartbeat = { at: Date.now(), spent: spent(child.pid) }
       const timer = setInterval(() => {
-        const [took, passed] = [spent(child.pid) - heard.spent, Date.now() - heard.at]
-        if (took >= patience || (passed >= patience && took < IDLE * passed)) end({ _tag: "Silent" })
-      }, patience / 4)
-      child.stderr?.on("data", (text) => complaint = `${complaint}${text}`.slice(-2000))
-      child.on("message", (answer: Answer) => {
-        if (answer._tag === "Alive") heard = { at: Date.now(), spent: spent(child.pid) }
-        else end(answer as Said<Q>)
+        const [took, passed] = [spent(child.pid) - lastHeartbeat.spent, Date.now() - lastHeartbeat.at]
+        if (took >= timeout || (passed >= timeout && took < IDLE * passed)) end({ _tag: "Silent" })
+      }, timeout / 4)
+      child.stderr?.on("data", (text) => stderr = `${stderr}${text}`.slice(-2000))
+      child.on("message", (response: CheckerResponse) => {
+        if (response._tag === "Alive") lastHeartbeat = { at: Date.now(), spent: spent(child.pid) }
+        else end(response as RequestResult<Q>)
       })
       child.on("exit", (status, signal) => {
-        const last = complaint.split("\n").find((line) => /error|fatal/i.test(line)) ?? ""
+        const last = stderr.split("\n").find((line) => /error|fatal/i.test(line)) ?? ""
         end({ _tag: "Died", reason: `the process ended (${signal ?? status}) ${last}`.trim() })
       })
-      child.send(question)
+      child.send(request)
     })
   }
 

@@ -16,31 +16,31 @@ import { differing, forget } from "./beside.ts"
 import { load } from "./changed-modules.ts"
 import type { Observed } from "./kill.ts"
 import { shortened } from "./mutant.ts"
-import type { Answer, Effort, Question } from "./question.ts"
+import type { CheckerRequest, CheckerResponse, Effort } from "./question.ts"
 import { ROOT } from "./root.ts"
 
-const answer = (said: Answer): void => {
-  process.send?.(said)
+const respond = (response: CheckerResponse): void => {
+  process.send?.(response)
 }
 
 /** Formats a thrown value on one line, without machine-specific paths. */
-const said = (thrown: unknown): string =>
+const errorLine = (thrown: unknown): string =>
   shortened((thrown instanceof Error ? thrown.message : String(thrown)).replaceAll(ROOT, ""), 200)
 
 const observe = async (
   { constants, expected, model }: Suite["configurations"][number],
   effort: Effort,
 ): Promise<Observed> => {
-  let heard = Date.now()
+  let lastHeartbeat = Date.now()
   const onProgress = (): void => {
-    if (Date.now() - heard < 1000) return
-    heard = Date.now()
-    answer({ _tag: "Alive" })
+    if (Date.now() - lastHeartbeat < 1000) return
+    lastHeartbeat = Date.now()
+    respond({ _tag: "Alive" })
   }
   const result = await Effect.runPromise(Effect.result(check(model(constants), { ...effort, onProgress })))
   const report = Result.isSuccess(result) ? result.success : result.failure.report
   if (Result.isFailure(result) && report.verdict !== "violated") {
-    return { _tag: "Failed", reason: said(result.failure) }
+    return { _tag: "Failed", reason: errorLine(result.failure) }
   }
   return {
     _tag: "Reported",
@@ -62,26 +62,26 @@ const testedIn = ({ coverage, properties, reached, vacuous }: Report): Tested =>
   ...(vacuous !== undefined && { vacuous }),
 })
 
-const reply = async (question: Question): Promise<Answer> => {
-  if (question._tag === "Test") {
+const reply = async (request: CheckerRequest): Promise<CheckerResponse> => {
+  if (request._tag === "Test") {
     // Imported lazily: the test runner is slow to load, and many mutants do not need it.
     const { failingTest } = await import("./unit-tests.ts")
     return {
       _tag: "Tested",
-      failing: await failingTest(question.tests, question.change, () => answer({ _tag: "Alive" })),
+      failing: await failingTest(request.tests, request.change, () => respond({ _tag: "Alive" })),
     }
   }
-  const changes = question._tag === "Check" ? question.changes : []
+  const changes = request._tag === "Check" ? request.changes : []
   forget()
   const configurations = async () =>
-    Object.values(await load(question.suite, changes)).filter(isSuite).flatMap((suite) =>
+    Object.values(await load(request.suite, changes)).filter(isSuite).flatMap((suite) =>
       suite.configurations.map((configuration) => ({
         ...configuration,
         name: `${suite.name}/${configuration.name}`,
         unreachable: suite.unreachable,
       }))
     )
-  if (question._tag === "List") {
+  if (request._tag === "List") {
     const listed = await configurations()
     return {
       _tag: "Listed",
@@ -90,15 +90,15 @@ const reply = async (question: Question): Promise<Answer> => {
   }
   let observed: Observed
   try {
-    const asked = (await configurations()).find(({ name }) => name === question.configuration)
-    observed = asked === undefined
-      ? { _tag: "Failed", reason: `there is no configuration ${question.configuration}` }
-      : await observe(asked, question.effort)
+    const requested = (await configurations()).find(({ name }) => name === request.configuration)
+    observed = requested === undefined
+      ? { _tag: "Failed", reason: `there is no configuration ${request.configuration}` }
+      : await observe(requested, request.effort)
   } catch (error) {
-    observed = { _tag: "Failed", reason: said(error) }
+    observed = { _tag: "Failed", reason: errorLine(error) }
   }
   return { _tag: "Checked", observed, differing: differing() }
 }
 
-process.on("message", async (question: Question) => answer(await reply(question)))
-answer({ _tag: "Alive" })
+process.on("message", async (request: CheckerRequest) => respond(await reply(request)))
+respond({ _tag: "Alive" })

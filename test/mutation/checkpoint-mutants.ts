@@ -87,7 +87,7 @@ export const checkpointMutants = [
   {
     name: "checkpoints: it is forgotten how often actions were enabled",
     file: PARTIAL_REPORT,
-    from: "  exploration.covered.enter(coverage)\n",
+    from: "  exploration.covered.merge(coverage)\n",
     to: "",
   },
   {

@@ -61,7 +61,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "layout: the order of members is not made anew",
     file: "state/layout.ts",
-    from: "    this.#isPlaced[slot] = false\n",
+    from: "    this.#isRanked[slot] = false\n",
     to: "",
   },
   {
@@ -97,14 +97,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "recorder: the copy of a record outlives its state",
     file: "ask/numbered-view.ts",
-    from: "if (state !== copied) ofCopy",
-    to: "if (copied < 0) ofCopy",
+    from: "if (state !== copied) copyView",
+    to: "if (copied < 0) copyView",
   },
   {
     name: "recorder: a copy is shown while reads are recorded",
     file: "ask/recorder.ts",
-    from: "const isNoted = this.#isRecorded || this.given !== undefined",
-    to: "const isNoted = false",
+    from: "const isTracked = this.#isRecorded || this.given !== undefined",
+    to: "const isTracked = false",
   },
   {
     name: "recorder: new elements do not join searches",
@@ -133,19 +133,19 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "trees: what is spliced in is not read",
     file: "ask/decision-tree.ts",
-    from: "      this.#reading(mark.tree, 2 * field + mark.side)\n",
+    from: "      this.#recordRead(mark.tree, 2 * field + mark.side)\n",
     to: "",
   },
   {
     name: "trees: what is spliced in is not read for zero",
     file: "ask/decision-tree.ts",
-    from: "      this.#readingForZero(mark.tree, 2 * field + mark.side)\n",
+    from: "      this.#recordZeroRead(mark.tree, 2 * field + mark.side)\n",
     to: "",
   },
   {
     name: "trees: other children of a forgotten tree stay",
     file: "ask/decision-tree.ts",
-    from: "    this.#others.keep((node) => this.#isLive(node))\n",
+    from: "    this.#overflow.keep((node) => this.#isLive(node))\n",
     to: "",
   },
   {
@@ -259,8 +259,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "refinement: the guards looked at are not read",
     file: "check/refinement.ts",
-    from: "for (let at = 0; at < looked; at++) this.#readInstance",
-    to: "for (let at = 1; at < looked; at++) this.#readInstance",
+    from: "for (let at = 0; at < tried; at++) this.#readInstance",
+    to: "for (let at = 1; at < tried; at++) this.#readInstance",
   },
   {
     name: "refinement: the parts after the step are not read",
@@ -435,7 +435,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: those of which nobody knows what they read are asked nowhere",
     file: "check/predicates.ts",
-    from: "if (question.direct || trees.paths(tree) === 0) this.#everywhere.add(tree)",
+    from: "if (question.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)",
     to: "",
   },
   { name: "steps: moves are ignored", file: "check/step-table.ts", from: "this.#moves !== layout.moves || ", to: "" },
@@ -514,13 +514,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: what was listed lately is left out on walks",
     file: "explore/components.ts",
-    from: "hearsSteps || selection !== undefined || isWalk",
-    to: "hearsSteps || selection !== undefined",
+    from: "observesSteps || selection !== undefined || isWalk",
+    to: "observesSteps || selection !== undefined",
   },
   {
     name: "walk: a fault is a way out",
     file: "walk/walk.ts",
-    from: " && !(this.#judgesEnds && this.#isFault(instance, words, base))",
+    from: " && !(this.#checksDeadlock && this.#isFault(instance, words, base))",
     to: "",
   },
   {

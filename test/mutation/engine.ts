@@ -88,7 +88,7 @@ export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
 }
 
 /** The first test that kills a mutant, if any. */
-const noticedBy = async (copy: ScratchCopy, mutant: EngineMutant): Promise<string | undefined> => {
+const killedBy = async (copy: ScratchCopy, mutant: EngineMutant): Promise<string | undefined> => {
   const changed = changeOf(mutant)
   const change = changed.file.startsWith(ASSEMBLY) ? { file: BINARY, text: kernelModule(changed) } : changed
   for (const test of testsOf(mutant)) {
@@ -98,7 +98,7 @@ const noticedBy = async (copy: ScratchCopy, mutant: EngineMutant): Promise<strin
   return undefined
 }
 
-const page = (noticed: ReadonlyMap<EngineMutant, string | undefined>): string =>
+const page = (kills: ReadonlyMap<EngineMutant, string | undefined>): string =>
   [
     "# Mutants of the engine",
     "",
@@ -107,7 +107,7 @@ const page = (noticed: ReadonlyMap<EngineMutant, string | undefined>): string =>
     "",
     "| mistake | noticed by |",
     "| --- | --- |",
-    ...Array.from(noticed, ([{ name }, by]) => `| ${name} | ${by ?? "**nobody**"} |`),
+    ...Array.from(kills, ([{ name }, by]) => `| ${name} | ${by ?? "**nobody**"} |`),
     "",
   ].join("\n")
 
@@ -119,12 +119,12 @@ if (import.meta.main) {
   // Without a handler, a signal would skip the clean-up at exit.
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1))
   const copy = new ScratchCopy()
-  const noticed = new Map<EngineMutant, string | undefined>()
+  const kills = new Map<EngineMutant, string | undefined>()
   for (const mutant of chosen) {
-    const by = await noticedBy(copy, mutant)
-    noticed.set(mutant, by)
+    const by = await killedBy(copy, mutant)
+    kills.set(mutant, by)
     console.log(`${by === undefined ? "SURVIVED" : "noticed "}  ${mutant.name}${by === undefined ? "" : `: ${by}`}`)
   }
-  if (words.length === 0) writeMeasured("engine-mutants.md", page(noticed))
-  process.exitCode = [...noticed.values()].includes(undefined) ? 1 : 0
+  if (words.length === 0) writeMeasured("engine-mutants.md", page(kills))
+  process.exitCode = [...kills.values()].includes(undefined) ? 1 : 0
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { type Baseline, type Kill, killOf, type Observed, omissionOf, stronger } from "./kill.ts"
+import { type Baseline, coverageKillOf, type Kill, killOf, type Observed, stronger } from "./kill.ts"
 
 const holding: Baseline = {
   name: "suite/holds",
@@ -72,14 +72,14 @@ describe("a mutant", () => {
     const without = reported({ tested: { coverage: [], properties: [], reached: [], vacuous } })
     const [one, other] = [testing("s/one", "c receives Ping"), testing("s/other", "c receives Ping")]
     const seen = (...names: ReadonlyArray<string>) => new Map(names.map((name) => [name, without] as const))
-    expect(omissionOf([one, other], seen("s/one"))).toBeUndefined()
-    expect(omissionOf([one, other], seen("s/one", "s/other"))).toEqual({
+    expect(coverageKillOf([one, other], seen("s/one"))).toBeUndefined()
+    expect(coverageKillOf([one, other], seen("s/one", "s/other"))).toEqual({
       how: "untested",
       by: "s",
       detail: "s: c receives Ping is not exercised by any configuration that holds: it never did",
     })
     // Coverage in another suite does not count.
-    expect(omissionOf([one, testing("t/other", "c receives Ping")], seen("s/one"))).toMatchObject({ by: "s" })
+    expect(coverageKillOf([one, testing("t/other", "c receives Ping")], seen("s/one"))).toMatchObject({ by: "s" })
   })
 
   it("keeps the stronger of two kills, preferring a verdict to a count", () => {

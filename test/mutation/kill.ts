@@ -18,16 +18,25 @@ import type { Suite } from "../../model-check/suite-definition/suite.ts"
  * - `count`: the state counts, or the length of a shortest counterexample, differ from the pinned ones;
  * - `unended`: the search far exceeded the pinned count without a verdict.
  */
-export const HOW = ["property", "reachable", "sabotage", "untested", "test", "error", "count", "unended"] as const
+export const KILL_KINDS = [
+  "property",
+  "reachable",
+  "sabotage",
+  "untested",
+  "test",
+  "error",
+  "count",
+  "unended",
+] as const
 /** One of {@link KILL_KINDS}. */
-export type How = typeof HOW[number]
+export type KillKind = typeof KILL_KINDS[number]
 
 /** Whether a kill is a suite's verdict, which shows directly that the protocol breaks its guarantees. */
-export const isVerdict = (how: How): boolean => HOW.indexOf(how) <= HOW.indexOf("untested")
+export const isVerdict = (how: KillKind): boolean => KILL_KINDS.indexOf(how) <= KILL_KINDS.indexOf("untested")
 
 /** How a mutant was killed, and by which configuration. */
 export interface Kill {
-  readonly how: How
+  readonly how: KillKind
   /** `suite/configuration`, or the name of the test. */
   readonly by: string
   readonly detail: string
@@ -75,7 +84,7 @@ const namesOf = (properties: ReadonlyArray<{ readonly name: string }>): string =
 /** How a configuration kills a mutant; `undefined` if its result is unchanged. */
 export const killOf = (baseline: Baseline, observed: Observed): Kill | undefined => {
   const { expected, name: by } = baseline
-  const kill = (how: How, detail: string): Kill => ({ how, by, detail })
+  const kill = (how: KillKind, detail: string): Kill => ({ how, by, detail })
   if (observed._tag === "Failed") return kill("error", observed.reason)
   if (observed._tag === "Silent") return kill("error", "a function does not return")
   const { differences, distinct, verdict, violated } = observed
@@ -97,14 +106,14 @@ export const killOf = (baseline: Baseline, observed: Observed): Kill | undefined
 }
 
 /** The coverage gaps of the configurations' suites, given the coverage of each configuration. */
-const omissions = (
+const coverageGaps = (
   configurations: ReadonlyArray<Baseline>,
   testedBy: (configuration: Baseline) => Tested | undefined,
 ): ReadonlyArray<string> => {
   const suites = Map.groupBy(configurations, ({ name }) => name.slice(0, name.lastIndexOf("/")))
   return [...suites].flatMap(([suite, some]) => {
     const tested = some.map(testedBy).filter((one) => one !== undefined)
-    return untested({ unreachable: some[0]?.unreachable ?? {} }, tested).map((said) => `${suite}: ${said}`)
+    return untested({ unreachable: some[0]?.unreachable ?? {} }, tested).map((gap) => `${suite}: ${gap}`)
   })
 }
 
@@ -113,20 +122,22 @@ const omissions = (
  *
  * @param observed - the results for the mutant, by configuration. Other configurations keep their baseline.
  */
-export const omissionOf = (
+export const coverageKillOf = (
   configurations: ReadonlyArray<Baseline>,
   observed: ReadonlyMap<string, Observed>,
 ): Kill | undefined => {
-  const before = omissions(configurations, ({ tested }) => tested)
-  const now = omissions(configurations, ({ name, tested }) => {
+  const before = coverageGaps(configurations, ({ tested }) => tested)
+  const now = coverageGaps(configurations, ({ name, tested }) => {
     const seen = observed.get(name)
     // An incomplete search keeps its baseline coverage, which it might still have reached.
     return seen?._tag === "Reported" && tested !== undefined ? seen.tested ?? tested : tested
   })
-  const detail = now.find((said) => !before.includes(said))
+  const detail = now.find((gap) => !before.includes(gap))
   return detail === undefined ? undefined : { how: "untested", by: detail.slice(0, detail.indexOf(":")), detail }
 }
 
 /** The stronger of two kills. */
 export const stronger = (one: Kill | undefined, other: Kill | undefined): Kill | undefined =>
-  one === undefined || (other !== undefined && HOW.indexOf(other.how) < HOW.indexOf(one.how)) ? other : one
+  one === undefined || (other !== undefined && KILL_KINDS.indexOf(other.how) < KILL_KINDS.indexOf(one.how))
+    ? other
+    : one

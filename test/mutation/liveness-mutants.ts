@@ -59,13 +59,13 @@ export const livenessMutants = [
   {
     name: "liveness: a behaviour stops only where nothing else is possible",
     file: COMPONENTS,
-    from: "if (this.#owedBy(step).length > 0) return false",
+    from: "if (this.#enabledBy(step).length > 0) return false",
     to: "return false",
   },
   {
     name: "liveness: a behaviour stops where something follows that the model does not say",
     file: COMPONENTS,
-    from: "    if (this.#goesOn(state)) return false\n",
+    from: "    if (this.#isTruncated(state)) return false\n",
     to: "",
   },
   {
@@ -83,14 +83,14 @@ export const livenessMutants = [
   {
     name: "liveness: strong fairness is weak",
     file: COMPONENTS,
-    from: "?.strength === \"strong\") unkept.add(obligation)",
-    to: "?.strength === \"strong\" && states === component.length) unkept.add(obligation)",
+    from: "?.strength === \"strong\") unfulfilled.add(obligation)",
+    to: "?.strength === \"strong\" && states === component.length) unfulfilled.add(obligation)",
   },
   {
     name: "liveness: weak fairness is strong",
     file: COMPONENTS,
-    from: "?.strength === \"strong\") unkept.add(obligation)",
-    to: "!== undefined) unkept.add(obligation)",
+    from: "?.strength === \"strong\") unfulfilled.add(obligation)",
+    to: "!== undefined) unfulfilled.add(obligation)",
   },
   {
     name: "liveness: weak fairness asks for nothing",
@@ -155,8 +155,8 @@ export const livenessMutants = [
   {
     name: "liveness: a cycle takes every strongly fair action, also one that is never enabled in it",
     file: ACCOUNTS,
-    from: "isStrong(obligation) ? UNSEEN : OWED",
-    to: "OWED",
+    from: "isStrong(obligation) ? UNSEEN : OUTSTANDING",
+    to: "OUTSTANDING",
   },
   {
     name: "liveness: a step is said to be taken one step too early",
@@ -167,13 +167,13 @@ export const livenessMutants = [
   {
     name: "liveness: cycles are looked for only where a behaviour can stop",
     file: LIVENESS,
-    from: "      if (labels.isReturn(state, position)) return true\n",
+    from: "      if (labels.hasBackEdge(state, position)) return true\n",
     to: "",
   },
   {
     name: "liveness: behaviours that stop are forgotten",
     file: LIVENESS,
-    from: "      if (isVisited(state) && (!labels.is(state, OWES) || this.#isCutOff(state))) return true\n",
+    from: "      if (isVisited(state) && (!labels.is(state, MUST_LEAVE) || this.#isCutOff(state))) return true\n",
     to: "",
   },
   {
@@ -197,7 +197,7 @@ export const livenessMutants = [
   {
     name: "liveness: `leadsTo` waits for what nobody has asked for",
     file: ESCAPES,
-    from: "isWithin: isMissing, isEntry: isAsked, isVisited: always",
+    from: "isWithin: isMissing, isEntry: isTriggered, isVisited: always",
     to: "isWithin: isMissing, isEntry: always, isVisited: always",
   },
   {
@@ -215,7 +215,7 @@ export const livenessMutants = [
   {
     name: "liveness: what the constraint cuts off ends",
     file: ESCAPES,
-    from: "tail.states.find((state) => this.#isOpen(graph.number(state)))",
+    from: "stems.states.find((state) => this.#isOpen(graph.number(state)))",
     to: "undefined",
   },
   {
@@ -227,7 +227,7 @@ export const livenessMutants = [
   {
     name: "liveness: what is owed is forgotten where it leads to what was promised",
     file: ESCAPES,
-    from: "if (stays || (this.#obligations.roles[role] as Role).owes.length > 0)",
+    from: "if (stays || (this.#obligations.roles[role] as Role).enables.length > 0)",
     to: "if (stays)",
   },
   {
@@ -239,14 +239,14 @@ export const livenessMutants = [
   {
     name: "liveness: places in the graph begin anew with each word",
     file: GRAPH,
-    from: "return (this.#before[word] as number) + ones(",
-    to: "return ones(",
+    from: "return (this.#prefixCounts[word] as number) + popCount(",
+    to: "return popCount(",
   },
   {
     name: "liveness: a return that is known is forgotten when there is another",
     file: "liveness/labels.ts",
     from: "target[at + word] = known | (~(",
-    to: "target[at + word] = (known & ANSWERS) | (~(",
+    to: "target[at + word] = (known & LABEL_MASK) | (~(",
   },
   {
     name: "liveness: steps out of states of another class count as listed",
@@ -287,7 +287,7 @@ export const livenessMutants = [
   {
     name: "liveness: a bound of the model ends what goes round",
     file: COMPONENTS,
-    from: "this.#goesOn(state) ? [BEYOND] : []",
+    from: "this.#isTruncated(state) ? [BEYOND] : []",
     to: "[]",
   },
   {
@@ -305,7 +305,7 @@ export const livenessMutants = [
   {
     name: "liveness: the shorter lasso of leadsToAlways lacks the trigger",
     file: ESCAPES,
-    from: ", isAlsoVisited: isAsked })",
+    from: ", isAlsoVisited: isTriggered })",
     to: " })",
   },
 ]

@@ -55,9 +55,11 @@ export const replaced = (kind: Kind, node: ts.Node, replacement: string, change?
 })
 
 /** Collapses a text to one line, eliding the middle if it is long. */
-export const shortened = (text: string, most = 70): string => {
+export const shortened = (text: string, maxLength = 70): string => {
   const line = text.replaceAll(/\/\*\*[^]*?\*\/|\/\/.*$/gm, "").replaceAll(/\s+/g, " ").trim()
-  return line.length <= most ? line : `${line.slice(0, most >> 1).trimEnd()} … ${line.slice(-(most >> 1)).trimStart()}`
+  return line.length <= maxLength
+    ? line
+    : `${line.slice(0, maxLength >> 1).trimEnd()} … ${line.slice(-(maxLength >> 1)).trimStart()}`
 }
 
 /** An edit that removes a list member with its comma. */

@@ -19,20 +19,20 @@ import { value } from "./operators/value.ts"
 const operators = [condition, comparison, number, quorum, command, step, update, durability, value]
 
 /** Whether a node only validates arguments. */
-const refuses = (node: ts.Node): boolean =>
+const onlyValidates = (node: ts.Node): boolean =>
   ts.isThrowStatement(node) ||
   // A pure function whose result is discarded can only throw.
   ts.isExpressionStatement(node) && ts.isCallExpression(node.expression) &&
     ts.isIdentifier(node.expression.expression) ||
-  ts.isIfStatement(node) && node.elseStatement === undefined && refuses(node.thenStatement) ||
-  ts.isForOfStatement(node) && refuses(node.statement) ||
+  ts.isIfStatement(node) && node.elseStatement === undefined && onlyValidates(node.thenStatement) ||
+  ts.isForOfStatement(node) && onlyValidates(node.statement) ||
   // The declarations in such a block serve only its validation.
-  ts.isBlock(node) && node.statements.some(refuses) &&
-    node.statements.every((statement) => refuses(statement) || ts.isVariableStatement(statement))
+  ts.isBlock(node) && node.statements.some(onlyValidates) &&
+    node.statements.every((statement) => onlyValidates(statement) || ts.isVariableStatement(statement))
 
 /** Whether a node is outside the protocol's behaviour: a type, an import, a Schema or argument validation. */
-const isSilent = (node: ts.Node): boolean =>
-  ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || refuses(node) ||
+const isExcluded = (node: ts.Node): boolean =>
+  ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || onlyValidates(node) ||
   ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || calledName(node) === "knownOptions" ||
   ts.isGetAccessor(node) && node.name.getText() === "message" ||
   ts.isCallExpression(node) && node.expression.getText().startsWith("Schema.")
@@ -62,7 +62,7 @@ const placeOf = (node: ts.Node): string => {
 export const mutantsOf = (source: ts.SourceFile, types: ts.TypeChecker, file: string): ReadonlyArray<Mutant> => {
   const found: Array<{ readonly edit: Edit; readonly node: ts.Node }> = []
   const visit = (node: ts.Node): void => {
-    if (isSilent(node)) return
+    if (isExcluded(node)) return
     for (const operator of operators) found.push(...operator(node, types).map((edit) => ({ edit, node })))
     ts.forEachChild(node, visit)
   }

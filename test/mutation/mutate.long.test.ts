@@ -28,14 +28,14 @@ describe("mutants", () => {
     "of %s that make %s volatile are killed",
     async (name, field, configuration, property) => {
       const mutant = project.mutants(`src/${name}.ts`).find((one) => one.name.endsWith(`: ${field} is volatile`))
-      const said = await checker.ask({
+      const response = await checker.request({
         _tag: "Check",
         changes: mutant === undefined ? [] : [{ file: mutant.file, text: mutant.text }],
         suite: `model-check/suites/${name}.ts`,
         configuration: `${name}/${configuration}`,
         effort: { maxStates: MAX_STATES },
       })
-      expect(said).toMatchObject({
+      expect(response).toMatchObject({
         observed: { violated: expect.arrayContaining([expect.objectContaining({ name: property })]) },
       })
     },
@@ -62,8 +62,8 @@ describe("mutate", () => {
   it.each(files)("tries the mutants of %s with the suites that use it, and writes nothing to it", async (file) => {
     const before = readFileSync(file, "utf8")
     const kills = new Map<string, Kill | undefined>()
-    const how = { paths: [file], maxStates: 300, onKill: ({ name }: Mutant, kill?: Kill) => kills.set(name, kill) }
-    const [results = {}] = await Array.fromAsync(mutate(project, how))
+    const options = { paths: [file], maxStates: 300, onKill: ({ name }: Mutant, kill?: Kill) => kills.set(name, kill) }
+    const [results = {}] = await Array.fromAsync(mutate(project, options))
     // The one decision that the file makes: which message announces which outcome.
     expect([...kills.keys()].toSorted()).toEqual([
       `announcement._tag: decision === "committed" → decision !== "committed"`,
@@ -84,7 +84,7 @@ describe("mutate", () => {
     // Earlier results are reused while their inputs are unchanged.
     const again = async (known: Results) => {
       kills.clear()
-      const [found = {}] = await Array.fromAsync(mutate(project, { ...how, known }))
+      const [found = {}] = await Array.fromAsync(mutate(project, { ...options, known }))
       return { found, tried: kills.size }
     }
     expect(await again(results)).toEqual({ found: results, tried: 0 })
@@ -92,7 +92,7 @@ describe("mutate", () => {
     const onKill = () => {
       throw new Error("a mutant is tried again")
     }
-    await expect(mutate(project, { ...how, known: old, onKill }).next()).rejects.toThrow("a mutant is tried again")
+    await expect(mutate(project, { ...options, known: old, onKill }).next()).rejects.toThrow("a mutant is tried again")
   })
 
   it("rejects a path that is not a protocol", async () => {

@@ -8,7 +8,7 @@ import ts from "typescript"
 import type { Mutant } from "./mutant.ts"
 import { mutantsOf } from "./mutants.ts"
 import { ROOT } from "./root.ts"
-import { type Besides, withMutantsBeside } from "./weak-mutation.ts"
+import { instrument, type InstrumentedSource } from "./weak-mutation.ts"
 
 /** Protocol files: every folder of `src` except the languages and the runtime. */
 const PROTOCOL = /^src\/(?!model\/|history\/|system\/|runtime\/)[^/]+\//
@@ -72,10 +72,10 @@ export class Project {
   }
 
   /** Instruments a file for weak mutation. */
-  besides(file: string, mutants: ReadonlyArray<Mutant>): Besides {
+  instrumented(file: string, mutants: ReadonlyArray<Mutant>): InstrumentedSource {
     const source = this.#program.getSourceFile(ROOT + file)
     if (source === undefined) throw new Error(`there is no file ${file}`)
-    return withMutantsBeside(source, mutants)
+    return instrument(source, mutants)
   }
 
   /** The mutants that compile. Importing files are not type-checked; their errors appear at run time. */

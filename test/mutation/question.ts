@@ -18,7 +18,7 @@ export interface Change {
 export type Effort = Pick<CheckOptions, "maxStates" | "maxSeconds" | "search" | "walks" | "depth">
 
 /** A request to the process. */
-export type Question =
+export type CheckerRequest =
   /** Lists the configurations of a suite file. */
   | { readonly _tag: "List"; readonly suite: string }
   /** Checks a configuration, with zero or more changes applied. */
@@ -34,7 +34,7 @@ export type Question =
   | { readonly _tag: "Test"; readonly tests: ReadonlyArray<string>; readonly change?: Change | undefined }
 
 /** A message from the process. */
-export type Answer =
+export type CheckerResponse =
   /** A heartbeat, sent after loading and during a search or test run. */
   | { readonly _tag: "Alive" }
   | {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest"
-import type { How, Kill } from "./kill.ts"
+import type { Kill, KillKind } from "./kill.ts"
 import { merged, type MutantResult, type Results, unreasoned } from "./results.ts"
 import { rendered } from "./table.ts"
 
 const file = "src/commit/message.ts"
-const by = (how: How): Kill => ({ how, by: "suite/configuration", detail: "" })
-const result = (name: string, how?: How): MutantResult => ({
+const by = (how: KillKind): Kill => ({ how, by: "suite/configuration", detail: "" })
+const result = (name: string, how?: KillKind): MutantResult => ({
   name,
   kind: "condition",
   ...(how !== undefined && { kill: by(how) }),

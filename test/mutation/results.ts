@@ -48,7 +48,7 @@ const REASONS = new URL("reasons.json", import.meta.url)
 /** Whether a verdict of a suite kills a mutant. */
 export const isKilledByVerdict = ({ kill }: MutantResult): boolean => kill !== undefined && isVerdict(kill.how)
 /** Whether a kill needs no reason, because a failing test or an error already explains it. */
-const speaksForItself = ({ kill }: MutantResult): boolean => kill?.how === "test" || kill?.how === "error"
+const needsNoReason = ({ kill }: MutantResult): boolean => kill?.how === "test" || kill?.how === "error"
 
 /** Why no verdict kills a mutant, if that is known. */
 export const reasonFor = (reasons: Reasons, file: string, { name }: MutantResult): Reason | undefined =>
@@ -58,7 +58,7 @@ export const reasonFor = (reasons: Reasons, file: string, { name }: MutantResult
 export const unreasoned = (files: Results, reasons: Reasons) => {
   const differences = Object.entries(files).map(([file, { results }]) => {
     const needed = new Set(
-      results.filter((result) => !isKilledByVerdict(result) && !speaksForItself(result)).map(({ name }) => name),
+      results.filter((result) => !isKilledByVerdict(result) && !needsNoReason(result)).map(({ name }) => name),
     )
     const given = new Set(Object.keys(reasons[file] ?? {}))
     const named = (names: ReadonlySet<string>) => Array.from(names, (name) => `${file} ${name}`)

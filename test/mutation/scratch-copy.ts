@@ -17,7 +17,7 @@ const COPIED = ["src", "spec", "model-check", "test", "docs", "package.json", "t
 const LEFT_OUT = new Set(["node_modules", "site"])
 
 /** A run with a change is stopped after this multiple of the time without it, plus the margin in milliseconds. */
-const PATIENCE = 3
+const TIMEOUT_FACTOR = 3
 const MARGIN = 30_000
 
 /** A copy of the repository, which is deleted when this process exits. */
@@ -44,7 +44,7 @@ export class ScratchCopy {
    * @throws if the file also fails without the change, and so would notice every mutant.
    */
   async failure(test: string, { file, text }: Change): Promise<string | undefined> {
-    const limit = Math.ceil(PATIENCE * await this.#duration(test)) + MARGIN
+    const limit = Math.ceil(TIMEOUT_FACTOR * await this.#duration(test)) + MARGIN
     const path = join(this.#folder, file)
     const original = readFileSync(path)
     writeFileSync(path, text)

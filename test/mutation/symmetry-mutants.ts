@@ -74,7 +74,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: what was read for other names is not learned",
     file: PROOF,
-    from: "if (!question.direct || this.#questions.layout.orders.isWatching) this.#reads.log()",
+    from: "if (!question.direct || this.#calls.layout.orders.isWatching) this.#reads.log()",
     to: "this.#reads.clear(); this.#run.answer(question, UNRECORDED); this.#reads.log()",
   },
   {

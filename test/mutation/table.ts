@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { HOW, type How } from "./kill.ts"
+import { KILL_KINDS, type KillKind } from "./kill.ts"
 import {
   type FileResult,
   isKilledByVerdict,
@@ -23,7 +23,7 @@ const percent = (part: number, whole: number): string => whole === 0 ? "" : `${M
 const summary = (files: Results, reasons: Reasons): ReadonlyArray<string> => {
   const line = (name: string, some: ReadonlyArray<readonly [string, FileResult]>) => {
     const all = some.flatMap(([file, { results }]) => results.map((result) => [file, result] as const))
-    const count = (how: How | undefined) => all.filter(([, { kill }]) => kill?.how === how).length
+    const count = (how: KillKind | undefined) => all.filter(([, { kill }]) => kill?.how === how).length
     const isEquivalent = ([file, result]: readonly [string, MutantResult]) =>
       reasonFor(reasons, file, result)?.equivalent === true
     // The score excludes throwing mutants, which cannot go unnoticed, and equivalent ones, which are not bugs.
@@ -33,7 +33,7 @@ const summary = (files: Results, reasons: Reasons): ReadonlyArray<string> => {
       name,
       some.reduce((sum, [, { mutants }]) => sum + mutants, 0),
       all.length,
-      ...HOW.map(count),
+      ...KILL_KINDS.map(count),
       count(undefined),
       all.filter(isEquivalent).length,
       percent(killed, mistakes.length),
@@ -42,8 +42,8 @@ const summary = (files: Results, reasons: Reasons): ReadonlyArray<string> => {
   }
   const entries = Object.entries(files)
   return [
-    row(["file", "mutants", "compile", ...HOW, "survived", "equivalent", "by a verdict", "or a test"]),
-    row(["---", ...Array.from({ length: HOW.length + 6 }, () => "---:")]),
+    row(["file", "mutants", "compile", ...KILL_KINDS, "survived", "equivalent", "by a verdict", "or a test"]),
+    row(["---", ...Array.from({ length: KILL_KINDS.length + 6 }, () => "---:")]),
     ...entries.map((entry) => line(`\`${entry[0]}\``, [entry])),
     line("all", entries),
   ]

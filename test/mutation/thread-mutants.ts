@@ -48,8 +48,8 @@ export const threadMutants = [
   {
     name: "threads: a level is over when one has nothing left",
     file: BARRIER,
-    from: "=== Atomics.load(words, Word.members)) this.#conclude()",
-    to: ">= 1) this.#conclude()",
+    from: "=== Atomics.load(words, Word.members)) this.#endLevel()",
+    to: ">= 1) this.#endLevel()",
   },
   {
     name: "threads: what lies near the beginning of the table is lost when that doubles",
@@ -102,7 +102,7 @@ export const threadMutants = [
   {
     name: "threads: nobody looks at states that come from others",
     file: TRANSFER,
-    from: "    see(words, base, state)\n",
+    from: "    visit(words, base, state)\n",
     to: "",
   },
   {
@@ -150,7 +150,7 @@ export const threadMutants = [
   {
     name: "threads: the counterexample is shown that somebody happens to find",
     file: SEARCH,
-    from: "if (byChance.length > 0)",
+    from: "if (nondeterministic.length > 0)",
     to: "if (false)",
   },
   {

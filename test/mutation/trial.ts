@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { codeOf, hashOf, keep, recall, textOf } from "./cache.ts"
+import { codeOf, hashOf, readCache, textOf, writeCache } from "./cache.ts"
 import type { Checker } from "./checker.ts"
-import { type Baseline, isVerdict, type Kill, killOf, type Observed, omissionOf, stronger } from "./kill.ts"
+import { type Baseline, coverageKillOf, isVerdict, type Kill, killOf, type Observed, stronger } from "./kill.ts"
 import type { Mutant } from "./mutant.ts"
 import { CHECKING, type Project } from "./project.ts"
-import type { Answer, Change, Effort } from "./question.ts"
+import type { Change, CheckerResponse, Effort } from "./question.ts"
 import { viableMutants } from "./viable.ts"
 
 /** A suite or test fails without any mutation. */
@@ -25,14 +25,14 @@ export interface SuiteFile {
   readonly leftOut: ReadonlyArray<string>
 }
 
-type Listed = Extract<Answer, { readonly _tag: "Listed" }>
+type Listed = Extract<CheckerResponse, { readonly _tag: "Listed" }>
 
 /** A mutant's search may exceed the baseline's state count by this factor, to find deeper violations. */
-const DEEPER = 10
+const STATE_FACTOR = 10
 /** The time limit per search. A mutant whose states grow without bound would otherwise become ever slower. */
-const SECONDS = 20
+const MAX_SECONDS = 20
 /** Searches of up to this many states take negligible time. */
-const FEW = 10_000
+const SMALL_SEARCH = 10_000
 
 /** The fuzzing budget for large configurations. It finds most bugs within seconds, but cannot prove their absence. */
 const WALKS: Effort = { search: "walk", walks: 500, depth: 60 }
@@ -44,7 +44,11 @@ const DECIDING = /^(src\/(?!model\/|history\/|system\/|oracle\/)[^/]+\/|spec\/|m
  * Orders small configurations first, and among them those that hold, since a violated property is the strongest kill.
  */
 const rankOf = ({ distinct, expected }: Baseline): number =>
-  distinct > FEW ? 2 * FEW + distinct : expected.verdict === "holds" ? distinct : FEW + distinct
+  distinct > SMALL_SEARCH
+    ? 2 * SMALL_SEARCH + distinct
+    : expected.verdict === "holds"
+    ? distinct
+    : SMALL_SEARCH + distinct
 
 /** Tests mutants, caching baselines and results between runs. */
 export class Trials {
@@ -55,16 +59,19 @@ export class Trials {
   /** Per file: a test that uses it and fails without any mutation, if there is one. */
   readonly #tests = new Map<string, Promise<string | undefined>>()
   /** A hash of a check's inputs other than the suite: the checker, its runtime and dependencies, and this harness. */
-  readonly #judging: string
+  readonly #checkerHash: string
   /** A hash of a unit test's inputs other than its imports. */
-  readonly #testing = hashOf([process.version, ...["package-lock.json", "test/mutation/unit-tests.ts"].map(textOf)])
+  readonly #testRunnerHash = hashOf([
+    process.version,
+    ...["package-lock.json", "test/mutation/unit-tests.ts"].map(textOf),
+  ])
 
   constructor(project: Project, maxStates: number) {
     this.#project = project
     this.#maxStates = maxStates
     const judging = ["trial", "kill", "checker"].map((name) => `test/mutation/${name}.ts`)
     const files = ["package-lock.json", ...project.closure(CHECKING), ...judging]
-    this.#judging = hashOf([process.version, String(maxStates), ...files.map(textOf)])
+    this.#checkerHash = hashOf([process.version, String(maxStates), ...files.map(textOf)])
   }
 
   /** The baseline of a suite file. @throws FailsUnchanged */
@@ -145,19 +152,23 @@ export class Trials {
   }
 
   async #failing(tests: ReadonlyArray<string>, checker: Checker, change?: Mutant): Promise<string | undefined> {
-    const key = hashOf([this.#testing, ...tests.map((test) => this.#key(test, change))])
-    const known = recall<string | null>(key)
+    const key = hashOf([this.#testRunnerHash, ...tests.map((test) => this.#key(test, change))])
+    const known = readCache<string | null>(key)
     if (known !== undefined) return known.value ?? undefined
-    const said = await checker.ask({ _tag: "Test", tests, change: change && { file: change.file, text: change.text } })
-    const failing = said._tag === "Tested" ? said.failing : "the tests do not end"
+    const response = await checker.request({
+      _tag: "Test",
+      tests,
+      change: change && { file: change.file, text: change.text },
+    })
+    const failing = response._tag === "Tested" ? response.failing : "the tests do not end"
     // Do not cache a baseline failure: its fix may be in a file that the key does not cover.
-    if (failing === undefined || change !== undefined) keep(key, failing ?? null)
+    if (failing === undefined || change !== undefined) writeCache(key, failing ?? null)
     return failing
   }
 
   async #killedBy(change: Mutant, { configurations, file }: SuiteFile, checker: Checker): Promise<Kill | undefined> {
-    const key = hashOf([this.#judging, this.#key(file, change)])
-    const known = recall<Kill | null>(key)
+    const key = hashOf([this.#checkerHash, this.#key(file, change)])
+    const known = readCache<Kill | null>(key)
     if (known !== undefined) return known.value ?? undefined
     let kill: Kill | undefined
     const seen = new Map<string, Observed>()
@@ -170,8 +181,8 @@ export class Trials {
       // A mutant that hangs here will hang elsewhere, at ten seconds each time.
       if (observed._tag === "Silent" || (kill !== undefined && isVerdict(kill.how))) break
     }
-    if (kill === undefined || !isVerdict(kill.how)) kill = stronger(kill, omissionOf(configurations, seen))
-    keep(key, kill ?? null)
+    if (kill === undefined || !isVerdict(kill.how)) kill = stronger(kill, coverageKillOf(configurations, seen))
+    writeCache(key, kill ?? null)
     return kill
   }
 
@@ -186,34 +197,37 @@ export class Trials {
   }
 
   #limitOf({ distinct }: Baseline): Effort {
-    return { maxStates: Math.min(Math.max(FEW, DEEPER * distinct), this.#maxStates), maxSeconds: SECONDS }
+    return {
+      maxStates: Math.min(Math.max(SMALL_SEARCH, STATE_FACTOR * distinct), this.#maxStates),
+      maxSeconds: MAX_SECONDS,
+    }
   }
 
   /** The configurations of a file of suites. */
   async #listed(file: string, checker: Checker): Promise<Listed["configurations"]> {
     const known = this.#lists.get(file)
     if (known !== undefined) return known
-    const listed = await checker.ask({ _tag: "List", suite: file })
+    const listed = await checker.request({ _tag: "List", suite: file })
     if (listed._tag !== "Listed") throw new FailsUnchanged(`${file} cannot be loaded`)
     this.#lists.set(file, listed.configurations)
     return listed.configurations
   }
 
   async #measured(file: string, checker: Checker): Promise<SuiteFile> {
-    const key = hashOf([this.#judging, this.#key(file)])
-    const known = recall<SuiteFile>(key)
+    const key = hashOf([this.#checkerHash, this.#key(file)])
+    const known = readCache<SuiteFile>(key)
     if (known !== undefined) return known.value
     const listed = await this.#listed(file, checker)
     const mutants = [...this.#project.closure(file)].filter((one) => this.#project.protocols.includes(one))
       .map((one) => ({ file: one, viable: viableMutants(this.#project, one) }))
-    const besides = mutants.map((one) => ({ ...one, ...this.#project.besides(one.file, one.viable) }))
-    const unknown = besides.flatMap((one) => Array.from(one.unknown, (name) => `${one.file} ${name}`))
+    const instrumented = mutants.map((one) => ({ ...one, ...this.#project.instrumented(one.file, one.viable) }))
+    const unknown = instrumented.flatMap((one) => Array.from(one.unknown, (name) => `${one.file} ${name}`))
     const configurations: Array<Baseline> = []
     const leftOut: Array<string> = []
     for (const { expected, name, unreachable } of listed) {
       const isLarge = expected.verdict === "holds" && (expected.distinct ?? Infinity) > this.#maxStates
       // Reload the modules for each configuration, so that their caches cannot hide a difference.
-      const changes = besides.map((one) => ({ file: one.file, text: `${one.text}\n// ${name}` }))
+      const changes = instrumented.map((one) => ({ file: one.file, text: `${one.text}\n// ${name}` }))
       const observe = (changes: ReadonlyArray<Change>) =>
         this.#observe(file, name, { maxStates: this.#maxStates }, checker, changes)
       let { differing, observed } = isLarge ? { differing: [], observed: undefined } : await observe(changes)
@@ -241,7 +255,7 @@ export class Trials {
       const found = { distinct, reached, tested, differing: [...unknown, ...differing] }
       configurations.push({ name, expected, unreachable, ...found })
     }
-    return keep(key, {
+    return writeCache(key, {
       file,
       configurations: configurations.toSorted((one, other) => rankOf(one) - rankOf(other)),
       leftOut,
@@ -255,15 +269,18 @@ export class Trials {
     checker: Checker,
     changes: ReadonlyArray<Change>,
   ): Promise<{ readonly observed: Observed; readonly differing: ReadonlyArray<string> }> {
-    const said = await checker.ask({
+    const response = await checker.request({
       _tag: "Check",
       changes: changes.map(({ file, text }) => ({ file, text })),
       suite,
       configuration,
       effort,
     })
-    if (said._tag === "Checked") return said
-    return { observed: said._tag === "Silent" ? said : { _tag: "Failed", reason: said.reason }, differing: [] }
+    if (response._tag === "Checked") return response
+    return {
+      observed: response._tag === "Silent" ? response : { _tag: "Failed", reason: response.reason },
+      differing: [],
+    }
   }
 
   /** A cache key for a file and its transitive dependencies. */

@@ -11,7 +11,7 @@ import { ROOT } from "./root.ts"
 /** The current mutation. */
 let change: Change | undefined
 /** Called after each test. */
-let heard = (): void => {}
+let onTestEnd = (): void => {}
 /** The first test that failed. */
 let failing: string | undefined
 
@@ -44,7 +44,7 @@ const started = async (): Promise<Vitest> => {
     sequence: { sequencer: OwnTestFirst },
     reporters: [{
       onTestCaseResult: (test) => {
-        heard()
+        onTestEnd()
         if (test.result().state === "failed") fails(test.fullName.replaceAll(" > ", " "))
       },
       onTestModuleEnd: (module: TestModule) => {
@@ -78,7 +78,7 @@ export const failingTest = async (
   const vitest = await (running ??= started())
   const before = change
   change = changed
-  heard = onTest
+  onTestEnd = onTest
   failing = undefined
   for (const one of [before, changed]) if (one !== undefined) vitest.invalidateFile(ROOT + one.file)
   const tests = files.map((file) => vitest.getRootProject().createSpecification(ROOT + file))

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hashOf, keep, recall, textOf } from "./cache.ts"
+import { hashOf, readCache, textOf, writeCache } from "./cache.ts"
 import type { Mutant } from "./mutant.ts"
 import type { Project } from "./project.ts"
 
@@ -23,7 +23,7 @@ export const viableMutants = (project: Project, file: string): ReadonlyArray<Mut
     ...mutants.map(({ text }) => text),
   ])
   const names = new Set(
-    recall<ReadonlyArray<string>>(key)?.value ?? keep(key, project.viable(mutants).map(({ name }) => name)),
+    readCache<ReadonlyArray<string>>(key)?.value ?? writeCache(key, project.viable(mutants).map(({ name }) => name)),
   )
   const viable = mutants.filter(({ name }) => names.has(name))
   found.set(file, viable)

@@ -3,7 +3,7 @@ import ts from "typescript"
 import { describe, expect, it } from "vitest"
 import { differing, forget } from "./beside.ts"
 import type { Mutant } from "./mutant.ts"
-import { withMutantsBeside } from "./weak-mutation.ts"
+import { instrument } from "./weak-mutation.ts"
 
 /** A mutant for each pair of a piece of a text and its replacement. */
 const mutantsOf = (text: string, changes: ReadonlyArray<readonly [string, string]>): ReadonlyArray<Mutant> =>
@@ -45,13 +45,13 @@ const compared = (
   calls: ReadonlyArray<ReadonlyArray<unknown>>,
 ) => {
   const mutants = mutantsOf(text, changes)
-  const besides = withMutantsBeside(ts.createSourceFile("f.ts", text, ts.ScriptTarget.Latest, true), mutants)
+  const instrumented = instrument(ts.createSourceFile("f.ts", text, ts.ScriptTarget.Latest, true), mutants)
   forget()
-  const f = functionOf(besides.text)
+  const f = functionOf(instrumented.text)
   for (const args of calls) expect(JSON.stringify(f(...args))).toBe(outcome(text, args))
   const other = mutants.filter((mutant) => calls.some((args) => outcome(mutant.text, args) !== outcome(text, args)))
   return {
-    unknown: [...besides.unknown],
+    unknown: [...instrumented.unknown],
     noticed: differing().toSorted(),
     truth: other.map(({ name }) => `f.ts ${name}`).toSorted(),
   }
@@ -93,9 +93,9 @@ describe("weak mutants", () => {
   it("are flagged if the original throws", () => {
     const throwing = "const f = (a: { b: number } | undefined) => a!.b + 1"
     const mutants = mutantsOf(throwing, [["1", "2"]])
-    const besides = withMutantsBeside(ts.createSourceFile("f.ts", throwing, ts.ScriptTarget.Latest, true), mutants)
+    const instrumented = instrument(ts.createSourceFile("f.ts", throwing, ts.ScriptTarget.Latest, true), mutants)
     forget()
-    expect(() => functionOf(besides.text)(undefined)).toThrow(TypeError)
+    expect(() => functionOf(instrumented.text)(undefined)).toThrow(TypeError)
     expect(differing()).toEqual(["f.ts 1 → 2"])
   })
 

@@ -73,7 +73,7 @@ const valueOf = (source: ts.SourceFile, { end, start }: Mutant): ts.Expression |
 }
 
 /** A source instrumented for weak mutation. */
-export interface Besides {
+export interface InstrumentedSource {
   readonly text: string
   /** The mutants that cannot be instrumented, and so may differ anywhere. */
   readonly unknown: ReadonlySet<string>
@@ -85,7 +85,7 @@ export interface Besides {
  * @param source - the file.
  * @param mutants - of this file.
  */
-export const withMutantsBeside = (source: ts.SourceFile, mutants: ReadonlyArray<Mutant>): Besides => {
+export const instrument = (source: ts.SourceFile, mutants: ReadonlyArray<Mutant>): InstrumentedSource => {
   const values = new Map<ts.Expression, Array<Mutant>>()
   const unknown = new Set<string>()
   for (const mutant of mutants) {

@@ -97,8 +97,8 @@ describe("the specifications match TLC's counts exactly", () => {
           )
         )
       ).toSorted()[0] as string
-    const alike = new Map(states.map((state, index) => [written(state), index]))
-    const explored = new Set(alike.values())
+    const orbits = new Map(states.map((state, index) => [written(state), index]))
+    const explored = new Set(orbits.values())
     expect([explored.size, initial.length + edges.filter(({ from }) => explored.has(from)).length]).toEqual([77, 451])
   })
 

@@ -8,10 +8,10 @@ import type { Model, Property, Trace } from "../../src/index.ts"
 import { naiveTwin } from "../naive-twin.ts"
 
 /** The twin is slow, so it gets only the bugs that the engine finds within this many states. */
-const MOST = 5_000
+const MAX_STATES = 5_000
 
 const isFoundSoon = (model: Model<any>): boolean => {
-  const search = new ExplicitSearch(model, { maxStates: MOST })
+  const search = new ExplicitSearch(model, { maxStates: MAX_STATES })
   while (!search.run(1_000));
   return search.report().verdict === "violated"
 }
@@ -25,10 +25,12 @@ const sabotaged = suites
 /** Liveness is compared with its definition elsewhere, on small graphs. */
 const tried = sabotaged.filter(({ expected: { property }, model }) => model.properties[property]?.about !== "cycles")
 const soon = tried.filter(({ model }) => isFoundSoon(model))
-const endless = sabotaged.filter(({ expected: { property }, model }) => model.properties[property]?.about === "cycles")
+const livenessBugs = sabotaged.filter(({ expected: { property }, model }) =>
+  model.properties[property]?.about === "cycles"
+)
 
 describe("each liveness counterexample replays as a fair lasso that violates its property", () => {
-  it.each(endless)("$name", ({ expected: { property }, model }) => {
+  it.each(livenessBugs)("$name", ({ expected: { property }, model }) => {
     const found = Effect.runSync(check(model, { keepGoing: true })).properties.find(({ name }) => name === property)
     const { difference, violation } = replay({
       ...model,

@@ -15,7 +15,7 @@ const { compilerOptions } = JSON.parse(readFileSync(`${root}tsconfig.json`, "utf
 const paths = ["spec/*/*.ts", "model-check/suites/*/*.ts"].flatMap((pattern) => globSync(pattern, { cwd: root }))
   .toSorted()
 
-const ASKED = new Set(["action", "always", "deadlockFree", "reachable", "refines", "step"])
+const CONSTRUCTORS = new Set(["action", "always", "deadlockFree", "reachable", "refines", "step"])
 
 /** The last name of the callee: `always` in `always(…)` and in `system.always(…)`. */
 const calleeOf = ({ expression }: ts.CallExpression): string => {
@@ -38,21 +38,21 @@ const placesIn = (node: ts.Node): ReadonlyArray<number> => {
 }
 
 /** A function passed to an action or a property, with its typo offsets. */
-interface Asked {
+interface ModelFunction {
   readonly from: number
   readonly to: number
   readonly places: ReadonlyArray<number>
 }
 
 /** The outermost functions that are given to actions and properties. */
-const functionsIn = (file: ts.SourceFile): ReadonlyArray<Asked> => {
-  const found: Array<Asked> = []
+const functionsIn = (file: ts.SourceFile): ReadonlyArray<ModelFunction> => {
+  const found: Array<ModelFunction> = []
   const collect = (node: ts.Node): void => {
     if (isFunction(node)) found.push({ from: node.getStart(), to: node.getEnd(), places: placesIn(node) })
     else ts.forEachChild(node, collect)
   }
   const visit = (node: ts.Node): void => {
-    if (ts.isCallExpression(node) && ASKED.has(calleeOf(node))) node.arguments.forEach(collect)
+    if (ts.isCallExpression(node) && CONSTRUCTORS.has(calleeOf(node))) node.arguments.forEach(collect)
     else ts.forEachChild(node, visit)
   }
   visit(file)
@@ -62,7 +62,7 @@ const functionsIn = (file: ts.SourceFile): ReadonlyArray<Asked> => {
 interface Source {
   readonly path: string
   readonly text: string
-  readonly functions: ReadonlyArray<Asked>
+  readonly functions: ReadonlyArray<ModelFunction>
 }
 
 const sources = paths.map((path): Source => {
@@ -98,8 +98,8 @@ const unseen = (): ReadonlyArray<string> =>
   rounds.flatMap((round) => {
     const changed = new Map(sources.map((source) => [source.path, misspelt(source, round)]))
     const texts = new Map(Array.from(changed, ([path, { text }]) => [path, text]))
-    const asked = [...changed].filter(([, { typos }]) => typos.length > 0).map(([path]) => path)
-    return Array.from(problemsOf(root.slice(0, -1), texts, compilerOptions, asked)).flatMap(([path, problems]) =>
+    const affected = [...changed].filter(([, { typos }]) => typos.length > 0).map(([path]) => path)
+    return Array.from(problemsOf(root.slice(0, -1), texts, compilerOptions, affected)).flatMap(([path, problems]) =>
       (changed.get(path)?.typos ?? [])
         .filter(({ from, to }) => !problems.some(({ start }) => from <= start && start < to))
         .map(({ line }) => `${path}: place ${round + 1} in ${line}`)

@@ -16,9 +16,9 @@ export const distinct = (model: Model<any>): number => {
 }
 
 /** The distinct projections of a model's reachable states, as sorted strings. */
-export const seen = (model: Model<any>, look: (state: any) => unknown): ReadonlyArray<string> => {
+export const seen = (model: Model<any>, project: (state: any) => unknown): ReadonlyArray<string> => {
   const { states } = explore(model, 10_000)
-  return [...new Set(states.map((state) => String(look(state))))].toSorted()
+  return [...new Set(states.map((state) => String(project(state))))].toSorted()
 }
 
 /** The distinct steps that a model can take, as sorted strings. */

@@ -23,8 +23,8 @@ interface Delays {
   readonly forced: number
 }
 
-const FREE: Costs = { sent: 0, records: 0, forced: 0 }
-const AT_ONCE: Delays = { rounds: 0, forced: 0 }
+const NO_COSTS: Costs = { sent: 0, records: 0, forced: 0 }
+const NO_DELAYS: Delays = { rounds: 0, forced: 0 }
 
 /** A run of a system in which the test triggers every event. */
 export class HandDriven {
@@ -39,7 +39,7 @@ export class HandDriven {
    * The critical path to the last reply. `untilReply` is for the first reply, and counts the forced writes of all
    * processes.
    */
-  beforeReply: Delays = AT_ONCE
+  beforeReply: Delays = NO_DELAYS
   untilReply: Delays | undefined
   /** The length of the longest causal chain of messages. */
   rounds = 0
@@ -69,7 +69,7 @@ export class HandDriven {
 
   /** The costs of a process so far. */
   costs(name: string): Costs {
-    return this.#costs.get(name) ?? FREE
+    return this.#costs.get(name) ?? NO_COSTS
   }
 
   /** The number of forced writes of these processes; of all by default. */
@@ -83,7 +83,7 @@ export class HandDriven {
   }
 
   /** Resets the costs, and drops all in-flight messages. */
-  countAnew(): void {
+  resetCosts(): void {
     this.inTransit = []
     this.rounds = 0
     this.#costs.clear()
@@ -91,7 +91,7 @@ export class HandDriven {
   }
 
   /** Applies an event to a process. Returns whether the process took a step. */
-  happens(name: string, event: Event, from = name): boolean {
+  dispatch(name: string, event: Event, from = name): boolean {
     const process = this.#processes.get(name) as AnyProcess
     const before = this.states.get(name)
     const reaction = react(name, process, before, event, { now: 0, from })
@@ -107,12 +107,12 @@ export class HandDriven {
   }
 
   vote(name: string, yes: boolean): boolean {
-    return this.happens(name, { _tag: "Input", input: "vote", args: { yes } })
+    return this.dispatch(name, { _tag: "Input", input: "vote", args: { yes } })
   }
 
   /** Fires a timer, if it is set. Returns whether its process took a step. */
   timeout(name: string, timer: string): boolean {
-    return this.timers.delete(`${name}: ${timer}`) && this.happens(name, { _tag: "Timer", timer })
+    return this.timers.delete(`${name}: ${timer}`) && this.dispatch(name, { _tag: "Timer", timer })
   }
 
   /** Discards the volatile state and the timers of a process. */
@@ -122,7 +122,7 @@ export class HandDriven {
   }
 
   restart(name: string): boolean {
-    return this.happens(name, { _tag: "Restart" })
+    return this.dispatch(name, { _tag: "Restart" })
   }
 
   /** Delivers one round: every in-flight message that is not lost. Messages sent in response stay in flight. */
@@ -130,12 +130,12 @@ export class HandDriven {
     for (const envelope of this.inTransit.splice(0)) {
       if (isLost(envelope)) continue
       const { from, message, to } = envelope
-      const [reached, sent] = [this.#delays(to), this.#beforeSent.get(envelope) ?? AT_ONCE]
+      const [reached, sent] = [this.#delays(to), this.#beforeSent.get(envelope) ?? NO_DELAYS]
       this.#before.set(to, {
         rounds: Math.max(reached.rounds, sent.rounds),
         forced: Math.max(reached.forced, sent.forced),
       })
-      this.happens(to, { _tag: "Message", message }, from)
+      this.dispatch(to, { _tag: "Message", message }, from)
     }
   }
 
@@ -170,7 +170,7 @@ export class HandDriven {
   }
 
   #delays(name: string): Delays {
-    return this.#before.get(name) ?? AT_ONCE
+    return this.#before.get(name) ?? NO_DELAYS
   }
 
   #spend(name: string, costs: Partial<Costs>): void {

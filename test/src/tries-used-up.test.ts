@@ -69,10 +69,13 @@ const cases: { readonly [who: string]: readonly [AnyProcess, object, ReadonlyArr
   ],
 }
 
-it.each(Object.entries(cases))("%s reports when its retries are exhausted", (_, [{ exhausted, start }, used, others]) => {
-  expect(exhausted?.({ ...start.state, ...used })).toBe(true)
-  for (const other of others) expect(exhausted?.({ ...start.state, ...used, ...other })).toBe(false)
-})
+it.each(Object.entries(cases))(
+  "%s reports when its retries are exhausted",
+  (_, [{ exhausted, start }, used, others]) => {
+    expect(exhausted?.({ ...start.state, ...used })).toBe(true)
+    for (const other of others) expect(exhausted?.({ ...start.state, ...used, ...other })).toBe(false)
+  },
+)
 
 it("a Multi-Paxos server that never leads is not exhausted", () => {
   const { exhausted, start } = multiPaxosServer({ self: "s1", quorums, object: register(0), rounds: 0 })

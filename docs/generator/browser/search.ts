@@ -22,7 +22,7 @@ export interface SearchEntry {
 }
 
 /** A search result. */
-export type Found = Omit<SearchEntry, "text"> & { readonly excerpt: string }
+export type SearchResult = Omit<SearchEntry, "text"> & { readonly excerpt: string }
 
 const STOP_WORDS = new Set("a an and are as at be by for from has if in is it its of on or that the to with".split(" "))
 
@@ -44,7 +44,7 @@ const OPTIONS: Options = {
 }
 
 const EXCERPT = 120
-const MOST_RESULTS = 12
+const MAX_RESULTS = 12
 
 /** Builds the index, as JSON. */
 export const searchIndex = (entries: ReadonlyArray<SearchEntry>): string => {
@@ -58,13 +58,13 @@ export const searchIndex = (entries: ReadonlyArray<SearchEntry>): string => {
 }
 
 /** Loads an index. Entries whose title or keyword is the whole query come first, then the rest by BM25. */
-export const searcher = (json: string): (query: string) => ReadonlyArray<Found> => {
+export const searcher = (json: string): (query: string) => ReadonlyArray<SearchResult> => {
   const index = MiniSearch.loadJSON(json, OPTIONS)
   return (query) => {
     const search = (fuzzy: number | false) =>
       index.search(query, {
         boost: { title: 5, keywords: 5, context: 0.5 },
-        boostDocument: (_, __, stored) => WEIGHTS[stored?.["kind"] as Found["kind"]],
+        boostDocument: (_, __, stored) => WEIGHTS[stored?.["kind"] as SearchResult["kind"]],
         combineWith: "AND",
         fuzzy,
         prefix: (_, at, words) => at === words.length - 1,
@@ -72,17 +72,17 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<Found> 
       })
     const exact = search(false)
     const wanted = normal(query)
-    const rank = ({ keywords = [], kind, title }: Found): number => {
+    const rank = ({ keywords = [], kind, title }: SearchResult): number => {
       // A word in camel case, typed exactly, can only mean the export.
       if (kind === "api" && title === query.trim() && /[a-z][A-Z]/.test(title)) return 10
       const isNamed = kind !== "detail" && [title, ...keywords].some((name) => normal(name) === wanted)
       // Of `model` and `Model`, the spelling that was typed comes first.
       return isNamed ? WEIGHTS[kind] + (title === query.trim() && kind === "api" ? 0.75 : 0) : 0
     }
-    const found = (exact.length > 0 ? exact : search(0.25)).map(({ id }) => index.getStoredFields(id) as Found)
+    const found = (exact.length > 0 ? exact : search(0.25)).map(({ id }) => index.getStoredFields(id) as SearchResult)
       .toSorted((one, other) => rank(other) - rank(one))
     // An option that several interfaces inherit is listed once.
     return [...Map.groupBy(found, ({ excerpt, title }) => `${title} ${excerpt}`).values()].map(([first]) => first!)
-      .slice(0, MOST_RESULTS)
+      .slice(0, MAX_RESULTS)
   }
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Found, searcher } from "./search.ts"
+import { searcher, type SearchResult } from "./search.ts"
 
 // The project is type-checked without the DOM's types.
 const scope = globalThis as any
@@ -27,7 +27,7 @@ const element = (tag: string, properties: object, ...children: ReadonlyArray<unk
 
 const input = document.getElementById("search")
 const results = document.getElementById("results")
-let search: Promise<(query: string) => ReadonlyArray<Found>> | undefined
+let search: Promise<(query: string) => ReadonlyArray<SearchResult>> | undefined
 let selected = 0
 
 const select = (index: number): void => {

@@ -5,12 +5,12 @@
  */
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
-import { MOST_THREADS } from "../../engine/threads/shared-memory.ts"
+import { MAX_THREADS } from "../../engine/threads/shared-memory.ts"
 import { parseByteSize } from "../../report/byte-size.ts"
 import { parseShard } from "./shard.ts"
 
 /** Each worker takes about 100 MiB, so a mistyped number could exhaust the memory. */
-const MOST_WORKERS = 256
+const MAX_WORKERS = 256
 
 /** A flag whose value is a positive integer. */
 export const natural = (name: string): Flag.Flag<number> =>
@@ -23,7 +23,7 @@ export const toggle = (name: string, description: string): Flag.Flag<boolean> =>
   Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(false))
 
 /** A flag that names a file to write. */
-export const writtenFile = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
+export const outputFile = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
   Flag.String(name).pipe(Flag.withMetavar("file"), Flag.withDescription(description), Flag.optional)
 
 /** The `--max-seconds` and `--memory` flags, with descriptions that suit the command. */
@@ -103,14 +103,14 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     memory: "memory limit of the process, such as 512M or 2G (default: 90% of free memory)",
   }),
   workers: natural("workers").pipe(
-    Flag.filter((value) => value <= MOST_WORKERS, (value) => `at most ${MOST_WORKERS}, not ${value}`),
+    Flag.filter((value) => value <= MAX_WORKERS, (value) => `at most ${MAX_WORKERS}, not ${value}`),
     Flag.withDescription(
       "number of configurations to check concurrently (default: in a long run, the number of cores divided by --threads, up to 8)",
     ),
     Flag.optional,
   ),
   threads: natural("threads").pipe(
-    Flag.filter((value) => value <= MOST_THREADS, (value) => `at most ${MOST_THREADS}, not ${value}`),
+    Flag.filter((value) => value <= MAX_THREADS, (value) => `at most ${MAX_THREADS}, not ${value}`),
     Flag.withDescription(
       "number of threads for large state spaces (default: one per core, up to 8); liveness properties, --exact and searches other than bfs use one thread",
     ),
@@ -151,7 +151,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.optional,
   ),
   json: toggle("json", "prints only JSON, one object per configuration"),
-  html: writtenFile("html", "writes an HTML report with verdicts, coverage and interactive traces"),
+  html: outputFile("html", "writes an HTML report with verdicts, coverage and interactive traces"),
   show: Flag.String("show").pipe(
     Flag.withMetavar("names"),
     Flag.withDescription(
@@ -159,9 +159,9 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     ),
     Flag.withDefault(""),
   ),
-  dot: writtenFile("dot", "writes the state graph of a small model as DOT"),
-  mermaid: writtenFile("mermaid", "writes the state graph of a small model as Mermaid"),
-  sequence: writtenFile(
+  dot: outputFile("dot", "writes the state graph of a small model as DOT"),
+  mermaid: outputFile("mermaid", "writes the state graph of a small model as Mermaid"),
+  sequence: outputFile(
     "sequence",
     "writes the counterexample or witness as a sequence diagram: SVG if the file ends in .svg, otherwise Mermaid",
   ),

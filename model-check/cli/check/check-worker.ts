@@ -11,7 +11,7 @@ import { Worker } from "node:worker_threads"
 import type { Stopped } from "../../engine/report.ts"
 import type { RenderedOutcome, RenderedReport } from "../../report/rendered.ts"
 import { legible } from "../../report/string.ts"
-import { type OutcomeInWords, renderedErrorText, showPlace } from "../../report/text.ts"
+import { renderedErrorText, showLocation, type TextOutcome } from "../../report/text.ts"
 import { callCount, callLog, runningFunction } from "./last-call.ts"
 import type { Listener, PoolWorker } from "./pool.ts"
 import { type Assignment, type Instruction, type Publication, Share } from "./publication.ts"
@@ -54,7 +54,7 @@ export class CheckWorker implements PoolWorker {
   #hasCheckpoints = false
   #isInterrupted = false
   /** When the current check started, until its progress shows that it has liveness properties. */
-  #began: number | undefined
+  #startedAt: number | undefined
   #timer: NodeJS.Timeout | undefined
   #exited: Promise<unknown> | undefined
 
@@ -104,11 +104,11 @@ export class CheckWorker implements PoolWorker {
         break
       case "Begun":
         this.current = publication.outcome
-        this.#began = performance.now()
+        this.#startedAt = performance.now()
         this.#limit(GRACE)
         break
       case "Found":
-        return this.#found(publication.report)
+        return this.#mergeProgress(publication.report)
       case "Checked":
         this.current = undefined
         break
@@ -118,12 +118,12 @@ export class CheckWorker implements PoolWorker {
     this.#listener(publication)
   }
 
-  #found({ properties, ...report }: RenderedReport<unknown, unknown>): void {
+  #mergeProgress({ properties, ...report }: RenderedReport<unknown, unknown>): void {
     const { current } = this
     if (current === undefined) return
-    if (report.phase !== undefined && this.#began !== undefined) {
-      this.#limit(GRACE + 1000 * LAST_CYCLE_CHECK * this.#maxSeconds - (performance.now() - this.#began))
-      this.#began = undefined
+    if (report.phase !== undefined && this.#startedAt !== undefined) {
+      this.#limit(GRACE + 1000 * LAST_CYCLE_CHECK * this.#maxSeconds - (performance.now() - this.#startedAt))
+      this.#startedAt = undefined
     }
     const known = new Map(current.report.properties.map((property) => [property.name, property]))
     const found = properties.map((property) => ({ ...known.get(property.name), ...property }))
@@ -141,16 +141,16 @@ export class CheckWorker implements PoolWorker {
     // A longer delay overflows `setTimeout`, which would fire immediately.
     if (milliseconds >= 2 ** 31) return
     const latest = performance.now() + milliseconds + SUSPENDING
-    const look = (): void => {
+    const poll = (): void => {
       const calls = callCount(this.#calls)
       const isSuspending = this.#hasCheckpoints && this.current !== undefined && performance.now() < latest
       this.#timer = setTimeout(() => {
         const isHanging = callCount(this.#calls) === calls && runningFunction(this.#calls) !== undefined
-        if (isSuspending && !isHanging) look()
+        if (isSuspending && !isHanging) poll()
         else this.#fail(failure, isHanging)
       }, isSuspending ? HANGING_WHILE_SUSPENDING : HANGING)
     }
-    this.#timer = setTimeout(look, milliseconds)
+    this.#timer = setTimeout(poll, milliseconds)
   }
 
   /** Reports the failure of a worker, with its partial result. */
@@ -162,7 +162,7 @@ export class CheckWorker implements PoolWorker {
     const outcome = { ...current, report: { ...current.report, stopped: why } }
     const called = isHanging ? runningFunction(this.#calls) : undefined
     const hung = called === undefined ? "" : `\n  last function called: ${legible(called, true)}`
-    const error = `${renderedErrorText(outcome as OutcomeInWords)}${hung}`
+    const error = `${renderedErrorText(outcome as TextOutcome)}${hung}`
     this.#listener({ _tag: "Failed", why, said, result: { outcome, error, lackedMemory: why === "memory" } })
   }
 }
@@ -176,9 +176,9 @@ export const stoppedBy = async (error: unknown): Promise<Failure> => {
     return { why: "memory", said: "out of memory before the check started" }
   }
   // Imported lazily: it pulls in Effect, which takes longer to load than the rest of the supervisor.
-  const { placeOf } = await import("../../../src/model/user-code.ts")
-  const place = placeOf(error)
-  const thrown = place === undefined ? "" : `\n  thrown in ${showPlace(place)}`
+  const { userLocationOf } = await import("../../../src/model/user-code.ts")
+  const place = userLocationOf(error)
+  const thrown = place === undefined ? "" : `\n  thrown in ${showLocation(place)}`
   const said = error instanceof Error ? error.message : inspect(error)
   return { why: "error", said: `uncaught exception: ${said}${thrown}` }
 }

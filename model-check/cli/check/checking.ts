@@ -8,8 +8,8 @@ import { channel } from "node:diagnostics_channel"
 import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { check, type CheckOptions, nothingFound } from "../../check/check.ts"
-import { keepsObsolete } from "../../check/chosen-search.ts"
+import { check, type CheckOptions, emptyReport } from "../../check/check.ts"
+import { obsoleteReductionObstacle } from "../../check/chosen-search.ts"
 import { optionsFor } from "../../check/configured-search.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
 import type { Report } from "../../engine/report.ts"
@@ -17,7 +17,7 @@ import { watchNondeterminism } from "../../engine/threads/nondeterminism.ts"
 import type { Expressions } from "../../report/expression.ts"
 import { asJson } from "../../report/json.ts"
 import type { Outcome } from "../../report/judgement.ts"
-import { inWords } from "../../report/outcome-text.ts"
+import { textRenderer } from "../../report/outcome-text.ts"
 import type { Renderer } from "../../report/rendered.ts"
 import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
 import { withoutProperties } from "../../suite-definition/witness.ts"
@@ -25,8 +25,8 @@ import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { built, plan, type Selected } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
-import { givenFor, givenOf, witnessesAddedSince } from "../resume/kept-command.ts"
+import { UsageError } from "../refusal.ts"
+import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../resume/kept-command.ts"
 import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
@@ -42,11 +42,11 @@ const [THREAD_ENTRY, THREAD_MODEL] = import.meta.url.endsWith(".ts")
   : [new URL("./thread-entry.js", import.meta.url), new URL("./thread-model.js", import.meta.url)]
 
 /** The flags that require `--search walk`, and the flags that it rejects. */
-const OF_WALKS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
-const NOT_OF_WALKS = { maxDepth: "max-depth", maxStates: "max-states", exact: "exact" } as const
+const WALK_FLAGS = { walks: "walks", depth: "depth", replay: "replay", scheduler: "scheduler" } as const
+const NON_WALK_FLAGS = { maxDepth: "max-depth", maxStates: "max-states", exact: "exact" } as const
 
 /** Depth-first search guarantees neither the depth nor, unless it is iterative, shortest counterexamples. */
-const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected => {
+const expectedForSearch = (expected: Expected, search: CheckOptions["search"]): Expected => {
   if (search === "bfs" || search === "symbolic") return expected
   if (expected.verdict === "violated") return search === "dfid" ? expected : withoutCounts(expected)
   const { depth: _, ...counts } = expected
@@ -60,16 +60,16 @@ const anyLength = (expected: Expected, search: CheckOptions["search"]): Expected
 const withinTime = (model: Selected["model"], options: CheckOptions) => {
   if (options.checkpoint !== undefined) return check(model, options)
   const { maxSeconds = Infinity, onProgress, signal = stopping } = options
-  const [began, over] = [performance.now(), new AbortController()]
+  const [startedAt, timeout] = [performance.now(), new AbortController()]
   return check(model, {
     ...options,
-    signal: AbortSignal.any([signal, over.signal]),
+    signal: AbortSignal.any([signal, timeout.signal]),
     onProgress: (progress, report) => {
-      if (performance.now() - began >= 1_000 * maxSeconds) over.abort()
+      if (performance.now() - startedAt >= 1_000 * maxSeconds) timeout.abort()
       else onProgress?.(progress, report)
     },
   }).pipe(Effect.map((report): Report =>
-    over.signal.aborted && !signal.aborted && report.stopped === "interrupted"
+    timeout.signal.aborted && !signal.aborted && report.stopped === "interrupted"
       ? { ...report, stopped: "max-seconds" }
       : report
   ))
@@ -80,8 +80,8 @@ const drawings = Effect.promise(() => import("./drawings.ts"))
 /** Selects the renderer of outcomes. The diagram code is loaded only for `--html`. */
 const rendererFor = ({ html, json }: CheckFlags): Effect.Effect<Renderer<unknown, unknown>> =>
   Option.isSome(html)
-    ? Effect.promise(async () => (await import("../../report/page.ts")).withDiagrams(inWords))
-    : Effect.succeed(json ? asJson : inWords)
+    ? Effect.promise(async () => (await import("../../report/page.ts")).withDiagrams(textRenderer))
+    : Effect.succeed(json ? asJson : textRenderer)
 
 /** A diagnostics channel that publishes each outcome, with its traces, as a value rather than as text. */
 const outcomes = channel("touchstone:outcome")
@@ -94,17 +94,17 @@ const outcomeOf = Effect.fnUntraced(function*(
   expressions: Expressions,
 ) {
   // The pinned counts of a model with obsolete messages are those of the reduced search.
-  const countsDiffer = selected.model.obsolete !== undefined && keepsObsolete(given) !== undefined &&
+  const countsDiffer = selected.model.obsolete !== undefined && obsoleteReductionObstacle(given) !== undefined &&
     selected.expected.verdict === "holds"
-  const expected = anyLength(countsDiffer ? withoutCounts(selected.expected) : selected.expected, given.search)
+  const expected = expectedForSearch(countsDiffer ? withoutCounts(selected.expected) : selected.expected, given.search)
   const about = { ...selected, expected }
   const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
-  publisher.begun(nothingFound(selected.model))
-  const how = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
+  publisher.started(emptyReport(selected.model))
+  const checkOptions = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
     : given
   const lackedMemory = watchMemory(given.memory, () => shareOf("workers"))
-  const outcome = yield* withinTime(selected.model, { ...how, ...publisher.options }).pipe(
+  const outcome = yield* withinTime(selected.model, { ...checkOptions, ...publisher.options }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
@@ -115,11 +115,11 @@ const outcomeOf = Effect.fnUntraced(function*(
 
 /** The threads that a large search may use now. If these are too few, it tells the supervisor once. */
 const availableThreads = (wanted: number): () => number => {
-  let hasTold = false
+  let hasNotified = false
   return () => {
     const threads = shareOf("threads")
-    if (threads < wanted && !hasTold) publish({ _tag: "Large" })
-    hasTold = true
+    if (threads < wanted && !hasNotified) publish({ _tag: "Large" })
+    hasNotified = true
     return threads
   }
 }
@@ -131,7 +131,7 @@ const ownModels = Effect.try(() => {
 }).pipe(Effect.catch(() => Effect.succeed([])))
 
 /** Prints a hint when the built-in suites are checked in a project that has its own models. */
-const tellOfOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
+const hintAtOwnModels = Effect.flatMap(ownModels, ([file, ...others]) => {
   if (file === undefined) return Effect.void
   const more = others.length === 0 ? "" : `, and ${others.length} more`
   return Console.error(
@@ -151,20 +151,22 @@ const joined = (options: ClusterOptions) =>
  * Loads models that other processes will load too. If loading reads a clock or a random source, it fails for a cluster
  * and warns for a checkpoint.
  */
-const reproducibly = Effect.fnUntraced(function*<A, E>(load: Effect.Effect<A, E>, by: "runners" | "runs" | undefined) {
-  if (by === undefined) return yield* load
-  const stopWatching = watchNondeterminism()
-  const loaded = yield* Effect.exit(load)
-  const noticed = stopWatching()
-  if (noticed === undefined || loaded._tag === "Failure") return yield* loaded
-  if (by === "runners") {
-    return yield* new Refused(
-      `loading the model ${noticed}, so runners could load different models; use a constant instead`,
-    )
-  }
-  yield* Console.error(`touchstone: loading the model ${noticed}, so a resumed search could load a different model`)
-  return yield* loaded
-})
+const loadReproducibly = Effect.fnUntraced(
+  function*<A, E>(load: Effect.Effect<A, E>, by: "runners" | "runs" | undefined) {
+    if (by === undefined) return yield* load
+    const stopWatching = watchNondeterminism()
+    const loaded = yield* Effect.exit(load)
+    const noticed = stopWatching()
+    if (noticed === undefined || loaded._tag === "Failure") return yield* loaded
+    if (by === "runners") {
+      return yield* new UsageError(
+        `loading the model ${noticed}, so runners could load different models; use a constant instead`,
+      )
+    }
+    yield* Console.error(`touchstone: loading the model ${noticed}, so a resumed search could load a different model`)
+    return yield* loaded
+  },
+)
 
 /**
  * Checks what the command line selects: under a supervisor, the configurations that it assigns to this worker.
@@ -175,10 +177,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   const { exact, full, json, keepGoing, search, seed, verbose, watch } = flags
   if (json && Option.isSome(flags.reporter)) {
     const { value } = flags.reporter
-    return yield* new Refused(`--json and --reporter ${value} both write to standard output; choose one`)
+    return yield* new UsageError(`--json and --reporter ${value} both write to standard output; choose one`)
   }
   if (json && Option.isSome(flags.html)) {
-    return yield* new Refused("--html and --json cannot be used together; choose one")
+    return yield* new UsageError("--html and --json cannot be used together; choose one")
   }
   // Fail before the checks if the file is not writable.
   if (isFirst && Option.isSome(flags.html)) yield* write(flags.html.value, "")
@@ -194,13 +196,13 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     hasMemoryLimit: Option.isSome(flags.memory),
     workers: workersFor(flags),
   })
-  const other = Object.entries(search === "walk" ? NOT_OF_WALKS : OF_WALKS)
+  const other = Object.entries(search === "walk" ? NON_WALK_FLAGS : WALK_FLAGS)
     .find(([name]) => {
-      const given = flags[name as keyof typeof OF_WALKS | keyof typeof NOT_OF_WALKS]
+      const given = flags[name as keyof typeof WALK_FLAGS | keyof typeof NON_WALK_FLAGS]
       return typeof given === "boolean" ? given : Option.isSome<unknown>(given)
     })
   if (other !== undefined) {
-    return yield* new Refused(
+    return yield* new UsageError(
       search === "walk"
         ? `--${other[1]} does not apply to --search walk, whose limits are --walks, --depth and --max-seconds`
         : `--${other[1]} works only with --search walk, not with --search ${search}`,
@@ -212,9 +214,9 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     const { typeCheck } = yield* Effect.promise(() => import("../load/type-check.ts"))
     yield* typeCheck(targets)
   }
-  if (isFirst && flags.targets.length === 0) yield* tellOfOwnModels
+  if (isFirst && flags.targets.length === 0) yield* hintAtOwnModels
   const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
-  const { leftOut, planned, selected, whole } = yield* reproducibly(
+  const { leftOut, planned, selected, whole } = yield* loadReproducibly(
     Effect.gen(function*() {
       const found = yield* plan(suites, targets, flags.set, flags.all, unnamed)
       // The first worker builds all models if that can reveal a mistake in the input, so that it is reported before
@@ -228,21 +230,21 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (planned.length === 0) return yield* nothingIn(flags.targets.join(", "))
   const shownOf = yield* expressionsOf(selected, names)
   if ([flags.dot, flags.mermaid, flags.sequence].some(Option.isSome)) {
-    yield* (yield* drawings).refuseUndrawable(planned.length, selected[0], flags)
+    yield* (yield* drawings).validateDiagramFlags(planned.length, selected[0], flags)
   }
   if ((cluster !== undefined || Option.isSome(flags.checkpoint)) && planned.length > 1) {
     const one = cluster === undefined ? "--checkpoint" : "a cluster"
-    return yield* new Refused(
+    return yield* new UsageError(
       `${one} requires a single configuration, but ${planned.length} are selected; name one as suite/configuration`,
     )
   }
   if (watch && Option.isSome(flags.checkpoint)) {
-    return yield* new Refused(
+    return yield* new UsageError(
       "--checkpoint and --watch cannot be used together: a checkpoint is valid only for unchanged files",
     )
   }
   if (watch && loadedFiles.size === 0) {
-    return yield* new Refused("--watch requires a model file to watch; name one")
+    return yield* new UsageError("--watch requires a model file to watch; name one")
   }
   const shard = Option.getOrElse(flags.shard, () => ({ index: 1, count: 1 }))
   const own = shardOf({ planned, whole }, shard)
@@ -263,7 +265,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     whole: own.whole,
     files: loadedTexts,
   })
-  const how: CheckOptions = {
+  const checkOptions: CheckOptions = {
     search,
     exact,
     seed,
@@ -302,11 +304,11 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     }
     const { expected } = configuration
     const count = threadsFor(flags, expected)
-    const searched = () => givenOf(configuration, flags.set)
+    const searched = () => commandIdentity(configuration, flags.set)
     const outcome = yield* outcomeOf(
       configuration,
       {
-        ...optionsFor(expected, how),
+        ...optionsFor(expected, checkOptions),
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: {
           count,
@@ -316,7 +318,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
           ...(Option.isNone(flags.threads) && planned.length > 1 && { available: availableThreads(count) }),
         },
         ...(Option.isSome(flags.checkpoint) && {
-          checkpoint: { folder: flags.checkpoint.value, given: givenFor(flags.checkpoint.value, searched()) },
+          checkpoint: {
+            folder: flags.checkpoint.value,
+            given: identityForCheckpoint(flags.checkpoint.value, searched()),
+          },
         }),
         ...(cluster && { cluster: yield* joined({ ...cluster, given: searched() }) }),
       },

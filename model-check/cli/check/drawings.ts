@@ -13,40 +13,40 @@ import { traceSvg } from "../../report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../report/space-time.ts"
 import { legibleData } from "../../report/string.ts"
 import type { Selected } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { write } from "../written-file.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { stopping } from "./publisher.ts"
 
 /** The maximum number of states to draw; a larger graph is unreadable. */
-const LARGEST_GRAPH = 2_000
+const MAX_GRAPH_STATES = 2_000
 
 /** Mermaid's default `maxTextSize`, in characters. */
-const LARGEST_MERMAID = 50_000
+const MAX_MERMAID_LENGTH = 50_000
 
 /** Writes a diagram, unless it is too large to be drawn. */
-const writeMermaid = (file: string, what: string, instead: string, text: string): Effect.Effect<void, Refused> =>
-  text.length > LARGEST_MERMAID
-    ? new Refused(
-      `Mermaid renders at most ${LARGEST_MERMAID} characters, but this ${what} has ${text.length}; ${instead}`,
+const writeMermaid = (file: string, kind: string, advice: string, text: string): Effect.Effect<void, UsageError> =>
+  text.length > MAX_MERMAID_LENGTH
+    ? new UsageError(
+      `Mermaid renders at most ${MAX_MERMAID_LENGTH} characters, but this ${kind} has ${text.length}; ${advice}`,
     )
     : write(file, text)
 
-const isPicture = (file: string): boolean => file.toLowerCase().endsWith(".svg")
+const isSvg = (file: string): boolean => file.toLowerCase().endsWith(".svg")
 
 /** Fails unless exactly one configuration is selected and it supports the requested diagrams. */
-export const refuseUndrawable = (
+export const validateDiagramFlags = (
   count: number,
   only: Selected | undefined,
   { sequence }: CheckFlags,
-): Effect.Effect<void, Refused | NotASystem> => {
+): Effect.Effect<void, UsageError | NotASystem> => {
   if (only === undefined || count > 1) {
-    return new Refused(
+    return new UsageError(
       `--dot, --mermaid and --sequence require a single configuration, but ${count} are selected; name one as suite/configuration`,
     )
   }
   const { name, processes } = only.model
-  return Option.exists(sequence, (file) => !isPicture(file)) && processes === undefined
+  return Option.exists(sequence, (file) => !isSvg(file)) && processes === undefined
     ? new NotASystem({ model: name })
     : Effect.void
 }
@@ -63,23 +63,23 @@ const stopped = Effect.callback<void>((resume) => {
  * @returns the check options, with the time limit reduced by the time spent.
  */
 export const drawGraph = Effect.fnUntraced(
-  function*(only: Selected, drawn: Pick<CheckFlags, "dot" | "mermaid">, how: CheckOptions) {
+  function*(only: Selected, drawn: Pick<CheckFlags, "dot" | "mermaid">, options: CheckOptions) {
     const draw = Effect.gen(function*() {
-      const found = yield* graph(only.model, LARGEST_GRAPH, how)
+      const found = yield* graph(only.model, MAX_GRAPH_STATES, options)
       if (Option.isSome(drawn.dot)) yield* write(drawn.dot.value, dot(only.model, found))
       if (Option.isSome(drawn.mermaid)) {
         const text = mermaid(only.model, found)
         yield* writeMermaid(drawn.mermaid.value, "state graph", "use --dot and Graphviz instead", text)
       }
     })
-    const { maxSeconds = Infinity } = how
+    const { maxSeconds = Infinity } = options
     const [spent] = yield* Effect.timed(Effect.raceAllFirst([
       // A faulty model has no graph. The check that follows reports the error and its location.
       Effect.catchTag(draw, "CheckFailed", () => Effect.void),
       stopped,
       Effect.sleep(Duration.seconds(maxSeconds)),
     ]))
-    return { ...how, maxSeconds: Math.max(0, maxSeconds - Duration.toSeconds(spent)) }
+    return { ...options, maxSeconds: Math.max(0, maxSeconds - Duration.toSeconds(spent)) }
   },
 )
 
@@ -91,11 +91,11 @@ export const drawSequence = Effect.fnUntraced(function*(outcome: Outcome, file: 
   const traced = report.properties.filter(({ trace }) => trace !== undefined)
   const { trace } = traced.find(({ verdict }) => verdict === "violated") ?? traced[0] ?? {}
   if (trace === undefined) {
-    return yield* new Refused(
+    return yield* new UsageError(
       `${suite}/${configuration} has no counterexample or witness trace, so there is no sequence diagram to write`,
     )
   }
-  yield* isPicture(file)
+  yield* isSvg(file)
     ? write(file, traceSvg(legibleData(spaceTimeOf(model, trace))))
     : writeMermaid(file, "sequence diagram", "write an .svg file instead", sequenceDiagram(model, trace))
 })

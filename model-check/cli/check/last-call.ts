@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 
 /** The shared memory of one worker. */
 export interface CallLog {
@@ -16,7 +16,7 @@ export interface CallLog {
 const [RUNNING, CALLS] = [0, 1]
 
 /** A longer name is truncated. */
-const LONGEST = 1_000
+const MAX_NAME_LENGTH = 1_000
 
 /** An empty log, with room for names of `length` characters in all. */
 export const callLog = (length = 2 ** 18): CallLog => ({
@@ -25,11 +25,11 @@ export const callLog = (length = 2 ** 18): CallLog => ({
 })
 
 /** Returns the `onCall` option that writes to a log. It runs for each call, so it allocates only for a new name. */
-export const logging = ({ names, words }: CallLog): (asked: Asked) => () => void => {
-  const offsets = new Map<Asked["kind"], Map<string, number>>()
+export const logging = ({ names, words }: CallLog): (call: ModelCall) => () => void => {
+  const offsets = new Map<ModelCall["kind"], Map<string, number>>()
   let end = 1
-  const append = ({ kind, name }: Asked): number => {
-    const text = `${kind} ${name}`.slice(0, LONGEST)
+  const append = ({ kind, name }: ModelCall): number => {
+    const text = `${kind} ${name}`.slice(0, MAX_NAME_LENGTH)
     if (end + 1 + text.length > names.length) {
       offsets.clear()
       end = 1
@@ -43,8 +43,8 @@ export const logging = ({ names, words }: CallLog): (asked: Asked) => () => void
   const returned = (): void => {
     words[RUNNING] = 0
   }
-  return (asked) => {
-    words[RUNNING] = offsets.get(asked.kind)?.get(asked.name) ?? append(asked)
+  return (call) => {
+    words[RUNNING] = offsets.get(call.kind)?.get(call.name) ?? append(call)
     words[CALLS] = (words[CALLS] as number) + 1
     return returned
   }

@@ -12,7 +12,7 @@ import { Memory } from "../../engine/memory.ts"
 import type { Outcome } from "../../report/judgement.ts"
 
 /** The default limit, as a part of the free memory, and the bytes that a search needs to start: as in `check`. */
-const [MOST, LEAST] = [0.9, 16 * 2 ** 20]
+const [DEFAULT_FRACTION, MIN_BYTES] = [0.9, 16 * 2 ** 20]
 
 /**
  * Makes the next check in this thread share the memory with the other workers.
@@ -23,7 +23,7 @@ const [MOST, LEAST] = [0.9, 16 * 2 ** 20]
  *   searches for fewer faults and for obligations, whose limits are not in the report.
  */
 export const watchMemory = (given: number | undefined, workers: () => number): (outcome: Outcome) => boolean => {
-  const limit = given ?? usedMemory() + MOST * availableMemory()
+  const limit = given ?? usedMemory() + DEFAULT_FRACTION * availableMemory()
   let isExceeded = false
   observed.peak = 0
   Memory.neighbours = {
@@ -33,5 +33,5 @@ export const watchMemory = (given: number | undefined, workers: () => number): (
     },
   }
   return ({ error, report }) =>
-    isExceeded || observed.peak + LEAST > limit || report.stopped === "memory" || error?._tag === "MemoryTooSmall"
+    isExceeded || observed.peak + MIN_BYTES > limit || report.stopped === "memory" || error?._tag === "MemoryTooSmall"
 }

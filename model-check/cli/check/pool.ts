@@ -12,7 +12,7 @@ import type { Stopped } from "../../engine/report.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
 import { legible } from "../../report/string.ts"
 import { OrderedOutput, type Printer, type Result } from "./ordered-output.ts"
-import type { Chosen, Instruction, Output, Publication, Understood } from "./publication.ts"
+import type { Instruction, Output, Publication, RunSettings, WorkerSelection } from "./publication.ts"
 
 /** A result, and whether more memory could have changed it. */
 type Attempt = Result & { readonly lackedMemory: boolean }
@@ -49,7 +49,7 @@ interface Member {
   /** Whether another worker has existed since that assignment. */
   hadNeighbours: boolean
   /** The last message of a later worker while it was loading or preparing, which explains a failure there. */
-  said: string
+  lastMessage: string
 }
 
 /** The machine, which tests replace. */
@@ -74,13 +74,13 @@ const WARM_UP = 1
 const OVERHEAD = 0.1
 
 /** Milliseconds between two decisions on the size of the pool, while no worker reports anything. */
-const RECONSIDER = 250
+const RESIZE_INTERVAL = 250
 
 /** The workers of one run. */
 export class Pool {
   /** The command line and the selection, once the first worker has published them. */
-  understood: Understood | undefined
-  chosen: Chosen | undefined
+  settings: RunSettings | undefined
+  chosen: WorkerSelection | undefined
   /** The user's own files that the run depends on. */
   readonly files = new Set<string>()
 
@@ -97,14 +97,14 @@ export class Pool {
   #end = 0
   /** The positions that wait to be repeated alone, in ascending order, and the worker that repeats one. */
   #repeats: ReadonlyArray<number> = []
-  #loner: Member | undefined
+  #soloWorker: Member | undefined
   /** Whether that worker has been given its configuration. Each repetition gets a heap without garbage. */
   #hasRepeated = false
   /** The target number of workers while configurations are waiting, and the maximum. */
   #size = 1
-  #most = 1
+  #maxSize = 1
   /** The CPU time at the start of the run, and the CPU time that the first worker took to load. */
-  #began = 0
+  #startedAt = 0
   #loading = 0
   #status = 0
   #isInterrupted = false
@@ -130,10 +130,10 @@ export class Pool {
 
   /** @returns the exit status, apart from that of the outcomes. */
   async run(): Promise<number> {
-    const ticks = setInterval(() => this.#schedule(), RECONSIDER)
+    const ticks = setInterval(() => this.#schedule(), RESIZE_INTERVAL)
     const status = await new Promise<number>((resolve) => {
       this.#resolve = resolve
-      this.#began = this.#machine.seconds()
+      this.#startedAt = this.#machine.seconds()
       this.#add(true)
     })
     clearInterval(ticks)
@@ -154,7 +154,14 @@ export class Pool {
       this.#receive(member, event)
       if (event._tag !== "Print") this.#schedule()
     }, isFirst)
-    const member: Member = { worker, isFirst, state: "loading", position: undefined, hadNeighbours: false, said: "" }
+    const member: Member = {
+      worker,
+      isFirst,
+      state: "loading",
+      position: undefined,
+      hadNeighbours: false,
+      lastMessage: "",
+    }
     for (const other of this.#members) other.hadNeighbours = true
     this.#members.add(member)
     return member
@@ -181,7 +188,7 @@ export class Pool {
       case "Print":
         // The first worker has already printed the output from loading files and building models.
         if (member.isFirst || member.state === "checking") this.#print(member, event)
-        else if (typeof event.text === "string") member.said = event.text
+        else if (typeof event.text === "string") member.lastMessage = event.text
         break
       case "Uncaught":
         this.#status = ExitStatus.notCarriedOut
@@ -189,33 +196,33 @@ export class Pool {
         this.#uncaught.add(event.text)
         break
       case "Understood":
-        this.understood ??= event
+        this.settings ??= event
         break
       case "Chosen":
         return member.isFirst ? this.#begin(event) : this.#admit(member, event)
       case "Idle":
         member.state = "idle"
-        member.said = ""
+        member.lastMessage = ""
         return this.#release(member)
       case "Begun":
         member.state = "checking"
         break
       case "Large":
         // The search would start a thread now. Another worker costs the same, and gains more.
-        this.#size = Math.min(this.#most, this.#size + 1)
+        this.#size = Math.min(this.#maxSize, this.#size + 1)
         break
       case "Checked":
-        return this.#enter(member, event)
+        return this.#recordResult(member, event)
       case "Ended":
         for (const file of event.files) this.files.add(file)
-        return this.#lose(member, event.status, member.said)
+        return this.#lose(member, event.status, member.lastMessage)
       case "Failed": {
         const { result, said, why } = event
         const text = `touchstone: ${legible(said)}\n`
         const isSilent = this.#isInterrupted && this.#next > 0 && why === "interrupted"
         if (result === undefined) return this.#lose(member, ExitStatus.notCarriedOut, isSilent ? "" : text)
         if (why === "error") this.#abort(member, text)
-        this.#enter(member, result)
+        this.#recordResult(member, result)
         this.#remove(member)
       }
     }
@@ -226,19 +233,19 @@ export class Pool {
     else this.#output.add(position, output)
   }
 
-  #begin(chosen: Chosen): void {
-    const { isGiven, most } = this.understood?.workers ?? { most: 1, isGiven: false }
+  #begin(chosen: WorkerSelection): void {
+    const { isGiven, most } = this.settings?.workers ?? { most: 1, isGiven: false }
     this.chosen = chosen
     for (const file of chosen.files.keys()) this.files.add(file)
     this.#end = chosen.names.length
-    this.#most = Math.min(most, this.#end)
-    if (isGiven) this.#size = this.#most
-    this.#loading = this.#machine.seconds() - this.#began
+    this.#maxSize = Math.min(most, this.#end)
+    if (isGiven) this.#size = this.#maxSize
+    this.#loading = this.#machine.seconds() - this.#startedAt
   }
 
   /** Removes a later worker unless it has loaded the same as the first. */
-  #admit(member: Member, { files, names }: Chosen): void {
-    const first = this.chosen as Chosen
+  #admit(member: Member, { files, names }: WorkerSelection): void {
+    const first = this.chosen as WorkerSelection
     const [changed] = [...first.files].find(([path, digest]) => (files.get(path) ?? digest) !== digest) ?? []
     if (names.length !== first.names.length || names.some((name, at) => name !== first.names[at])) {
       const text = "touchstone: loading the files again selected different configurations\n"
@@ -254,13 +261,13 @@ export class Pool {
   }
 
   /** Shows the result of a check, or arranges for the check to be repeated alone. */
-  #enter(member: Member, { error, lackedMemory, outcome }: Attempt): void {
+  #recordResult(member: Member, { error, lackedMemory, outcome }: Attempt): void {
     const position = member.position as number
     if (!lackedMemory || !member.hadNeighbours || this.#isInterrupted) {
       return this.#output.add(position, { outcome, error })
     }
-    if (this.#repeats.length === 0) this.#most = Math.ceil(Math.min(this.#most, this.#size) / 2)
-    this.#size = Math.min(this.#size, this.#most)
+    if (this.#repeats.length === 0) this.#maxSize = Math.ceil(Math.min(this.#maxSize, this.#size) / 2)
+    this.#size = Math.min(this.#size, this.#maxSize)
     this.#repeats = [...this.#repeats, position].toSorted((one, other) => one - other)
     this.#output.discard(position)
     member.position = undefined
@@ -270,7 +277,7 @@ export class Pool {
   #lose(member: Member, status: number, text: string): void {
     const others = [...this.#members].filter((other) => other !== member && other.state !== "finishing").length
     if (member.state === "loading" && others > 0 && !this.#isInterrupted) {
-      this.#size = this.#most = others
+      this.#size = this.#maxSize = others
       const reason = text.replace(/^touchstone: /, "") || "it exited\n"
       this.#printer.print({ to: "stderr", text: `touchstone: continuing with fewer workers: ${reason}` })
     } else {
@@ -295,27 +302,29 @@ export class Pool {
   /** Starts, instructs and removes workers as the state of the run requires. */
   #schedule(): void {
     if (this.#repeats.length > 0 && !this.#isInterrupted) this.#repeat()
-    else if (this.#loner?.position === undefined) this.#distribute()
+    else if (this.#soloWorker?.position === undefined) this.#distribute()
     const { length } = [...this.#members].filter(({ position }) => position !== undefined)
     // Cores are reserved for the workers that waiting configurations may still need.
-    const claimants = this.#next < this.#end && this.#loner?.position === undefined ? this.#most : Math.max(1, length)
+    const claimants = this.#next < this.#end && this.#soloWorker?.position === undefined
+      ? this.#maxSize
+      : Math.max(1, length)
     const threads = Math.max(1, Math.floor(this.#machine.cores / claimants))
     for (const { worker } of this.#members) worker.share(this.#members.size, threads)
-    const isOver = this.#isInterrupted || (this.#next === this.#end && this.#repeats.length === 0)
-    if (isOver && this.#members.size === 0) this.#resolve(this.#status)
+    const isDone = this.#isInterrupted || (this.#next === this.#end && this.#repeats.length === 0)
+    if (isDone && this.#members.size === 0) this.#resolve(this.#status)
   }
 
   /** Lets all workers finish, and then gives the first configuration that lacked memory to a new one. */
   #repeat(): void {
-    const loner = this.#loner
-    if (loner?.state === "idle" && this.#members.has(loner) && !this.#hasRepeated) {
+    const soloWorker = this.#soloWorker
+    if (soloWorker?.state === "idle" && this.#members.has(soloWorker) && !this.#hasRepeated) {
       this.#hasRepeated = true
-      this.#assign(loner, this.#repeats[0] as number)
+      this.#assign(soloWorker, this.#repeats[0] as number)
       this.#repeats = this.#repeats.slice(1)
     }
-    for (const member of this.#members) if (member !== loner || this.#hasRepeated) this.#dismiss(member)
+    for (const member of this.#members) if (member !== soloWorker || this.#hasRepeated) this.#dismiss(member)
     if (this.#members.size + this.#exiting > 0) return
-    this.#loner = this.#add()
+    this.#soloWorker = this.#add()
     this.#hasRepeated = false
   }
 
@@ -327,14 +336,14 @@ export class Pool {
       for (const member of this.#members) this.#dismiss(member)
       return
     }
-    this.#size = Math.max(this.#size, Math.min(this.#most, this.#affordable()))
+    this.#size = Math.max(this.#size, Math.min(this.#maxSize, this.#affordable()))
     const busy = [...this.#members].filter(({ position }) => position !== undefined).length
     while (this.#members.size < Math.min(this.#size, busy + waiting())) this.#add()
   }
 
   /** The number of workers whose start is a small part of the CPU time that the run is projected to take. */
   #affordable(): number {
-    const spent = this.#machine.seconds() - this.#began - this.#loading * this.#size
+    const spent = this.#machine.seconds() - this.#startedAt - this.#loading * this.#size
     // The first checks are slow, and say little about the others.
     if (spent < 2 * WARM_UP || this.#next === 0) return 1
     const projected = (spent - WARM_UP * this.#size) * this.#end / this.#next

@@ -23,7 +23,7 @@ export const Share = { workers: 0, threads: 1 } as const
 export type Instruction = number | "finish" | "stop"
 
 /** The output options. */
-export interface Shown {
+export interface OutputOptions {
   /** Text; JSON, streamed per configuration; JUnit XML; or text with GitHub annotations. */
   readonly reporter: "text" | "json" | "junit" | "github"
   /** Whether to print the full text report of expected outcomes too. */
@@ -37,7 +37,7 @@ export interface Shown {
 }
 
 /** The selection that a worker has loaded. */
-export interface Chosen {
+export interface WorkerSelection {
   /** The configurations to check, as `suite/configuration`. */
   readonly names: ReadonlyArray<string>
   /** The configurations that are skipped, since they take long. */
@@ -48,7 +48,7 @@ export interface Chosen {
 }
 
 /** The parsed command line, as far as the supervisor needs it. */
-export interface Understood extends Shown {
+export interface RunSettings extends OutputOptions {
   readonly maxSeconds: number
   readonly hasCheckpoints: boolean
   readonly hasMemoryLimit: boolean
@@ -67,8 +67,8 @@ export type Publication =
   | ({ readonly _tag: "Print" } & Output)
   /** User code has thrown outside the check, for example in a timer. */
   | { readonly _tag: "Uncaught"; readonly text: string }
-  | ({ readonly _tag: "Understood" } & Understood)
-  | ({ readonly _tag: "Chosen" } & Chosen)
+  | ({ readonly _tag: "Understood" } & RunSettings)
+  | ({ readonly _tag: "Chosen" } & WorkerSelection)
   /** The worker waits for an {@link Instruction}. */
   | { readonly _tag: "Idle" }
   | { readonly _tag: "Begun"; readonly outcome: RenderedOutcome<unknown, unknown> }

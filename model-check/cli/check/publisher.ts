@@ -81,8 +81,8 @@ export const forwardOutput = (): void => {
 // oxlint-disable-next-line no-control-regex -- that begins with a control character
 const COLOURS = /(\u001b\[[\d;]*m)/
 
-const print = (to: "stdout" | "stderr") => (...said: ReadonlyArray<unknown>): void => {
-  const text = said.join(" ").split(COLOURS).map((part, at) => at % 2 === 0 ? legible(part) : part).join("")
+const print = (to: "stdout" | "stderr") => (...values: ReadonlyArray<unknown>): void => {
+  const text = values.join(" ").split(COLOURS).map((part, at) => at % 2 === 0 ? legible(part) : part).join("")
   if (parentPort === null) process[to].write(`${text}\n`)
   else publish({ _tag: "Print", to, text: `${text}\n` })
 }
@@ -123,11 +123,11 @@ export class Publisher {
 
   /** The callbacks to pass to `check`. */
   get options(): Pick<CheckOptions, "onProgress" | "onCall"> {
-    return { onCall, onProgress: (_, report) => this.#found(report) }
+    return { onCall, onProgress: (_, report) => this.#publishProgress(report) }
   }
 
   /** Announces the start of the check, with the report to use if the worker publishes nothing more. */
-  begun(report: Report): void {
+  started(report: Report): void {
     publish({ _tag: "Begun", outcome: this.#render({ ...this.#about, report }) })
   }
 
@@ -137,14 +137,17 @@ export class Publisher {
     publish({ _tag: "Checked", outcome: this.#render(outcome), error, lackedMemory })
   }
 
-  #found(report: () => Report): void {
+  #publishProgress(report: () => Report): void {
     const { properties, ...rest } = report()
     if (rest.bottleneck !== undefined && !this.#hasAdvised) {
       this.#hasAdvised = true
       console.error(`touchstone: ${nameOf(this.#about)}: ${bottleneckAdvice(rest.bottleneck, count)}`)
     }
-    const told = this.#renderer.texts?.(rest) ?? rest
-    publish({ _tag: "Found", report: { ...told, properties: properties.map((result) => this.#new(result)) } })
+    const rendered = this.#renderer.texts?.(rest) ?? rest
+    publish({
+      _tag: "Found",
+      report: { ...rendered, properties: properties.map((result) => this.#unpublished(result)) },
+    })
   }
 
   #render(outcome: Outcome) {
@@ -159,7 +162,7 @@ export class Publisher {
   }
 
   /** Renders a result, omitting its trace if that was already published. */
-  #new(result: PropertyResult): RenderedProperty<unknown, unknown> {
+  #unpublished(result: PropertyResult): RenderedProperty<unknown, unknown> {
     const { trace, ...rest } = this.#property(result)
     if (result.trace === undefined || this.#published.has(result.trace)) return rest
     this.#published.add(result.trace)

@@ -16,33 +16,33 @@ import type { RenderedOutcome } from "../../report/rendered.ts"
 import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/result.ts"
 import { legible } from "../../report/string.ts"
 import { summaryText } from "../../report/summary.ts"
-import { type OutcomeInWords, type Paint, progressLine, renderedText, renderedWarnings } from "../../report/text.ts"
+import { type Paint, progressLine, renderedText, renderedWarnings, type TextOutcome } from "../../report/text.ts"
 import { unreachableText, untested } from "../../report/untested.ts"
-import { becameDifferent, changed } from "../load/watching.ts"
+import { changed, changedResults } from "../load/watching.ts"
 import { CheckWorker } from "./check-worker.ts"
 import { LiveLine } from "./live-line.ts"
 import { Pool } from "./pool.ts"
-import type { Output, Shown } from "./publication.ts"
+import type { Output, OutputOptions } from "./publication.ts"
 
 /** `styleText` checks whether standard output supports colours, and respects NO_COLOR and FORCE_COLOR. */
 const paint: Paint = (style, text) => styleText(style, text)
 
 /** Milliseconds between progress lines: on a terminal, which overwrites them, and in a log, which keeps them all. */
-const [OFTEN, SELDOM] = [100, 10_000]
+const [TERMINAL_INTERVAL, LOG_INTERVAL] = [100, 10_000]
 
 /** The width assumed for a terminal of unknown size, and for redirected output. */
-const [UNKNOWN, ELSEWHERE] = [80, 100]
+const [DEFAULT_WIDTH, REDIRECTED_WIDTH] = [80, 100]
 
 /** The maximum number of terminal lines that one line of a trace may wrap to. */
-const FOLDED = 3
+const MAX_WRAPPED_LINES = 3
 
 /** The hint printed when the default memory limit is reached. */
-const GUESSED_MEMORY =
+const DEFAULT_MEMORY_HINT =
   "touchstone: the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G. " +
   "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000\n"
 
 /** The output options until the command line is parsed. */
-const PLAIN: Shown = { reporter: "text", verbose: false, full: false, watch: false }
+const PLAIN: OutputOptions = { reporter: "text", verbose: false, full: false, watch: false }
 
 /** Supervises one run of the command and collects its outcomes. */
 class Supervisor {
@@ -61,11 +61,11 @@ class Supervisor {
   /** The files to watch after the run, if any. */
   get watched(): ReadonlyArray<string> | undefined {
     const { files } = this.#pool
-    return this.#shown.watch && !this.#isInterrupted && files.size > 0 ? [...files] : undefined
+    return this.#outputOptions.watch && !this.#isInterrupted && files.size > 0 ? [...files] : undefined
   }
 
-  get #shown(): Shown {
-    return this.#pool.understood ?? PLAIN
+  get #outputOptions(): OutputOptions {
+    return this.#pool.settings ?? PLAIN
   }
 
   /** The number of selected configurations, once it is known. */
@@ -85,24 +85,24 @@ class Supervisor {
       // A second signal exits immediately.
       if (this.#isInterrupted) process.exit(ExitStatus.notCarriedOut)
       this.#isInterrupted = true
-      if (pool.understood?.hasCheckpoints === true && pool.current !== undefined) {
+      if (pool.settings?.hasCheckpoints === true && pool.current !== undefined) {
         this.#print({ to: "stderr", text: "touchstone: writing a checkpoint; press Ctrl-C again to quit without it\n" })
       }
       pool.interrupt()
     }
     process.on("SIGINT", interrupt).on("SIGTERM", interrupt)
-    const ticks = setInterval(() => this.#progress(), this.#live === undefined ? SELDOM : OFTEN)
+    const ticks = setInterval(() => this.#progress(), this.#live === undefined ? LOG_INTERVAL : TERMINAL_INTERVAL)
     let status = await pool.run()
     clearInterval(ticks)
     this.#live?.clear()
     process.off("SIGINT", interrupt).off("SIGTERM", interrupt)
     const isFull = this.outcomes.some(({ report }) => report.stopped === "memory")
-    if (isFull && pool.understood?.hasMemoryLimit === false) this.#write("stderr", GUESSED_MEMORY)
+    if (isFull && pool.settings?.hasMemoryLimit === false) this.#write("stderr", DEFAULT_MEMORY_HINT)
     const whole = this.#wholeSuites()
-    const left = whole.flatMap(({ reports, suite }) =>
-      untested(suite, reports, suite.isPart).map((said) => `${suite.name}: ${said}`)
+    const gaps = whole.flatMap(({ reports, suite }) =>
+      untested(suite, reports, suite.isPart).map((gap) => `${suite.name}: ${gap}`)
     )
-    await this.#report(left)
+    await this.#report(gaps)
     const leftOut = pool.chosen?.leftOut ?? []
     if (leftOut.length > 0) {
       this.#write(
@@ -110,14 +110,14 @@ class Supervisor {
         `skipped long-running configurations (--all includes them): ${legible(leftOut.join(", "))}\n`,
       )
     }
-    for (const said of left) this.#write("stderr", `touchstone: ${said}\n`)
+    for (const gap of gaps) this.#write("stderr", `touchstone: ${gap}\n`)
     for (const { reports, suite } of whole) {
       const open = suite.isPart ? undefined : unreachableText(suite, reports)
       if (open !== undefined) {
         this.#write("stderr", `${suite.name}: if this is intended, give the reasons in the suite:\n${open}\n`)
       }
     }
-    if (left.length > 0) status = Math.max(status, ExitStatus.notAsExpected)
+    if (gaps.length > 0) status = Math.max(status, ExitStatus.notAsExpected)
     if (!this.#isInterrupted) return Math.max(status, ...this.outcomes.map(statusOf))
     if (this.#count !== undefined) {
       process.stderr.write(`interrupted: ${this.outcomes.length} of ${this.#count} configurations were started\n`)
@@ -160,7 +160,7 @@ class Supervisor {
       progressLine(`${current.suite}/${current.configuration}`, current.report, run, width)
     if (this.#live === undefined) process.stderr.write(`${line()}\n`)
     // A terminal that does not know its size says 0.
-    else this.#live.show(line((process.stderr.columns || UNKNOWN) - 1))
+    else this.#live.show(line((process.stderr.columns || DEFAULT_WIDTH) - 1))
   }
 
   /**
@@ -171,18 +171,21 @@ class Supervisor {
     this.#live?.clear()
     this.outcomes.push(outcome)
     if (error !== undefined) this.#errors.set(outcome, error)
-    const { reporter, verbose } = this.#shown
+    const { reporter, verbose } = this.#outputOptions
     if (reporter === "junit") return
-    if (reporter === "json" || this.#count === 1 || (verbose && isAsExpected(outcome))) this.#tell(outcome)
+    if (reporter === "json" || this.#count === 1 || (verbose && isAsExpected(outcome))) this.#printOutcome(outcome)
   }
 
   /** Prints the full report of an outcome. */
-  #tell(outcome: RenderedOutcome<unknown, unknown>): void {
-    const { full, reporter, verbose } = this.#shown
-    const telling = { detailed: verbose || this.#count === 1, longest: full ? Infinity : FOLDED * width() }
+  #printOutcome(outcome: RenderedOutcome<unknown, unknown>): void {
+    const { full, reporter, verbose } = this.#outputOptions
+    const textOptions = {
+      detailed: verbose || this.#count === 1,
+      longest: full ? Infinity : MAX_WRAPPED_LINES * width(),
+    }
     const pieces = reporter === "json"
       ? jsonPieces(renderedResult(outcome as OutcomeAsJson))
-      : [this.#fitted(renderedText(outcome as OutcomeInWords, paint, telling))]
+      : [this.#fitted(renderedText(outcome as TextOutcome, paint, textOptions))]
     for (const chunk of chunks(pieces)) this.#write("stdout", chunk)
     process.stdout.write("\n")
     const error = this.#errors.get(outcome)
@@ -191,13 +194,13 @@ class Supervisor {
 
   /** Writes the final reports in the requested formats. */
   async #report(untested: ReadonlyArray<string>): Promise<void> {
-    const { html, reporter } = this.#shown
+    const { html, reporter } = this.#outputOptions
     const reported = this.outcomes.map((outcome): Reported => {
       const error = this.#errors.get(outcome)
-      return { outcome: outcome as OutcomeInWords, ...(error !== undefined && { error }) }
+      return { outcome: outcome as TextOutcome, ...(error !== undefined && { error }) }
     })
     if (reporter === "junit") process.stdout.write(junit(reported, untested))
-    if (["text", "github"].includes(reporter) && this.#count !== 1 && this.outcomes.length > 0) this.#sumUp()
+    if (["text", "github"].includes(reporter) && this.#count !== 1 && this.outcomes.length > 0) this.#printSummary()
     if (reporter === "github") process.stdout.write(annotations(reported, untested))
     if (html !== undefined) {
       const { page } = await import("../../report/page.ts")
@@ -207,26 +210,26 @@ class Supervisor {
 
   /** Writes text, neutralising workflow commands under the GitHub reporter. */
   #write(to: "stdout" | "stderr", text: string): void {
-    process[to].write(this.#shown.reporter === "github" ? inert(text) : text)
+    process[to].write(this.#outputOptions.reporter === "github" ? inert(text) : text)
   }
 
   /** Prints the summary, followed by warnings and unexpected outcomes. */
-  #sumUp(): void {
-    const isNew = (outcome: RenderedOutcome<unknown, unknown>) => isAsExpected(outcome) && !this.#shown.verbose
+  #printSummary(): void {
+    const isNew = (outcome: RenderedOutcome<unknown, unknown>) => isAsExpected(outcome) && !this.#outputOptions.verbose
     // The coverage gaps of a whole suite are computed across its configurations, not for each one.
     const judged = new Set(this.#pool.chosen?.whole.map(({ name }) => name))
     const warnings = this.outcomes.filter((outcome) => isNew(outcome) && !judged.has(outcome.suite))
-      .flatMap((outcome) => renderedWarnings(outcome as OutcomeInWords, paint) ?? [])
-    const wrong = this.outcomes.filter((outcome) => !isAsExpected(outcome))
+      .flatMap((outcome) => renderedWarnings(outcome as TextOutcome, paint) ?? [])
+    const unexpected = this.outcomes.filter((outcome) => !isAsExpected(outcome))
     this.#write("stdout", `${summaryText(this.outcomes, width())}\n`)
-    if (warnings.length + wrong.length > 0) process.stdout.write("\n")
+    if (warnings.length + unexpected.length > 0) process.stdout.write("\n")
     for (const text of warnings) this.#write("stdout", `${this.#fitted(text)}\n`)
-    for (const outcome of wrong) this.#tell(outcome)
+    for (const outcome of unexpected) this.#printOutcome(outcome)
   }
 }
 
 /** The line width of standard output. */
-const width = (): number => process.stdout.isTTY ? process.stdout.columns || UNKNOWN : ELSEWHERE
+const width = (): number => process.stdout.isTTY ? process.stdout.columns || DEFAULT_WIDTH : REDIRECTED_WIDTH
 
 /** Fits text to the width of the output. */
 type Fitted = (text: string) => string
@@ -234,8 +237,8 @@ type Fitted = (text: string) => string
 /** Wraps long lines on a terminal. Redirected output is unchanged, so the wrapping code is not loaded for it. */
 const fitting = async (): Promise<Fitted> => {
   if (!process.stdout.isTTY) return (text) => text
-  const { folded } = await import("../../report/folded.ts")
-  return (text) => folded(text, width())
+  const { wrapText } = await import("../../report/folded.ts")
+  return (text) => wrapText(text, width())
 }
 
 /** The number of characters per write. */
@@ -258,18 +261,18 @@ export const supervise = async (): Promise<number> => {
   const live = process.stderr.isTTY ? new LiveLine(process.stderr) : undefined
   const fitted = await fitting()
   for (let before: Supervisor | undefined;;) {
-    const [began, supervisor] = [Date.now(), new Supervisor(live, fitted)]
+    const [startedAt, supervisor] = [Date.now(), new Supervisor(live, fitted)]
     const status = await supervisor.run()
     // A run that failed to load has no outcomes, so the next run is compared with the last one that had some.
     const isKnown = supervisor.outcomes.length > 0
     if (before !== undefined && isKnown) {
-      const different = becameDifferent(before.outcomes, supervisor.outcomes)
+      const different = changedResults(before.outcomes, supervisor.outcomes)
       process.stderr.write(`${different.length === 0 ? "results are unchanged" : different.join("\n")}\n`)
     }
     const { watched } = supervisor
     if (watched === undefined) return status
     // The signal handlers are installed before the line invites Ctrl-C.
-    const isChanged = changed(watched, began)
+    const isChanged = changed(watched, startedAt)
     process.stderr.write("waiting for changes; press Ctrl-C to stop\n")
     if (!await isChanged) return status
     if (isKnown) before = supervisor

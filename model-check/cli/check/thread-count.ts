@@ -8,16 +8,16 @@ import { availableParallelism } from "node:os"
 import { availableMemory } from "../../check/process-memory.ts"
 import type { Expected } from "../../suite-definition/expected.ts"
 import type { CheckFlags } from "./check-flags.ts"
-import type { Understood } from "./publication.ts"
+import type { RunSettings } from "./publication.ts"
 
 /** Each thread builds its own cache of model calls, so more threads seldom help. */
-const MOST = 8
+const MAX_DEFAULT_THREADS = 8
 
 /** The free bytes required per thread, which keeps thread overhead small relative to the memory for states. */
-const ROOM = 2 ** 30
+const BYTES_PER_THREAD = 2 ** 30
 
 /** A search with fewer states finishes before additional threads could help. */
-const FEW = 2_000_000
+const MIN_PARALLEL_STATES = 2_000_000
 
 const MACHINE = { cores: availableParallelism, memory: availableMemory }
 
@@ -30,18 +30,20 @@ export const threadsFor = (
   if (Option.isSome(threads)) return threads.value
   // A single thread explores the most states under a memory limit, and is deterministic under a state limit. A parallel
   // search would have to find its counterexample again on one thread.
-  const isAlone = Option.isSome(maxStates) || Option.isSome(memory) || expected.verdict === "violated" ||
-    (expected.distinct ?? Infinity) < FEW
-  return isAlone ? 1 : Math.max(1, Math.min(MOST, machine.cores(), Math.floor(machine.memory() / ROOM)))
+  const isSequential = Option.isSome(maxStates) || Option.isSome(memory) || expected.verdict === "violated" ||
+    (expected.distinct ?? Infinity) < MIN_PARALLEL_STATES
+  return isSequential
+    ? 1
+    : Math.max(1, Math.min(MAX_DEFAULT_THREADS, machine.cores(), Math.floor(machine.memory() / BYTES_PER_THREAD)))
 }
 
 /** The value of `--workers`, or else the number of workers for which there are cores and memory. */
 export const workersFor = (
   { memory, threads, workers }: Pick<CheckFlags, "memory" | "threads" | "workers">,
   machine = MACHINE,
-): Understood["workers"] => {
+): RunSettings["workers"] => {
   if (Option.isSome(workers)) return { most: workers.value, isGiven: true }
   const cores = machine.cores() / Option.getOrElse(threads, () => 1)
-  const room = Option.getOrElse(memory, machine.memory) / ROOM
-  return { most: Math.max(1, Math.floor(Math.min(MOST, cores, room))), isGiven: false }
+  const room = Option.getOrElse(memory, machine.memory) / BYTES_PER_THREAD
+  return { most: Math.max(1, Math.floor(Math.min(MAX_DEFAULT_THREADS, cores, room))), isGiven: false }
 }

@@ -12,7 +12,7 @@ import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
 import { built, plan } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
 export interface Position {
@@ -33,7 +33,7 @@ export const load = ({ all, omitted = [], position, set, targets, texts }: Posit
     const found = yield* withFiles(suites, targets)
     const { planned } = yield* plan(suites, found.targets, set, all, found.unnamed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
-    if (changed !== undefined) return yield* new Refused(`${changed} has changed since the check started`)
+    if (changed !== undefined) return yield* new UsageError(`${changed} has changed since the check started`)
     const one = planned[position]
     return one && withoutProperties((yield* built(one)).model, omitted)
   }))

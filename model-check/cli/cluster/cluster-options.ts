@@ -6,23 +6,23 @@
 import { Effect, Option } from "effect"
 import { readFileSync } from "node:fs"
 import type { ClusterOptions } from "../../cluster/join.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import type { ClusterFlags } from "./cluster-flags.ts"
 
-const read = (flag: string, file: Option.Option<string>): Effect.Effect<string, Refused> =>
+const read = (flag: string, file: Option.Option<string>): Effect.Effect<string, UsageError> =>
   Option.isNone(file)
-    ? new Refused(`--${flag} is missing; mutual TLS requires --tls-cert, --tls-key and --tls-ca`)
+    ? new UsageError(`--${flag} is missing; mutual TLS requires --tls-cert, --tls-key and --tls-ca`)
     : Effect.try({
       try: () => readFileSync(file.value, "utf8"),
-      catch: (cause) => new Refused(`--${flag} cannot be read: ${(cause as Error).message}`),
+      catch: (cause) => new UsageError(`--${flag} cannot be read: ${(cause as Error).message}`),
     })
 
-/** Reads the certificates, if any; fails with {@link Refused}. */
+/** Reads the certificates, if any; fails with {@link UsageError}. */
 export const clusterOptions = Effect.fnUntraced(function*(flags: ClusterFlags) {
   const { as, listen, runners, secretFile, tlsCa, tlsCert, tlsKey } = flags
   const hasCertificates = [tlsCert, tlsKey, tlsCa].some(Option.isSome)
   if (hasCertificates && Option.isSome(secretFile)) {
-    return yield* new Refused("--secret-file and certificates cannot be used together; choose one")
+    return yield* new UsageError("--secret-file and certificates cannot be used together; choose one")
   }
   const options: ClusterOptions = {
     runners,

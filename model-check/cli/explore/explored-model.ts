@@ -8,18 +8,18 @@
  */
 import { Cause, Effect, Result } from "effect"
 import { parentPort, workerData } from "node:worker_threads"
-import { type Beginning, Explorer, type Source, sourceOf } from "../../explorer/explorer.ts"
-import { answer } from "../../explorer/question.ts"
+import { Explorer, type Source, sourceOf, type StartingPoint } from "../../explorer/explorer.ts"
+import { handleRequest } from "../../explorer/question.ts"
 import { fileIn } from "../load/argument.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { loadedFiles } from "../load/module-loader.ts"
 import { select } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 
 /** The configuration to load. */
-export interface Wanted {
+export interface LoadRequest {
   readonly target: string
   readonly set: { readonly [name: string]: string }
 }
@@ -29,30 +29,30 @@ export interface Loaded {
   /** The configuration. */
   readonly name?: string
   /** The starting path: a counterexample, if a violation is expected. */
-  readonly begins?: Beginning
+  readonly begins?: StartingPoint
   /** The reason why loading failed. */
   readonly refused?: string
   readonly files: ReadonlyArray<string>
 }
 
 /** A query about the model. */
-export interface Asked {
+export interface WorkerRequest {
   readonly number: number
   readonly question: unknown
 }
 
 /** The response to a query, or its error. */
-export interface Answered {
+export interface WorkerResponse {
   readonly number: number
   readonly answer?: unknown
   readonly error?: string
 }
 
 /** The maximum number of configurations listed for an ambiguous target. */
-const FEW = 8
+const MAX_LISTED = 8
 
 /** The one configuration that was named. */
-const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
+const selectOne = Effect.fnUntraced(function*({ set, target }: LoadRequest) {
   const suites = yield* suitesFor([target])
   const { targets, unnamed } = yield* withFiles(suites, [target])
   const { selected } = yield* select(suites, targets, set, true, unnamed)
@@ -63,9 +63,9 @@ const chosen = Effect.fnUntraced(function*({ set, target }: Wanted) {
       page: suites.find(({ name }) => name === only.suite)?.page,
     }
   }
-  const names = selected.slice(0, FEW).map(({ configuration, suite }) => `${suite}/${configuration}`)
-  const more = selected.length > FEW ? `, and ${selected.length - FEW} more` : ""
-  return yield* new Refused(
+  const names = selected.slice(0, MAX_LISTED).map(({ configuration, suite }) => `${suite}/${configuration}`)
+  const more = selected.length > MAX_LISTED ? `, and ${selected.length - MAX_LISTED} more` : ""
+  return yield* new UsageError(
     selected.length === 0
       ? `${target}: no model found`
       : `${target} has ${selected.length} configurations; name the one to explore: ${names.join(", ")}${more}`,
@@ -79,7 +79,7 @@ const sourceIn = (file: string, name: string): Source => ({
 })
 
 const loaded = await Effect.runPromise(
-  chosen(workerData as Wanted).pipe(
+  selectOne(workerData as LoadRequest).pipe(
     Effect.flatMap(Effect.fnUntraced(function*(selected) {
       const name = `${selected.suite}/${selected.configuration}`
       const source = fileIn(selected.suite).path === undefined
@@ -88,7 +88,7 @@ const loaded = await Effect.runPromise(
       const narrated = selected.page && { page: selected.page, configuration: selected.configuration }
       const explorer = yield* Effect.try({
         try: () => new Explorer(selected.model, selected.show, source, narrated),
-        catch: (error) => new Refused(`${name}: ${reasonOf(error)}`),
+        catch: (error) => new UsageError(`${name}: ${reasonOf(error)}`),
       })
       const { expected } = selected
       const found = expected.verdict === "violated"
@@ -100,22 +100,22 @@ const loaded = await Effect.runPromise(
   ),
 )
 const files = [...loadedFiles]
-const tell = (said: Loaded | Answered): void => parentPort?.postMessage(said)
+const post = (message: Loaded | WorkerResponse): void => parentPort?.postMessage(message)
 
-if (Result.isFailure(loaded)) tell({ refused: loaded.failure.message, files })
+if (Result.isFailure(loaded)) post({ refused: loaded.failure.message, files })
 else {
   const { begins, explorer, name } = loaded.success
   let waiting = new AbortController()
-  parentPort?.on("message", ({ number, question }: Asked) => {
+  parentPort?.on("message", ({ number, question }: WorkerRequest) => {
     // A new request cancels the previous one.
     waiting.abort()
     waiting = new AbortController()
     void Effect.runPromise(
-      answer(explorer, question, waiting.signal).pipe(
-        Effect.map((answer): Answered => ({ number, answer })),
-        Effect.catchCause((cause) => Effect.succeed<Answered>({ number, error: reasonOf(Cause.squash(cause)) })),
+      handleRequest(explorer, question, waiting.signal).pipe(
+        Effect.map((answer): WorkerResponse => ({ number, answer })),
+        Effect.catchCause((cause) => Effect.succeed<WorkerResponse>({ number, error: reasonOf(Cause.squash(cause)) })),
       ),
-    ).then(tell)
+    ).then(post)
   })
-  tell({ name, begins, files })
+  post({ name, begins, files })
 }

@@ -10,13 +10,13 @@ import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { Worker } from "node:worker_threads"
 import { serve } from "../../explorer/server.ts"
-import { wayIn } from "../../report/way.ts"
+import { parsePath } from "../../report/way.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { compiled } from "../load/module-loader.ts"
 import { changed } from "../load/watching.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import type { ExploreFlags } from "./explore-flags.ts"
-import type { Answered, Asked, Loaded, Wanted } from "./explored-model.ts"
+import type { Loaded, LoadRequest, WorkerRequest, WorkerResponse } from "./explored-model.ts"
 
 /** Whether this runs from the sources rather than from the build. */
 const isSource = import.meta.url.endsWith(".ts")
@@ -43,31 +43,31 @@ const openBrowser = (address: string): void => {
 /** A handle to the worker thread that holds the model. */
 class ExploredModel {
   readonly #worker: Worker
-  readonly #waiting = new Map<number, (answered: Answered) => void>()
+  readonly #waiting = new Map<number, (response: WorkerResponse) => void>()
   /** The result of loading the model. */
   readonly loaded: Promise<Loaded>
-  #asked = 0
+  #requestCount = 0
 
-  constructor(wanted: Wanted) {
+  constructor(request: LoadRequest) {
     this.#worker = new Worker(new URL(`explored-model.${isSource ? "ts" : "js"}`, import.meta.url), {
-      workerData: wanted,
+      workerData: request,
     })
     this.loaded = new Promise((resolve) => {
       this.#worker.once("message", (loaded: Loaded) => {
         resolve(loaded)
-        this.#worker.on("message", (answered: Answered) => this.#waiting.get(answered.number)?.(answered))
+        this.#worker.on("message", (response: WorkerResponse) => this.#waiting.get(response.number)?.(response))
       }).once("error", (error) => resolve({ refused: reasonOf(error), files: [] }))
     })
   }
 
   /** Sends a query to the worker. Rejects with an error to show on the page. */
-  async ask(question: unknown): Promise<unknown> {
+  async request(question: unknown): Promise<unknown> {
     const { refused } = await this.loaded
     if (refused !== undefined) throw new Error(refused)
-    const number = ++this.#asked
-    const { answer, error } = await new Promise<Answered>((resolve) => {
+    const number = ++this.#requestCount
+    const { answer, error } = await new Promise<WorkerResponse>((resolve) => {
       this.#waiting.set(number, resolve)
-      this.#worker.postMessage({ number, question } satisfies Asked)
+      this.#worker.postMessage({ number, question } satisfies WorkerRequest)
     })
     this.#waiting.delete(number)
     if (error !== undefined) throw new Error(error)
@@ -81,33 +81,39 @@ class ExploredModel {
 
 /** Serves the explorer until the process is stopped. */
 export const explore = Effect.fnUntraced(function*({ open, port, set, target, watch, way }: ExploreFlags) {
-  let [began, model] = [Date.now(), new ExploredModel({ target, set })]
+  let [startedAt, model] = [Date.now(), new ExploredModel({ target, set })]
   const loaded = yield* Effect.promise(() => model.loaded)
   const { begins = { way: [] }, name = target } = loaded
   const files = new Set(loaded.files)
   const refused = loaded.refused ??
     (watch && files.size === 0 ? "--watch requires a model file to watch; name one" : undefined)
-  const server = refused !== undefined ? new Refused(refused) : Effect.tryPromise({
+  const server = refused !== undefined ? new UsageError(refused) : Effect.tryPromise({
     try: () =>
-      serve(name, port, browserScript(), way === "" ? begins : { way: wayIn(way) }, (question) => model.ask(question)),
+      serve(
+        name,
+        port,
+        browserScript(),
+        way === "" ? begins : { way: parsePath(way) },
+        (question) => model.request(question),
+      ),
     catch: (error) =>
-      new Refused(
+      new UsageError(
         error instanceof Error && "code" in error && error.code === "EADDRINUSE"
           ? `port ${port} is already in use; choose another, or omit --port`
           : `cannot listen on port ${port}: ${reasonOf(error)}`,
       ),
   })
-  const { address, close, tellOfChange, ticket } = yield* Effect.tapError(server, () => Effect.sync(() => model.end()))
+  const { address, close, notifyChange, ticket } = yield* Effect.tapError(server, () => Effect.sync(() => model.end()))
   yield* Console.log(
     `${name}: open ${address}\nDo not share this URL: it allows running code as you. Press Ctrl-C to stop.`,
   )
   if (open && process.stdout.isTTY) openBrowser(ticket)
-  while (yield* Effect.promise(() => changed(watch ? [...files] : [], began))) {
+  while (yield* Effect.promise(() => changed(watch ? [...files] : [], startedAt))) {
     model.end()
-    ;[began, model] = [Date.now(), new ExploredModel({ target, set })]
+    ;[startedAt, model] = [Date.now(), new ExploredModel({ target, set })]
     // A file that fails to load reports only some of its imports, so keep watching the earlier files.
     for (const file of (yield* Effect.promise(() => model.loaded)).files) files.add(file)
-    tellOfChange()
+    notifyChange()
   }
   close()
   model.end()

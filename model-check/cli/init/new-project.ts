@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs"
 import { findPackageJSON } from "node:module"
 import { dirname, join, resolve } from "node:path"
 import { promisify } from "node:util"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { write } from "../written-file.ts"
 
 const manifest = findPackageJSON(import.meta.url) ?? "package.json"
@@ -97,7 +97,7 @@ test("the lease guarantees mutual exclusion", async () => {
  * Packs the running package into a folder, which makes the project self-contained. In a source checkout, npm builds it
  * first.
  */
-const packInto = (folder: string): Effect.Effect<void, Refused> =>
+const packInto = (folder: string): Effect.Effect<void, UsageError> =>
   Effect.tryPromise({
     try: () => {
       const scripts = import.meta.url.endsWith(".ts") ? [] : ["--ignore-scripts"]
@@ -107,7 +107,7 @@ const packInto = (folder: string): Effect.Effect<void, Refused> =>
       })
     },
     catch: (error) =>
-      new Refused(
+      new UsageError(
         `npm could not pack Touchstone for the new folder: ${
           error instanceof Error ? error.message.trim() : String(error)
         }`,
@@ -119,11 +119,11 @@ const packInto = (folder: string): Effect.Effect<void, Refused> =>
  *
  * @param folder - the project folder, which is created if necessary.
  */
-export const beginProject = Effect.fnUntraced(function*(folder: string) {
+export const createProject = Effect.fnUntraced(function*(folder: string) {
   const names = [...Object.keys(projectFiles), TARBALL]
   const path = names.map((name) => join(folder, name)).find((path) => existsSync(path))
   if (path !== undefined) {
-    return yield* new Refused(
+    return yield* new UsageError(
       `${path} already exists, so nothing was written; choose another folder, for example: touchstone init my-protocol`,
     )
   }

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import { UnreadableHistory } from "../../oracle/formats/unreadable-history.ts"
 import type { HistoryFormat } from "../../oracle/index.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { readText } from "./recorded-file.ts"
 
@@ -18,12 +18,12 @@ interface Reader<A> {
 }
 
 /** The characters that are kept, to try other formats on: standard input cannot be read twice. */
-const BEGINNING = 2 ** 16
+const PREFIX_LENGTH = 2 ** 16
 
 /** Whether a reader finds an operation in the beginning of a text, and no error. */
-const understands = (reader: Reader<unknown>, beginning: string): boolean => {
+const canParse = (reader: Reader<unknown>, prefix: string): boolean => {
   try {
-    reader.readText(beginning.length < BEGINNING ? `${beginning}\n` : beginning)
+    reader.readText(prefix.length < PREFIX_LENGTH ? `${prefix}\n` : prefix)
     return reader.lines.length > 0
   } catch (error) {
     if (error instanceof UnreadableHistory) return false
@@ -31,7 +31,7 @@ const understands = (reader: Reader<unknown>, beginning: string): boolean => {
   }
 }
 
-/** Reads a history in the format that the flags name; fails with {@link Refused}. */
+/** Reads a history in the format that the flags name; fails with {@link UsageError}. */
 export const readHistoryText = Effect.fnUntraced(function*<R extends Reader<unknown>>(
   file: string,
   flags: JudgeFlags,
@@ -39,18 +39,18 @@ export const readHistoryText = Effect.fnUntraced(function*<R extends Reader<unkn
 ) {
   const format = flags.format as HistoryFormat
   const reader = readerFor(format)
-  let beginning = ""
+  let prefix = ""
   const read = (piece: string): void => {
-    if (beginning.length < BEGINNING) beginning += piece
+    if (prefix.length < PREFIX_LENGTH) prefix += piece
     reader.readText(piece)
   }
   const recorded = yield* readText(file, { read, end: () => reader.end(flags) }, format !== "jepsen-log").pipe(
-    Effect.mapError((refusal) => {
+    Effect.mapError((failure) => {
       const better = reader.lines.length > 0 ? undefined : (["jepsen", "jepsen-log"] as const)
-        .find((other) => other !== format && understands(readerFor(other), beginning))
+        .find((other) => other !== format && canParse(readerFor(other), prefix))
       return better === undefined
-        ? refusal
-        : new Refused(`${refusal.message}\nThis looks like a Jepsen history: try --format ${better}`)
+        ? failure
+        : new UsageError(`${failure.message}\nThis looks like a Jepsen history: try --format ${better}`)
     }),
   )
   return { reader, recorded: recorded as ReturnType<R["end"]> }

@@ -7,7 +7,7 @@ import { Console, Effect, Option, Result } from "effect"
 import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
 import { count, counted } from "../../report/text.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { write } from "../written-file.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type JudgeResult, printed } from "./judge-result.ts"
@@ -30,19 +30,19 @@ export interface JudgedHistory {
 /** A checker of history files. */
 export interface HistoryJudge {
   /** The property being checked, as text: `linearizable as a register`. */
-  readonly asked: string
-  readonly judge: (file: string) => Effect.Effect<JudgedHistory, Refused>
+  readonly property: string
+  readonly judge: (file: string) => Effect.Effect<JudgedHistory, UsageError>
 }
 
 /** Formats the number of operations and processes. */
-export const sizeOf = (what: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
+export const sizeOf = (noun: string, recorded: ReadonlyArray<{ readonly process: string }>): string => {
   const processes = new Set<string>()
   for (const { process } of recorded) processes.add(process)
-  return `${counted(recorded.length, what)} by ${counted(processes.size, "process", "processes")}`
+  return `${counted(recorded.length, noun)} by ${counted(processes.size, "process", "processes")}`
 }
 
 /** The history has no completed operation. */
-class Unanswered extends Refused {}
+class VacuousHistory extends UsageError {}
 
 /** Rejects a history with no completed operation, which would pass vacuously, unless `--allow-empty` is set. */
 export const withEvidence = (
@@ -50,11 +50,11 @@ export const withEvidence = (
   evidence: Evidence,
   recorded: number,
   { allowEmpty }: JudgeFlags,
-): Effect.Effect<void, Refused> => {
+): Effect.Effect<void, UsageError> => {
   const empty = allowEmpty ? undefined : emptiness(evidence, recorded)
   return empty === undefined
     ? Effect.void
-    : new Unanswered(`${file}: ${empty}; pass --allow-empty to accept it`)
+    : new VacuousHistory(`${file}: ${empty}; pass --allow-empty to accept it`)
 }
 
 const statuses = {
@@ -65,32 +65,34 @@ const statuses = {
 
 const found = { consistent: "is", inconsistent: "is not", unknown: "may or may not be" }
 
-const judgeOne = Effect.fnUntraced(function*(file: string, { asked, judge }: HistoryJudge, { html, json }: JudgeFlags) {
-  const judged = yield* judge(file)
-  if (Option.isSome(html)) yield* write(html.value, judged.page())
-  yield* Console.log(
-    json ? printed(judged.result()) : [
-      `${file} ${found[judged.verdict]} ${asked}`,
-      `${judged.size}, checked in ${judged.seconds.toFixed(2)} s`,
-      ...(judged.verdict === "consistent" ? [] : ["", judged.reason()]),
-    ].join("\n"),
-  )
-  process.exitCode = statuses[judged.verdict]
-})
+const judgeOne = Effect.fnUntraced(
+  function*(file: string, { property, judge }: HistoryJudge, { html, json }: JudgeFlags) {
+    const judged = yield* judge(file)
+    if (Option.isSome(html)) yield* write(html.value, judged.page())
+    yield* Console.log(
+      json ? printed(judged.result()) : [
+        `${file} ${found[judged.verdict]} ${property}`,
+        `${judged.size}, checked in ${judged.seconds.toFixed(2)} s`,
+        ...(judged.verdict === "consistent" ? [] : ["", judged.reason()]),
+      ].join("\n"),
+    )
+    process.exitCode = statuses[judged.verdict]
+  },
+)
 
 /** Checks the files sequentially, printing one line per file and then the totals by verdict. */
 const judgeMany = Effect.fnUntraced(function*(
   files: ReadonlyArray<string>,
-  { asked, judge }: HistoryJudge,
+  { property, judge }: HistoryJudge,
   json: boolean,
 ) {
-  const began = performance.now()
+  const startedAt = performance.now()
   const counts = { consistent: 0, inconsistent: 0, unknown: 0, unanswered: 0, unreadable: 0 }
   for (const file of files) {
     const judged = yield* Effect.result(judge(file))
     if (Result.isFailure(judged)) {
       const { message } = judged.failure
-      const why = judged.failure instanceof Unanswered ? "unanswered" : "unreadable"
+      const why = judged.failure instanceof VacuousHistory ? "unanswered" : "unreadable"
       counts[why]++
       yield* Console.log(json ? printed({ file, [why]: message }) : message)
       continue
@@ -98,16 +100,18 @@ const judgeMany = Effect.fnUntraced(function*(
     const { progress, result, verdict } = judged.success
     counts[verdict]++
     yield* Console.log(
-      json ? printed(result()) : `${file} ${found[verdict]} ${asked}${progress === undefined ? "" : `: ${progress}`}`,
+      json
+        ? printed(result())
+        : `${file} ${found[verdict]} ${property}${progress === undefined ? "" : `: ${progress}`}`,
     )
   }
-  const seconds = (performance.now() - began) / 1_000
+  const seconds = (performance.now() - startedAt) / 1_000
   const { consistent, inconsistent, unanswered, unknown, unreadable } = counts
   yield* Console.log(
     json ? printed({ files: files.length, ...counts, seconds }) : [
       "",
       [
-        `${count(files.length)} histories: ${count(consistent)} ${consistent === 1 ? "is" : "are"} ${asked}`,
+        `${count(files.length)} histories: ${count(consistent)} ${consistent === 1 ? "is" : "are"} ${property}`,
         ...(inconsistent === 0 ? [] : [`${count(inconsistent)} not`]),
         ...(unknown === 0 ? [] : [`${count(unknown)} undecided`]),
         ...(unanswered === 0 ? [] : [`${count(unanswered)} with no completed operation`]),
@@ -133,7 +137,7 @@ export const judgeHistories = Effect.fnUntraced(function*(
   const [file = "", ...others] = files
   if (others.length === 0) return yield* judgeOne(file, judge, flags)
   if (Option.isSome(flags.html)) {
-    return yield* new Refused(`--html requires a single history, but ${files.length} were given`)
+    return yield* new UsageError(`--html requires a single history, but ${files.length} were given`)
   }
   yield* judgeMany(files, judge, flags.json)
 })

@@ -20,7 +20,7 @@ import {
   timeLinePage,
 } from "../../oracle/index.ts"
 import { count } from "../../report/text.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
@@ -39,7 +39,7 @@ const valueOf = (text: string, isEdn: boolean): unknown => {
 }
 
 /** The phrase for each consistency model. */
-const asked: { readonly [consistency in Consistency]: string } = {
+const consistencyPhrases: { readonly [consistency in Consistency]: string } = {
   linearizable: "linearizable",
   sequential: "sequentially consistent",
   causal: "causally consistent",
@@ -64,7 +64,7 @@ export const objectJudge = Effect.fnUntraced(function*(
       const one = recordableObjects[as].make(settings)
       return flags.independent ? independentObjects(one) : one
     },
-    catch: (error) => new Refused(`--set for --as ${as}: ${(error as Error).message}`),
+    catch: (error) => new UsageError(`--set for --as ${as}: ${(error as Error).message}`),
   })
   const named = `${/^[aeiou]/.test(as) ? "an" : "a"} ${as}`
   const judgeFile = Effect.fnUntraced(function*(file: string) {
@@ -73,27 +73,27 @@ export const objectJudge = Effect.fnUntraced(function*(
       flags,
       (format) => new HistoryReader(as, { ...flags, format }),
     )
-    const began = performance.now()
+    const startedAt = performance.now()
     const staleness = { versions: flags.staleVersions, time: flags.staleTime }
     const verdict = yield* Effect.try({
       try: () => judge(object, operations, { consistency, staleness, ...limits }),
       catch: (error) => error,
     }).pipe(Effect.catch((error) =>
       error instanceof InvalidHistory
-        ? new Refused(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
+        ? new UsageError(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
         : error instanceof InvalidDefinition
-        ? new Refused(error.message)
+        ? new UsageError(error.message)
         : Effect.die(error)
     ))
-    const seconds = (performance.now() - began) / 1_000
+    const seconds = (performance.now() - startedAt) / 1_000
     const { torn } = reader
     // Only an explanation needs the lines, and the map is as large as the history.
     let lines: ReadonlyMap<RecordedOperation, number> | undefined
     const lineOf = (recorded: RecordedOperation): number =>
       (lines ??= new Map(operations.values().map((one, index) => [one, reader.lines[index]]))).get(recorded)!
-    const slip = verdict.verdict === "inconsistent" ? verdict.slip : undefined
-    if (slip !== undefined) {
-      return yield* new Refused(`${file}:${lineOf(slip.recorded)}:1: ${slip.reason}`)
+    const malformed = verdict.verdict === "inconsistent" ? verdict.slip : undefined
+    if (malformed !== undefined) {
+      return yield* new UsageError(`${file}:${lineOf(malformed.recorded)}:1: ${malformed.reason}`)
     }
     yield* withEvidence(file, verdict, operations.length, flags)
     const explained = verdict.verdict === "unknown" ? verdict.explained : undefined
@@ -112,5 +112,5 @@ export const objectJudge = Effect.fnUntraced(function*(
       page: () => timeLinePage(`${file} as ${named}`, operations, verdict),
     } satisfies JudgedHistory
   })
-  return { asked: `${asked[consistency]} as ${named}`, judge: judgeFile } satisfies HistoryJudge
+  return { property: `${consistencyPhrases[consistency]} as ${named}`, judge: judgeFile } satisfies HistoryJudge
 })

@@ -8,7 +8,7 @@ import { isModelError } from "../../../src/model/errors.ts"
 import { InvalidEvent } from "../../oracle/traces/expected-event.ts"
 import { InvalidOrder } from "../../oracle/traces/log-order.ts"
 import { Oracle } from "../../oracle/traces/oracle.ts"
-import type { Unseen } from "../../oracle/traces/trace-coverage.ts"
+import type { CoverageGaps } from "../../oracle/traces/trace-coverage.ts"
 import type { TraceEvent } from "../../oracle/traces/trace-event.ts"
 import { explainTrace } from "../../oracle/traces/trace-explanation.ts"
 import { type TraceFormat, TraceReader } from "../../oracle/traces/trace-reader.ts"
@@ -19,11 +19,11 @@ import { counted, grouped } from "../../report/text.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { select, UnknownName } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { readText } from "./recorded-file.ts"
 
 /** The options of trace validation. */
-interface Judging {
+interface TraceValidationOptions {
   /** The model: `suite/configuration`, or the path of a file that exports one. */
   readonly as: string
   readonly settings: { readonly [name: string]: string }
@@ -39,21 +39,23 @@ interface Judging {
  *
  * @param objects - the other valid values of `--as`, for spelling suggestions.
  */
-const modelNamed = Effect.fnUntraced(function*({ as, settings }: Judging, objects: ReadonlyArray<string>) {
-  const { selected } = yield* select(yield* suitesFor([as]), [as], settings, true).pipe(
-    Effect.mapError((error) =>
-      error instanceof UnknownName && error.kind === "suite"
-        ? new UnknownName({ ...error, kind: "object or suite", known: [...objects, ...error.known] })
-        : error
-    ),
-  )
-  const [one, ...others] = selected
-  if (one !== undefined && others.length === 0) return one.model
-  const names = selected.map(({ configuration, suite }) => `${suite}/${configuration}`)
-  return yield* new Refused(`--as ${as} matches ${names.length} models; name one: ${names.join(", ")}`)
-})
+const modelNamed = Effect.fnUntraced(
+  function*({ as, settings }: TraceValidationOptions, objects: ReadonlyArray<string>) {
+    const { selected } = yield* select(yield* suitesFor([as]), [as], settings, true).pipe(
+      Effect.mapError((error) =>
+        error instanceof UnknownName && error.kind === "suite"
+          ? new UnknownName({ ...error, kind: "object or suite", known: [...objects, ...error.known] })
+          : error
+      ),
+    )
+    const [one, ...others] = selected
+    if (one !== undefined && others.length === 0) return one.model
+    const names = selected.map(({ configuration, suite }) => `${suite}/${configuration}`)
+    return yield* new UsageError(`--as ${as} matches ${names.length} models; name one: ${names.join(", ")}`)
+  },
+)
 
-const unseenText = ({ actions, milestones }: Unseen): ReadonlyArray<string> => [
+const coverageGapLines = ({ actions, milestones }: CoverageGaps): ReadonlyArray<string> => [
   ...(actions.length === 0 ? [] : [`Never seen: ${actions.join(", ")}`]),
   ...(milestones.length === 0 ? [] : [`Never happened: ${grouped(milestones).join("; ")}`]),
 ]
@@ -72,7 +74,7 @@ const ordered = (
     return judge()
   } catch (error) {
     if (!(error instanceof InvalidOrder)) throw error
-    throw new Refused(`${files[error.log]}:${readers[error.log]?.lines[error.event]}:1: ${error.reason}`)
+    throw new UsageError(`${files[error.log]}:${readers[error.log]?.lines[error.event]}:1: ${error.reason}`)
   }
 }
 
@@ -80,22 +82,22 @@ const ordered = (
 export const judgeTraces = Effect.fnUntraced(
   function*(
     files: ReadonlyArray<string>,
-    how: Judging,
+    validation: TraceValidationOptions,
     objects: ReadonlyArray<string>,
   ) {
-    const { as, format, json, merge, options } = how
-    const model = yield* modelNamed(how, objects)
+    const { as, format, json, merge, options } = validation
+    const model = yield* modelNamed(validation, objects)
     // ITF records only states, so allow one unlogged step before each.
     const oracle = yield* Effect.try({
       try: () => new Oracle(model, { unlogged: format === "itf" ? 1 : 0, ...options }),
       catch: (error) => error,
     }).pipe(
       Effect.catch((error) =>
-        error instanceof InvalidEvent ? new Refused(`--unlogged-actions: ${error.reason}`) : Effect.die(error)
+        error instanceof InvalidEvent ? new UsageError(`--unlogged-actions: ${error.reason}`) : Effect.die(error)
       ),
     )
     let status: number = ExitStatus.asExpected
-    const tell = (
+    const printVerdict = (
       files: ReadonlyArray<string>,
       readers: ReadonlyArray<TraceReader>,
       verdict: TraceVerdict,
@@ -129,7 +131,7 @@ export const judgeTraces = Effect.fnUntraced(
       ].join("\n"))
     }
     if (merge) {
-      const began = performance.now()
+      const startedAt = performance.now()
       const readers = files.map(() => new TraceReader(model, format))
       const logs = yield* Effect.forEach(readers, (reader, log) => {
         const events: Array<TraceEvent> = []
@@ -139,11 +141,11 @@ export const judgeTraces = Effect.fnUntraced(
       const verdict = yield* Effect.try({
         try: () => ordered(files, readers, () => oracle.judge(...logs)),
         catch: (error) => error,
-      }).pipe(Effect.catch((error) => error instanceof Refused ? error : Effect.die(error)))
-      yield* tell(files, readers, verdict, (performance.now() - began) / 1_000)
+      }).pipe(Effect.catch((error) => error instanceof UsageError ? error : Effect.die(error)))
+      yield* printVerdict(files, readers, verdict, (performance.now() - startedAt) / 1_000)
     } else {
       for (const file of files) {
-        const began = performance.now()
+        const startedAt = performance.now()
         const reader = new TraceReader(model, format)
         oracle.begin()
         const verdict = yield* readText(file, {
@@ -156,16 +158,16 @@ export const judgeTraces = Effect.fnUntraced(
             return ordered([file], [reader], () => oracle.recordAll(events))
           },
         })
-        yield* tell([file], [reader], verdict, (performance.now() - began) / 1_000)
+        yield* printVerdict([file], [reader], verdict, (performance.now() - startedAt) / 1_000)
       }
     }
-    const unseen = unseenText(oracle.unseen)
+    const unseen = coverageGapLines(oracle.unseen)
     if (!json && status === ExitStatus.asExpected && unseen.length > 0) yield* Console.log(["", ...unseen].join("\n"))
     process.exitCode = status
   },
   (judged, _, { as }) =>
     Effect.catchDefect(
       judged,
-      (defect) => isModelError(defect) ? new Refused(`${as}: ${reasonOf(defect)}`) : Effect.die(defect),
+      (defect) => isModelError(defect) ? new UsageError(`${as}: ${reasonOf(defect)}`) : Effect.die(defect),
     ),
 )

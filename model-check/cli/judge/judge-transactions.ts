@@ -15,7 +15,7 @@ import {
   TransactionReader,
   transactionText,
 } from "../../oracle/index.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
@@ -26,25 +26,25 @@ export const transactionJudge = (
   limits: JudgeTransactionsOptions,
   flags: JudgeFlags,
 ): HistoryJudge => ({
-  asked: level.replace("snapshot-isolation", "consistent with snapshot isolation").replaceAll("-", " "),
+  property: level.replace("snapshot-isolation", "consistent with snapshot isolation").replaceAll("-", " "),
   judge: Effect.fnUntraced(function*(file: string) {
     const { reader, recorded: transactions } = yield* readHistoryText(
       file,
       flags,
       (format) => new TransactionReader(format),
     )
-    const began = performance.now()
+    const startedAt = performance.now()
     const verdict = yield* Effect.try({
       try: () => judgeTransactions(level, transactions, limits),
       catch: (error) => error,
     }).pipe(Effect.catch((error) =>
       error instanceof InvalidHistory
-        ? new Refused(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
+        ? new UsageError(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
         : Effect.die(error)
     ))
-    const seconds = (performance.now() - began) / 1_000
+    const seconds = (performance.now() - startedAt) / 1_000
     if (verdict.verdict === "consistent" && !reader.hasInvocations && level.startsWith("strict")) {
-      return yield* new Refused(
+      return yield* new UsageError(
         `${file} has no invocations, so its real-time order is unknown; record them, or use --consistency serializable`,
       )
     }
@@ -53,7 +53,7 @@ export const transactionJudge = (
     const numberOf = (transaction: RecordedTransaction): number => numbers.get(transaction) as number
     const lineOf = (transaction: RecordedTransaction): number => reader.lines[numberOf(transaction)] as number
     const anomalies = verdict.verdict === "inconsistent" ? verdict.anomalies : []
-    const told = ({ explanation, name, phenomenon, transactions }: Anomaly): string =>
+    const anomalyText = ({ explanation, name, phenomenon, transactions }: Anomaly): string =>
       [
         `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
         ...[...new Set(transactions)].map((one) =>
@@ -63,7 +63,7 @@ export const transactionJudge = (
     const reason = () =>
       verdict.verdict === "unknown"
         ? "No verdict: the time limit was reached before a valid order was found or ruled out."
-        : anomalies.map(told).join("\n\n")
+        : anomalies.map(anomalyText).join("\n\n")
     return {
       verdict: verdict.verdict,
       size: sizeOf("transaction", transactions),

@@ -9,7 +9,7 @@ import type { Consistency } from "../../oracle/histories/consistency.ts"
 import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
 import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
 import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
 import { STANDARD_INPUT } from "./recorded-file.ts"
 
@@ -28,12 +28,12 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
       ? "transactions"
       : "trace"
     if (files.filter((file) => file === STANDARD_INPUT).length > 1) {
-      return yield* new Refused("standard input can be read only once; pass - only once")
+      return yield* new UsageError("standard input can be read only once; pass - only once")
     }
     const flag = misplaced(flags, kind)
     if (flag !== undefined) {
       const judged = kind === "transactions" ? "history of transactions" : kind
-      return yield* new Refused(`--${flag} does not apply to --as ${as}, which checks a ${judged}`)
+      return yield* new UsageError(`--${flag} does not apply to --as ${as}, which checks a ${judged}`)
     }
     if (kind !== "trace") {
       const { judgeHistories } = yield* Effect.promise(() => import("./judge-histories.ts"))

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import { createReadStream } from "node:fs"
 import { stat } from "node:fs/promises"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 
 /** An incremental parser: consumes chunks of text, and returns its result from `end`. */
 interface Reader<A> {
@@ -18,7 +18,7 @@ interface Reader<A> {
 export const STANDARD_INPUT = "-"
 
 /** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
-const LARGEST = 2 ** 31
+const MAX_FILE_BYTES = 2 ** 31
 
 /** Detects the encoding from the byte order mark, or from the zero byte of an ASCII character in UTF-16. */
 const encodingOf = ([first, second]: Uint8Array): string => {
@@ -38,8 +38,9 @@ const linesBefore = (bytes: Uint8Array): number => {
  */
 async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> {
   const found = path === STANDARD_INPUT ? undefined : await stat(path)
-  const tooLarge = () => new Refused(`${path}: the file is larger than ${LARGEST / 2 ** 30} GiB; check a part of it`)
-  if (found?.isFile() === true && found.size > LARGEST) throw tooLarge()
+  const tooLarge = () =>
+    new UsageError(`${path}: the file is larger than ${MAX_FILE_BYTES / 2 ** 30} GiB; check a part of it`)
+  if (found?.isFile() === true && found.size > MAX_FILE_BYTES) throw tooLarge()
   let decoder: InstanceType<typeof TextDecoder> | undefined
   let [line, read] = [1, 0]
   /** A trailing CR, held back because the next chunk may start with its LF. */
@@ -47,14 +48,14 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
   const stream = found === undefined ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 18 })
   for await (const bytes of stream as AsyncIterable<Uint8Array>) {
     read += bytes.length
-    if (read > LARGEST) throw tooLarge()
+    if (read > MAX_FILE_BYTES) throw tooLarge()
     decoder ??= new TextDecoder(encodingOf(bytes), { fatal: isStrict })
     let piece: string
     try {
       piece = decoder.decode(bytes, { stream: true })
     } catch {
       const reason = `invalid ${decoder.encoding.toUpperCase()}; save the file in that encoding`
-      throw new Refused(`${path}:${line + linesBefore(bytes)}:1: ${reason}`)
+      throw new UsageError(`${path}:${line + linesBefore(bytes)}:1: ${reason}`)
     }
     piece = last + piece
     last = piece.endsWith("\r") ? "\r" : ""
@@ -70,9 +71,9 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
  *
  * @param isStrict - whether invalid encoding is an error. A log may contain invalid bytes in lines that the reader
  *   skips.
- * @returns the reader's result. Fails with {@link Refused}, which has the line and column of a parse error.
+ * @returns the reader's result. Fails with {@link UsageError}, which has the line and column of a parse error.
  */
-export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, Refused> =>
+export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, UsageError> =>
   Effect.tryPromise({
     try: async () => {
       for await (const piece of textOf(path, isStrict)) reader.read(piece)
@@ -80,12 +81,12 @@ export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): E
     },
     catch: (error) => error,
   }).pipe(Effect.catch((error) => {
-    if (error instanceof Refused) return error
+    if (error instanceof UsageError) return error
     if (!(error instanceof Error)) return Effect.die(error)
     if ("line" in error && "column" in error && "reason" in error) {
-      return new Refused(`${path}:${error.line}:${error.column}: ${String(error.reason)}`)
+      return new UsageError(`${path}:${error.line}:${error.column}: ${String(error.reason)}`)
     }
     const { code, errno, message } = error as NodeJS.ErrnoException
     if (errno === undefined) return Effect.die(error)
-    return new Refused(`${path}: ${code === "ENOENT" ? "no such file" : message}`)
+    return new UsageError(`${path}: ${code === "ENOENT" ? "no such file" : message}`)
   }))

@@ -23,6 +23,6 @@ export const isPattern = (argument: string): boolean =>
   /[*?[\]{}]/.test(argument) && !existsSync(fileIn(argument).path ?? argument)
 
 /** Whether a target cannot be a suite name, because it is a file name, a glob or an existing path. */
-export const isPlace = (argument: string): boolean =>
+export const isPathLike = (argument: string): boolean =>
   fileIn(argument).path !== undefined || isPattern(argument) ||
   (/^(?:\.{0,2}[/\\]|\.{1,2}$)/.test(argument) && existsSync(argument))

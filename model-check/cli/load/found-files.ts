@@ -10,20 +10,22 @@ import { Effect } from "effect"
 import { globSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { basename } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { isPattern } from "./argument.ts"
 import { declaredSuite } from "./suite-names.ts"
 
 /** The error for a folder or pattern that contains nothing to check. */
-export const nothingIn = (place: string): Refused =>
-  new Refused(`${place}: found no file that imports Touchstone and exports a model or suite (test files are skipped)`)
+export const nothingIn = (place: string): UsageError =>
+  new UsageError(
+    `${place}: found no file that imports Touchstone and exports a model or suite (test files are skipped)`,
+  )
 
 /** A folder with more entries than this is unlikely to be a project. */
-const MOST = 100_000
+const MAX_ENTRIES = 100_000
 
 const SOURCE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/
 const TEST = /\.(?:test|spec)\.(?:[cm]?[jt]s|[jt]sx)$/
-const NOT_WRITTEN = /^(?:\..+|node_modules|dist|build|out|coverage)$/
+const SKIPPED_FOLDERS = /^(?:\..+|node_modules|dist|build|out|coverage)$/
 
 /** Matches an import of Touchstone. Anchoring it to the start of a line excludes comments. */
 const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']|\brequire\(\s*["']touchstone\b/m
@@ -31,22 +33,22 @@ const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']
 /** Whether a file is a test, by its name. */
 const isTest = (path: string): boolean => TEST.test(path)
 
-const isOfModels = (path: string): boolean =>
+const isModelFile = (path: string): boolean =>
   SOURCE.test(path) && !isTest(path) && IMPORTS.test(readFileSync(path, "utf8"))
 
 /** The files under a folder, sorted by name. Symbolic links are not followed, since they may form cycles. */
-const filesBelow = (folder: string, most: number): ReadonlyArray<string> => {
+const filesBelow = (folder: string, maxEntries: number): ReadonlyArray<string> => {
   let count = 0
   const below = (folder: string): ReadonlyArray<string> => {
     const entries = readdirSync(folder, { withFileTypes: true })
     count += entries.length
-    if (count > most) {
-      throw new Error(`there are more than ${most.toLocaleString("en")} files and folders; name a smaller folder`)
+    if (count > maxEntries) {
+      throw new Error(`there are more than ${maxEntries.toLocaleString("en")} files and folders; name a smaller folder`)
     }
     return entries.toSorted((one, other) => one.name < other.name ? -1 : 1).flatMap((entry) => {
       const path = `${folder.replace(/[/\\]$/, "")}/${entry.name}`
       if (!entry.isDirectory()) return entry.isFile() ? [path] : []
-      return NOT_WRITTEN.test(entry.name) ? [] : below(path)
+      return SKIPPED_FOLDERS.test(entry.name) ? [] : below(path)
     })
   }
   return below(folder)
@@ -59,11 +61,11 @@ const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: fal
  *
  * @throws if a file cannot be read, or the folder has more than `maxEntries` entries.
  */
-export const filesIn = (argument: string, most = MOST): ReadonlyArray<string> | undefined => {
-  if (isFolder(argument)) return filesBelow(argument, most).filter(isOfModels)
+export const filesIn = (argument: string, maxEntries = MAX_ENTRIES): ReadonlyArray<string> | undefined => {
+  if (isFolder(argument)) return filesBelow(argument, maxEntries).filter(isModelFile)
   if (!isPattern(argument)) return undefined
-  const exclude = (path: string): boolean => NOT_WRITTEN.test(basename(path))
-  return globSync(argument, { exclude }).filter((path) => statSync(path).isFile() && isOfModels(path)).toSorted()
+  const exclude = (path: string): boolean => SKIPPED_FOLDERS.test(basename(path))
+  return globSync(argument, { exclude }).filter((path) => statSync(path).isFile() && isModelFile(path)).toSorted()
 }
 
 /** The arguments of a command, with files in place of folders and patterns. */
@@ -77,7 +79,7 @@ interface Arguments {
  * Replaces folders and patterns with their model files. A suite's name or alias takes precedence over a folder: write
  * `./consensus` for the folder. Test files are skipped if other files are given too, as after shell expansion.
  *
- * @returns the expanded arguments. Fails with {@link Refused} if a folder or pattern has no model file.
+ * @returns the expanded arguments. Fails with {@link UsageError} if a folder or pattern has no model file.
  */
 export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, given: ReadonlyArray<string>) {
   const unnamed = new Set<string>()
@@ -86,7 +88,7 @@ export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite
   for (const argument of named) {
     const files = yield* Effect.try({
       try: () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
-      catch: (error) => new Refused(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
+      catch: (error) => new UsageError(`${argument}: ${error instanceof Error ? error.message : String(error)}`),
     })
     if (files?.length === 0) return yield* nothingIn(argument)
     for (const file of files ?? []) if (!named.includes(file)) unnamed.add(file)

@@ -9,7 +9,7 @@
 import { readFileSync } from "node:fs"
 import type { LoadHookSync, RegisterHooksOptions, ResolveFnOutput, ResolveHookSync } from "node:module"
 import { fileURLToPath } from "node:url"
-import { partFor, partOf, whole } from "./partial-index.ts"
+import { fullIndexUrl, partFor, partOf } from "./partial-index.ts"
 
 /** The root of our compiled modules or sources. A source checkout also has other files there, such as tests. */
 const ROOT = new URL("../../../", import.meta.url).href
@@ -17,9 +17,9 @@ const OURS = /^(?:src|spec|model-check)\/.*\.[jt]s$/
 const EFFECT = /^.*\/node_modules\/effect\/dist\/(?!.*\/node_modules\/).*\.js$/
 
 /** Whether a module is one of Touchstone's. */
-export const isOurs = (url: string): boolean => url.startsWith(ROOT) && OURS.test(whole(url).slice(ROOT.length))
-const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(whole(url))
-const formatOf = (url: string): string => whole(url).endsWith(".ts") ? "module-typescript" : "module"
+export const isOurs = (url: string): boolean => url.startsWith(ROOT) && OURS.test(fullIndexUrl(url).slice(ROOT.length))
+const isKnown = (url: string): boolean => isOurs(url) || EFFECT.test(fullIndexUrl(url))
+const formatOf = (url: string): string => fullIndexUrl(url).endsWith(".ts") ? "module-typescript" : "module"
 const textOf = (url: string): string => readFileSync(fileURLToPath(url), "utf8")
 
 /** Caches the resolution of the packages that our modules import. */
@@ -39,7 +39,11 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 
 const load: LoadHookSync = (url, context, next) =>
   isKnown(url)
-    ? { format: formatOf(url), source: url === whole(url) ? textOf(url) : partOf(textOf(url), url), shortCircuit: true }
+    ? {
+      format: formatOf(url),
+      source: url === fullIndexUrl(url) ? textOf(url) : partOf(textOf(url), url),
+      shortCircuit: true,
+    }
     : next(url, context)
 
 /** The module hooks that resolve and load these modules directly. */

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import { readdirSync } from "node:fs"
 import { isSuite, type Suite } from "../../suite-definition/suite.ts"
-import { isPlace } from "./argument.ts"
+import { isPathLike } from "./argument.ts"
 
 const FOLDER = new URL("../../suites/", import.meta.url)
 
@@ -27,7 +27,7 @@ export const allSuites: Effect.Effect<ReadonlyArray<Suite>> = Effect.promise(asy
  */
 export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<ReadonlyArray<Suite>> => {
   if (targets.length === 0) return allSuites
-  const named = targets.filter((target) => !isPlace(target))
+  const named = targets.filter((target) => !isPathLike(target))
   if (named.length === 0) return Effect.succeed([])
   const files = readdirSync(FOLDER, { encoding: "utf8", recursive: true })
     .filter((file) => /^\w+\/[\w-]+\.[jt]s$/.test(file))

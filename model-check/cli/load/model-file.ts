@@ -10,10 +10,10 @@ import { pathToFileURL } from "node:url"
 import { isPromise } from "node:util/types"
 import { isModel, type Model } from "../../../src/model/model.ts"
 import { show } from "../../../src/model/show.ts"
-import { placeOf } from "../../../src/model/user-code.ts"
-import { showPlace } from "../../report/text.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
+import { showLocation } from "../../report/text.ts"
 import { isSuite, type Suite } from "../../suite-definition/suite.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { loadModule } from "./module-loader.ts"
 
 /** A file exports nothing that can be checked. */
@@ -35,9 +35,9 @@ export const reasonOf = (error: unknown): string => {
   try {
     if (!(error instanceof Error)) return show(error)
     // An error that wraps a thrown value has the original location in `at`.
-    const place = "at" in error && typeof error.at === "string" ? error.at : placeOf(error)
-    const said = error.message.split("\n").filter((line) => !/^\s+at /.test(line)).slice(0, 6).join("\n").trim()
-    return place === undefined || said.includes(place) ? said : `${said}\n  thrown in ${showPlace(place)}`
+    const place = "at" in error && typeof error.at === "string" ? error.at : userLocationOf(error)
+    const message = error.message.split("\n").filter((line) => !/^\s+at /.test(line)).slice(0, 6).join("\n").trim()
+    return place === undefined || message.includes(place) ? message : `${message}\n  thrown in ${showLocation(place)}`
   } catch {
     return "a value was thrown that cannot be inspected"
   }
@@ -66,12 +66,12 @@ const collect = (module: object): ModelFile => {
  * in an array. Duplicates count once.
  *
  * @param path - relative to the working directory.
- * @returns the exports. Fails with {@link Refused} if the file does not exist, does not compile or throws, and with
+ * @returns the exports. Fails with {@link UsageError} if the file does not exist, does not compile or throws, and with
  *   {@link NoModels} if it exports neither a model nor a suite with configurations.
  */
 export const loadFile = Effect.fn("loadFile")(function*(path: string) {
   const absolute = resolve(path)
-  const unusable = (reason: string) => new Refused(`${path}: ${reason}`)
+  const unusable = (reason: string) => new UsageError(`${path}: ${reason}`)
   const found = yield* Effect.try({ try: () => statSync(absolute), catch: () => unusable("no such file") })
   if (!found.isFile()) return yield* unusable("not a file")
   const module = yield* Effect.tryPromise({

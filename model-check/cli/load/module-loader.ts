@@ -24,13 +24,13 @@ import { dirname, extname, join, resolve as resolvePath } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { compileFunction } from "node:vm"
 import { isOurs } from "./known-modules.ts"
-import { partFor, whole } from "./partial-index.ts"
+import { fullIndexUrl, partFor } from "./partial-index.ts"
 import { pathsOf } from "./type-settings.ts"
 
 /** The packages that every model file imports. They resolve to our copies if the user has not installed them. */
-const LENT = /^(touchstone|effect)(\/|$)/
+const FALLBACK_PACKAGES = /^(touchstone|effect)(\/|$)/
 /** Matches user files. Packages are excluded, since they are already compiled and Node can load them. */
-const OF_A_USER = /^file:(?!.*\/node_modules\/).*\.([cm]?[jt]s|[jt]sx|json)(?:\?|$)/
+const USER_FILE = /^file:(?!.*\/node_modules\/).*\.([cm]?[jt]s|[jt]sx|json)(?:\?|$)/
 
 /**
  * An ES module wrapper for a CommonJS or JSON file. Before 24.12, Node's own wrapper cannot `require` a module that a
@@ -52,7 +52,7 @@ const asModule = (path: string): string => {
 const EXTENSIONS = [".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json"]
 
 /** Resolves an import by TypeScript's rules, for use when Node's resolution fails. */
-const found = (specifier: string, from: string): string | undefined => {
+const resolveAsTypeScript = (specifier: string, from: string): string | undefined => {
   const file = fileURLToPath(from)
   const named = /^\.{0,2}\//.test(specifier) ? [resolvePath(dirname(file), specifier)] : pathsOf(specifier, file)
   const path = named.flatMap((path) => [
@@ -142,10 +142,12 @@ const located: ResolveHookSync = (specifier, context, next) => {
   } catch (error) {
     const { parentURL } = context
     // Checking the parent avoids infinite recursion if this package is not built and cannot resolve itself.
-    if (LENT.test(specifier) && parentURL !== import.meta.url) {
+    if (FALLBACK_PACKAGES.test(specifier) && parentURL !== import.meta.url) {
       return { url: import.meta.resolve(specifier), shortCircuit: true }
     }
-    const url = parentURL !== undefined && OF_A_USER.test(parentURL) ? found(specifier, parentURL) : undefined
+    const url = parentURL !== undefined && USER_FILE.test(parentURL)
+      ? resolveAsTypeScript(specifier, parentURL)
+      : undefined
     if (url === undefined) throw error
     return next(url, context)
   }
@@ -168,7 +170,7 @@ export const loadedTexts = new Map<string, string>()
 
 const load: LoadHookSync = (url, context, next) => {
   // A built or linked checkout counts as a package, although it is outside `node_modules`.
-  if (!OF_A_USER.test(url) || (isOurs(url) && whole(url).endsWith(".js"))) return next(url, context)
+  if (!USER_FILE.test(url) || (isOurs(url) && fullIndexUrl(url).endsWith(".js"))) return next(url, context)
   const path = fileURLToPath(url)
   loadedFiles.add(path)
   const text = readFileSync(path, "utf8")

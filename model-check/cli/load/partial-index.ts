@@ -20,7 +20,7 @@ const PACKAGES = new Map(["effect", "touchstone"].map((name) => [name, spellings
 const SINGLE = /^export (?:\* as (\w+)|\{ (\w+) \}) from .*$/gm
 
 /** Removes the `?only=` query from the URL of a partial index. */
-export const whole = (url: string): string => url.replace(/\?only=.*/, "")
+export const fullIndexUrl = (url: string): string => url.replace(/\?only=.*/, "")
 
 /**
  * The URL of the part of a package's index that a module needs: the whole index, unless the module uses only named
@@ -35,8 +35,8 @@ export const partFor = (specifier: string, url: string, text: () => string): str
   if (spellings === undefined) return url
   const source = text()
   const named = Array.from(source.matchAll(spellings.named), ([, names]) => names)
-  if (named.length !== source.match(spellings.mention)?.length) return whole(url)
-  return `${whole(url)}?only=${[...new Set(named.join().match(/\w+/g))].toSorted().join()}`
+  if (named.length !== source.match(spellings.mention)?.length) return fullIndexUrl(url)
+  return `${fullIndexUrl(url)}?only=${[...new Set(named.join().match(/\w+/g))].toSorted().join()}`
 }
 
 /** The source of the partial index with this URL. */

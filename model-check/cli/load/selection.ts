@@ -7,18 +7,18 @@ import { Data, Effect } from "effect"
 import { existsSync } from "node:fs"
 import { encode } from "../../../src/model/encoding.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { meant, nearest } from "../../../src/model/nearest.ts"
+import { nearest, typoCandidates } from "../../../src/model/nearest.ts"
 import type { Expressions } from "../../report/expression.ts"
 import type { Constant, ConstantsOf, ConstantValue } from "../../suite-definition/constant.ts"
 import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
 import { type Configuration, type Suite, suite } from "../../suite-definition/suite.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { fileIn } from "./argument.ts"
 import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.ts"
 import { acceptedNames, shortNamed, suiteNamed } from "./suite-names.ts"
 
 /** An error lists all valid names up to this number, and otherwise only the closest matches. */
-const FEW = 8
+const MAX_LISTED = 8
 
 /** A suite, configuration, constant or expression does not exist. */
 export class UnknownName extends Data.TaggedError("UnknownName")<{
@@ -38,17 +38,17 @@ export class UnknownName extends Data.TaggedError("UnknownName")<{
   override get message(): string {
     const { aliases = [], file, kind, known, listedBy, name, within } = this
     const all = [...known, ...aliases]
-    const slips = file === undefined ? meant(name, all).map((slip) => within + slip) : [file]
-    const instead = slips.length > 0
-      ? `did you mean ${slips.join(" or ")}?`
+    const suggestions = file === undefined ? typoCandidates(name, all).map((suggestion) => within + suggestion) : [file]
+    const hint = suggestions.length > 0
+      ? `did you mean ${suggestions.join(" or ")}?`
       : known.length === 0
       ? "none is defined"
-      : known.length <= FEW
+      : known.length <= MAX_LISTED
       ? `expected one of: ${known.join(", ")}`
       : `closest matches: ${nearest(name, known).join(", ")}${
         listedBy === undefined ? "" : `; ${listedBy} lists them all`
       }`
-    return `unknown ${kind} ${within}${name}; ${instead}`
+    return `unknown ${kind} ${within}${name}; ${hint}`
   }
 }
 
@@ -109,7 +109,7 @@ const candidates = (from: Suite): ReadonlyArray<Candidate> =>
 /** Paths that were found in a folder rather than named. These files need not export a model. */
 type Unnamed = ReadonlySet<string>
 
-const load = (path: string, unnamed: Unnamed): Effect.Effect<ModelFile, Refused | NoModels> =>
+const load = (path: string, unnamed: Unnamed): Effect.Effect<ModelFile, UsageError | NoModels> =>
   loadFile(path).pipe(
     Effect.catchTag("NoModels", (nothing) => unnamed.has(path) ? Effect.succeed({ models: [], suites: [] }) : nothing),
   )
@@ -125,12 +125,12 @@ const candidatesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unna
   return [...suites.flatMap(candidates), ...ofModels]
 })
 
-const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName | Refused => {
+const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName | UsageError => {
   const matches = shortNamed(suites, name)
   const [, short] = matches[0] ?? []
   if (short !== undefined) {
     const targets = matches.map(([suite]) => suite.name + name.slice(short.length))
-    return new Refused(`the suite name ${short} is ambiguous; write ${targets.join(" or ")}`)
+    return new UsageError(`the suite name ${short} is ambiguous; write ${targets.join(" or ")}`)
   }
   const file = [".ts", ".js"].map((extension) => `${name}${extension}`).find((path) => existsSync(path))
   return new UnknownName({
@@ -163,7 +163,7 @@ const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed)
  * Resolves suite names, configuration names and file paths to suites.
  *
  * @param unnamed - as in {@link select}.
- * @returns all suites if no name is given. Fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ * @returns all suites if no name is given. Fails with {@link UnknownName}, `NoModels` or {@link UsageError}.
  */
 export const suitesNamed = Effect.fnUntraced(
   function*(suites: ReadonlyArray<Suite>, names: ReadonlyArray<string>, unnamed: Unnamed = new Set()) {
@@ -181,10 +181,10 @@ export const suitesNamed = Effect.fnUntraced(
 )
 
 const named = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, argument: string, unnamed: Unnamed) {
-  const [suite, asked] = suiteNamed(suites, argument) ?? []
+  const [suite, requested] = suiteNamed(suites, argument) ?? []
   const known = suite === undefined ? [] : candidates(suite)
-  if (argument === asked) return known
-  const configuration = known.find((candidate) => `${asked}/${candidate.configuration.name}` === argument)
+  if (argument === requested) return known
+  const configuration = known.find((candidate) => `${requested}/${candidate.configuration.name}` === argument)
   if (configuration !== undefined) return [{ ...configuration, isNamed: true }]
 
   const { path, wanted } = fileIn(argument)
@@ -208,17 +208,17 @@ const named = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite>, argument
     ? unknownSuite(suites, argument)
     : new UnknownName({
       kind: "configuration",
-      within: `${asked}/`,
-      name: argument.slice(`${asked}/`.length),
+      within: `${requested}/`,
+      name: argument.slice(`${requested}/`.length),
       known: known.map(({ configuration }) => configuration.name),
-      listedBy: `touchstone list ${asked}`,
+      listedBy: `touchstone list ${requested}`,
     })
 })
 
 /** Reads the value of a constant. The checks of its Schema are the user's functions, and may throw. */
 const read = (name: string, text: string, constant: Constant) =>
   Effect.gen(function*() {
-    const invalid = (reason: string) => new Refused(`${name}=${text}: ${reason}`)
+    const invalid = (reason: string) => new UsageError(`${name}=${text}: ${reason}`)
     const found = yield* Effect.try({ try: () => constant.read(text), catch: (cause) => invalid(reasonOf(cause)) })
     return "value" in found ? found.value : yield* invalid(found.refused)
   })
@@ -246,7 +246,7 @@ const constantsOf = Effect.fnUntraced(function*(
  *   checked once.
  * @param all - whether to include long-running configurations. They are always included if nothing else is selected.
  * @param unnamed - the paths that were found in a folder. Unlike named files, they may export nothing to check.
- * @returns the selection. Fails with {@link UnknownName}, `NoModels` or {@link Refused}.
+ * @returns the selection. Fails with {@link UnknownName}, `NoModels` or {@link UsageError}.
  */
 export const plan = Effect.fn("plan")(function*(
   suites: ReadonlyArray<Suite>,
@@ -256,14 +256,16 @@ export const plan = Effect.fn("plan")(function*(
   unnamed: Unnamed = new Set(),
 ) {
   const wanted = new Set(names.length === 0 ? suites.map(({ name }) => name) : names)
-  const asked: ReadonlyArray<Candidate> = (yield* Effect.forEach(
+  const requested: ReadonlyArray<Candidate> = (yield* Effect.forEach(
     wanted,
     (argument) => named(suites, argument, unnamed),
   )).flat()
   const isLeftOut = ({ configuration, isNamed }: Candidate): boolean =>
     configuration.long === true && isNamed !== true && !all
-  const chosen = asked.every(isLeftOut) ? asked : asked.filter((candidate) => !isLeftOut(candidate))
-  const leftOut = asked.filter(({ configuration }) => !chosen.some((other) => other.configuration === configuration))
+  const chosen = requested.every(isLeftOut) ? requested : requested.filter((candidate) => !isLeftOut(candidate))
+  const leftOut = requested.filter(({ configuration }) =>
+    !chosen.some((other) => other.configuration === configuration)
+  )
     .map(({ configuration, suite }) => `${suite}/${configuration.name}`)
   const known = [...new Set(chosen.flatMap(({ configuration }) => Object.keys(configuration.constants)))]
   const unknown = Object.keys(settings).find((name) => !known.includes(name))
@@ -306,12 +308,12 @@ export const plan = Effect.fn("plan")(function*(
 })
 
 /** Builds the model of a configuration. */
-export const built = (planned: Planned): Effect.Effect<Selected, Refused> => {
+export const built = (planned: Planned): Effect.Effect<Selected, UsageError> => {
   const { build, isLong: _, ...about } = planned
   return Effect.try({
     try: () => ({ ...about, model: build() }),
     catch: (cause) =>
-      new Refused(`${about.suite}/${about.configuration}: failed to build the model: ${reasonOf(cause)}`),
+      new UsageError(`${about.suite}/${about.configuration}: failed to build the model: ${reasonOf(cause)}`),
   })
 }
 

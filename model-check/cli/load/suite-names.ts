@@ -7,7 +7,7 @@
  * @module
  */
 import type { Suite } from "../../suite-definition/suite.ts"
-import { isPlace } from "./argument.ts"
+import { isPathLike } from "./argument.ts"
 
 /** A suite, and the name under which a target refers to it. The rest of the target names a configuration. */
 type Match = readonly [suite: Suite, asked: string]
@@ -27,7 +27,7 @@ export const declaredSuite = (suites: ReadonlyArray<Suite>, target: string): Mat
 
 /** All suites whose short name a target starts with; none if the target is a path. */
 export const shortNamed = (suites: ReadonlyArray<Suite>, target: string): ReadonlyArray<Match> =>
-  isPlace(target)
+  isPathLike(target)
     ? []
     : suites.map((suite): Match => [suite, shortName(suite)]).filter(([, name]) => refersTo(target, name))
 

@@ -9,11 +9,11 @@ import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { dirname, join, relative, resolve } from "node:path"
 import { stopping } from "../check/publisher.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import { fileIn } from "./argument.ts"
 import { withExportHints } from "./missing-export.ts"
 import { loadedFiles } from "./module-loader.ts"
-import { atTheName } from "./type-error.ts"
+import { condenseTypeErrors } from "./type-error.ts"
 import { settingsOf } from "./type-settings.ts"
 
 /**
@@ -31,7 +31,7 @@ const compilerOf = (file: string): string | undefined => {
 }
 
 /** The compiler's errors for a project, or an empty string. */
-const said = (compiler: string, project: string): Effect.Effect<string> =>
+const compilerErrors = (compiler: string, project: string): Effect.Effect<string> =>
   Effect.callback((resume) => {
     const args = [compiler, "--noEmit", "--pretty", "false", "--project", project]
     const options = { signal: stopping, maxBuffer: Infinity }
@@ -50,7 +50,7 @@ const said = (compiler: string, project: string): Effect.Effect<string> =>
 export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>) {
   const files = targets.flatMap((target) => fileIn(target).path ?? [])
   if (files.length === 0) {
-    return yield* new Refused("--typecheck requires a model file to type-check; name one")
+    return yield* new UsageError("--typecheck requires a model file to type-check; name one")
   }
   // Register the files now, so that --watch reruns once their type errors are fixed.
   for (const file of files) loadedFiles.add(resolve(file))
@@ -58,23 +58,23 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
   for (const file of files) {
     const compiler = compilerOf(resolve(file))
     if (compiler === undefined) {
-      return yield* new Refused(
+      return yield* new UsageError(
         `--typecheck: TypeScript is not installed for ${file}; run npm install --save-dev typescript`,
       )
     }
     const settings = settingsOf(resolve(file))
     if (settings === undefined) {
-      return yield* new Refused(
+      return yield* new UsageError(
         `--typecheck: no tsconfig.json includes ${file}; add it to one, or create one with npx tsc --init`,
       )
     }
     projects.set(settings.path, compiler)
   }
   for (const [project, compiler] of projects) {
-    const wrong = yield* said(compiler, project)
-    if (wrong === "") continue
-    yield* Console.error(withExportHints(atTheName(wrong, (file) => readFileSync(file, "utf8"))))
-    return yield* new Refused(
+    const errors = yield* compilerErrors(compiler, project)
+    if (errors === "") continue
+    yield* Console.error(withExportHints(condenseTypeErrors(errors, (file) => readFileSync(file, "utf8"))))
+    return yield* new UsageError(
       `nothing was checked, because TypeScript reported errors with ${relative("", project)}`,
     )
   }

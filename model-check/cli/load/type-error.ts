@@ -27,22 +27,25 @@ const find = (name: string, text: string, from: number): number => {
  * @param diagnostics - the compiler's output.
  * @param read - returns the contents of a file named in the output.
  */
-export const atTheName = (said: string, read: (file: string) => string): string =>
-  said.replaceAll(MESSAGE, (message, file: string, line: string, column: string, code: string, words: string) => {
-    const sentences = Map.groupBy(
-      Array.from(words.matchAll(SENTENCE), ({ groups = {} }) => groups),
-      ({ fault }) => fault,
-    )
-    if (sentences.size === 0) return message
-    const text = read(file)
-    const before = text.split("\n").slice(0, Number(line) - 1).map((line) => `${line}\n`).join("")
-    return Array.from(sentences, ([fault, said]) => {
-      const { missing, path = "" } = said[0] ?? {}
-      const place = find(missing ?? path.slice(path.lastIndexOf(".") + 1), text, before.length + Number(column) - 1)
-      const lines = text.slice(0, place).split("\n")
-      const meant = [...new Set(said.flatMap((sentence) => sentence["meant"] ?? []))]
-      return `${file}(${lines.length},${(lines.at(-1) ?? "").length + 1}): error ${code}: ${fault}${
-        meant.length === 0 ? "" : `; did you mean ${meant.join(" or ")}?`
-      }`
-    }).join("\n")
-  })
+export const condenseTypeErrors = (diagnostics: string, read: (file: string) => string): string =>
+  diagnostics.replaceAll(
+    MESSAGE,
+    (message, file: string, line: string, column: string, code: string, words: string) => {
+      const sentences = Map.groupBy(
+        Array.from(words.matchAll(SENTENCE), ({ groups = {} }) => groups),
+        ({ fault }) => fault,
+      )
+      if (sentences.size === 0) return message
+      const text = read(file)
+      const before = text.split("\n").slice(0, Number(line) - 1).map((line) => `${line}\n`).join("")
+      return Array.from(sentences, ([fault, diagnostics]) => {
+        const { missing, path = "" } = diagnostics[0] ?? {}
+        const place = find(missing ?? path.slice(path.lastIndexOf(".") + 1), text, before.length + Number(column) - 1)
+        const lines = text.slice(0, place).split("\n")
+        const meant = [...new Set(diagnostics.flatMap((sentence) => sentence["meant"] ?? []))]
+        return `${file}(${lines.length},${(lines.at(-1) ?? "").length + 1}): error ${code}: ${fault}${
+          meant.length === 0 ? "" : `; did you mean ${meant.join(" or ")}?`
+        }`
+      }).join("\n")
+    },
+  )

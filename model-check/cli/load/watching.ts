@@ -9,7 +9,7 @@ import type { Judged, Outcome } from "../../report/judgement.ts"
 import { count, nameOf } from "../../report/text.ts"
 
 /** Milliseconds that an editor may take to write a file in several steps. */
-const WRITING = 100
+const DEBOUNCE_MILLISECONDS = 100
 
 const isNewer = (file: string, than: number): boolean => {
   try {
@@ -30,7 +30,7 @@ export const changed = (files: ReadonlyArray<string>, since: number): Promise<bo
     const end = (isChanged: boolean): void => {
       for (const watcher of watchers) watcher.close()
       process.off("SIGINT", stop).off("SIGTERM", stop)
-      setTimeout(() => resolve(isChanged), isChanged ? WRITING : 0)
+      setTimeout(() => resolve(isChanged), isChanged ? DEBOUNCE_MILLISECONDS : 0)
     }
     const stop = (): void => end(false)
     process.on("SIGINT", stop).on("SIGTERM", stop)
@@ -47,13 +47,13 @@ export const changed = (files: ReadonlyArray<string>, since: number): Promise<bo
 type Compared = Pick<Outcome, "suite" | "configuration"> & { readonly report: Judged }
 
 const verdictOf = ({ properties, verdict }: Judged): string => {
-  const wrong = properties.filter((property) => property.verdict === "violated")
+  const violations = properties.filter((property) => property.verdict === "violated")
     .map(({ name, trace }) => trace === undefined ? name : `${name}, ${trace.steps.length - 1} steps`)
-  return wrong.length === 0 ? verdict : `${verdict} (${wrong.join("; ")})`
+  return violations.length === 0 ? verdict : `${verdict} (${violations.join("; ")})`
 }
 
 /** Lists the configurations whose results differ between two runs, one line each. */
-export const becameDifferent = (
+export const changedResults = (
   before: ReadonlyArray<Compared>,
   after: ReadonlyArray<Compared>,
 ): ReadonlyArray<string> => {

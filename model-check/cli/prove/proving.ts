@@ -13,10 +13,10 @@ import { proveAll } from "../../proof/prove.ts"
 import type { ProofResult } from "../../proof/result.ts"
 import { proofText } from "../../proof/text.ts"
 import { ExitStatus } from "../../report/exit-status.ts"
-import { isPlace } from "../load/argument.ts"
+import { isPathLike } from "../load/argument.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { loadModule } from "../load/module-loader.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 
 /** The version of the JSON output. */
 const FORMAT = 1
@@ -28,21 +28,21 @@ const shipped = Effect.promise(async () => (await import("../../suites/proofs.ts
 
 const proofsOfFile = Effect.fnUntraced(function*(path: string) {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
-    return yield* new Refused(`${path}: there is no such file`)
+    return yield* new UsageError(`${path}: there is no such file`)
   }
   const module = yield* Effect.tryPromise({
     try: () => loadModule(pathToFileURL(resolve(path))),
-    catch: (error) => new Refused(`${path}: it cannot be loaded: ${reasonOf(error)}`),
+    catch: (error) => new UsageError(`${path}: it cannot be loaded: ${reasonOf(error)}`),
   })
   const found = proofsIn(module)
-  return found.length > 0 ? found : yield* new Refused(`${path}: it exports no proof; export the result of proof(…)`)
+  return found.length > 0 ? found : yield* new UsageError(`${path}: it exports no proof; export the result of proof(…)`)
 })
 
 const proofsOfSuite = Effect.fnUntraced(function*(target: string) {
   const all = yield* shipped
   const found = all.filter(({ name }) => name === target || name.slice(name.indexOf("/") + 1) === target)
   if (found.length > 0) return found
-  return yield* new Refused(
+  return yield* new UsageError(
     `there is no proof named ${target}; expected a file, or one of: ${all.map(({ name }) => name).join(", ")}`,
   )
 })
@@ -70,10 +70,10 @@ export const proveTargets = Effect.fnUntraced(function*(
     if (!json) console.log(`${proofText(result)}\n`)
   }
   const proving = Effect.gen(function*() {
-    const sources = targets.map((target) => isPlace(target) ? proofsOfFile(target) : proofsOfSuite(target))
+    const sources = targets.map((target) => isPathLike(target) ? proofsOfFile(target) : proofsOfSuite(target))
     for (const proof of targets.length === 0 ? yield* shipped : (yield* Effect.all(sources)).flat()) proofs.add(proof)
     yield* proveAll([...proofs], options, { loader: LOADER, onResult })
-      .pipe(Effect.mapError(({ message }) => new Refused(message)))
+      .pipe(Effect.mapError(({ message }) => new UsageError(message)))
   })
   const isInterrupted = yield* Effect.raceFirst(Effect.as(interrupt, true), Effect.as(proving, false))
   const proved = results.filter(({ verdict }) => verdict === "proved").length

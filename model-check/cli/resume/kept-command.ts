@@ -8,8 +8,8 @@ import { readFileSync, statSync } from "node:fs"
 import { basename, dirname, relative, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
-import { searchedIn } from "../../engine/threads/checkpoint-folder.ts"
-import { digest, optionsIn, PROPERTY, type Searched } from "../../engine/threads/identity.ts"
+import { readIdentity } from "../../engine/threads/checkpoint-folder.ts"
+import { digest, optionsIn, PROPERTY, type SearchIdentity } from "../../engine/threads/identity.ts"
 import { witnessesOf } from "../../suite-definition/witness.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
@@ -17,7 +17,7 @@ import { fileIn } from "../load/argument.ts"
 import { isOurs } from "../load/known-modules.ts"
 import { loadedFiles } from "../load/module-loader.ts"
 import type { Selected } from "../load/selection.ts"
-import { Refused } from "../refusal.ts"
+import { UsageError } from "../refusal.ts"
 import type { ResumeFlags } from "./resume-flags.ts"
 
 const CONFIGURATION = "the configuration"
@@ -30,16 +30,16 @@ const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
 const ownFiles = (): ReadonlyArray<string> => [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
 
 /** The inputs of a search that only the command line knows: the configuration, constants and the user's files. */
-export const givenOf = ({ configuration, suite }: Selected, set: CheckFlags["set"]): Searched => ({
+export const commandIdentity = ({ configuration, suite }: Selected, set: CheckFlags["set"]): SearchIdentity => ({
   [CONFIGURATION]: `${suite}/${configuration}`,
   ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
   ...Object.fromEntries(ownFiles().map((path) => [FILE + relative("", path), digestOf(path)])),
 })
 
 /** The search identity stored in a folder. Read errors are left for the search to report. */
-const storedIn = (folder: string): Searched | undefined => {
+const storedIn = (folder: string): SearchIdentity | undefined => {
   try {
-    return searchedIn(folder)
+    return readIdentity(folder)
   } catch {
     return undefined
   }
@@ -49,7 +49,7 @@ const storedIn = (folder: string): Searched | undefined => {
  * The command's identity as a checkpoint stores it. Paths depend on the working directory and must not affect it, so if
  * the folder already has a search, files and the configuration keep their stored names.
  */
-export const givenFor = (folder: string, given: Searched): Searched => {
+export const identityForCheckpoint = (folder: string, given: SearchIdentity): SearchIdentity => {
   const stored = storedIn(folder)
   if (stored === undefined) return { ...(ownFiles().length > 0 && { [FOLDER]: process.cwd() }), ...given }
   const storedFiles = Object.keys(stored).filter((name) => name.startsWith(FILE))
@@ -88,7 +88,7 @@ const upwards = (folder: string): ReadonlyArray<string> =>
  * The stored configuration, as an argument for this working directory. Its file is looked for here, where the search was
  * started, and above the checkpoint, with which a project may have moved. Only an unchanged file is loaded from elsewhere.
  */
-const located = (folder: string, search: Searched, configuration: string): Effect.Effect<string, Refused> => {
+const located = (folder: string, search: SearchIdentity, configuration: string): Effect.Effect<string, UsageError> => {
   // A user's suite is stored by name; its file is the first one that was loaded.
   const entry = Object.keys(search).find((name) => name.startsWith(FILE))?.slice(FILE.length)
   const isOfOwnSuite = entry !== undefined && fileIn(configuration).path === undefined
@@ -103,7 +103,7 @@ const located = (folder: string, search: Searched, configuration: string): Effec
   const found = candidates.find((file) => digests.has(digestOf(file))) ??
     candidates.find((file) => [resolve(path), resolve(started, path)].includes(file))
   if (found === undefined) {
-    return new Refused(
+    return new UsageError(
       `the checkpoint in ${folder} belongs to ${path}, which was found neither here nor in ${started}; ` +
         `resume from its project folder, or pass its path: touchstone check … --checkpoint ${folder}`,
     )
@@ -112,22 +112,22 @@ const located = (folder: string, search: Searched, configuration: string): Effec
 }
 
 /**
- * The `touchstone check` flags that resume a search. Fails with {@link Refused} if there is no checkpoint or its model
+ * The `touchstone check` flags that resume a search. Fails with {@link UsageError} if there is no checkpoint or its model
  * file is not found.
  */
-export const keptCommand = Effect.fnUntraced(function*({ folder, ...flags }: ResumeFlags) {
+export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: ResumeFlags) {
   const search = yield* Effect.try({
-    try: () => searchedIn(folder),
-    catch: (cause) => new Refused(cause instanceof Error ? cause.message : String(cause)),
+    try: () => readIdentity(folder),
+    catch: (cause) => new UsageError(cause instanceof Error ? cause.message : String(cause)),
   })
   const configuration = search?.[CONFIGURATION]
   if (search === undefined || configuration === undefined) {
-    return yield* new Refused(
+    return yield* new UsageError(
       `${folder} has no checkpoint written by the CLI; create one with touchstone check … --checkpoint ${folder}`,
     )
   }
   if (RUNNER in search) {
-    return yield* new Refused(
+    return yield* new UsageError(
       `${folder} holds the checkpoint of one cluster runner; rerun touchstone cluster on each machine`,
     )
   }

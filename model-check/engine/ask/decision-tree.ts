@@ -12,12 +12,12 @@
  *
  * @module
  */
-import { Children } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/children.ts"
 import { ARITY, CHILDREN, FIELD } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
-import { MOST_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
+import { MAX_INLINE_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
 import type { Recorder, Side } from "./recorder.ts"
 
 /** Two calls of a function diverged after identical reads, so it is impure. */
@@ -27,10 +27,10 @@ export class Inconsistent extends Error {}
 const LOG2 = 7
 const CHUNK = 1 << LOG2
 /** Estimated sizes in bytes: an empty tree with its memoised call, a read set, one read, and a mark. */
-const TREE = 300
-const READS = 200
-const READ = 50
-const MARK = 80
+const TREE_BYTES = 300
+const READ_SET_BYTES = 200
+const READ_BYTES = 50
+const MARK_BYTES = 80
 
 /** Shared by all trees that have read nothing; never modified. */
 const NO_READS = new Set<number>()
@@ -75,11 +75,11 @@ export class DecisionTrees {
   /** The number of chunks ever allocated. Chunk 0 is reserved, so that no node has index 0. */
   #chunks = 1
   /** Per chunk: the previous chunk of the same tree, or the next one in the free list; 0 at the end. */
-  #before: Int32Array<ArrayBuffer>
+  #chunkLinks: Int32Array<ArrayBuffer>
   /** The head of the free list of chunks, or 0. */
   #free = 0
   /** The children that do not fit inline in their nodes. */
-  readonly #others: Children
+  readonly #overflow: ChildTable
   readonly #roots: Array<number> = []
   readonly #paths: Array<number> = []
   /** Per tree: the end of its last node. */
@@ -107,8 +107,8 @@ export class DecisionTrees {
     this.#memory = layout.memory
     this.#recorder = recorder
     this.#pool = this.#memory.words(SMALLEST_POOL)
-    this.#before = this.#memory.words(SMALLEST_POOL / CHUNK)
-    this.#others = new Children(this.#memory)
+    this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
+    this.#overflow = new ChildTable(this.#memory)
     // The recorder's listener runs first, so its searches already include the element.
     layout.onElement((_slot, field) => {
       recorder.searches.forEach((search, number) => {
@@ -119,7 +119,7 @@ export class DecisionTrees {
 
   /** Adds an empty tree. */
   add(): number {
-    this.#memory.take(TREE)
+    this.#memory.take(TREE_BYTES)
     this.#paths.push(0)
     this.#ends.push(0)
     this.#bytesOf.push(0)
@@ -170,7 +170,7 @@ export class DecisionTrees {
     this.#pool = heap.house(this.#pool)
     return heap.struct("Trees", {
       pool: this.#pool.byteOffset,
-      others: heap.struct("Children", this.#others.moveTo(heap)),
+      others: heap.struct("Children", this.#overflow.moveTo(heap)),
     })
   }
 
@@ -189,7 +189,7 @@ export class DecisionTrees {
         (mask[field] as number)
       child = value < (pool[child + ARITY] as number)
         ? pool[child + CHILDREN + value] as number
-        : this.#others.get(child, value)
+        : this.#overflow.get(child, value)
     }
     return -1 - child
   }
@@ -210,7 +210,7 @@ export class DecisionTrees {
         : this.#layout.get(after, afterBase, field)
       child = value < (pool[child + ARITY] as number)
         ? pool[child + CHILDREN + value] as number
-        : this.#others.get(child, value)
+        : this.#overflow.get(child, value)
     }
     return -1 - child
   }
@@ -261,7 +261,7 @@ export class DecisionTrees {
    * @param steps - whether the tree is for {@link walkStep}.
    * @throws {@link Inconsistent} when the tree and the log differ at the same position.
    */
-  learn(tree: number, answer: number, steps: boolean): void {
+  learn(tree: number, result: number, steps: boolean): void {
     const { log } = this.#recorder
     // The current edge: a parent node and the value that selects its child. The child of node 0 is the root.
     let from = 0
@@ -308,11 +308,11 @@ export class DecisionTrees {
       by = value
     }
     const last = skip(log.length)
-    if (last !== 0 && last !== -1 - answer) throw new Inconsistent()
-    this.#setChild(tree, from, by, -1 - answer)
-    if (answer === 0) {
+    if (last !== 0 && last !== -1 - result) throw new Inconsistent()
+    this.#setChild(tree, from, by, -1 - result)
+    if (result === 0) {
       for (let at = 0; at < log.length; at += 2) {
-        if ((log[at] as number) >= 0) this.#readingForZero(tree, log[at] as number)
+        if ((log[at] as number) >= 0) this.#recordZeroRead(tree, log[at] as number)
       }
     }
     this.#paths[tree] = (this.#paths[tree] as number) + 1
@@ -323,7 +323,7 @@ export class DecisionTrees {
   forget(tree: number): void {
     const entries = this.#entriesOf[tree] as number
     for (let chunk = ((this.#ends[tree] as number) - 1) >> LOG2; chunk > 0;) {
-      const before = this.#before[chunk] as number
+      const before = this.#chunkLinks[chunk] as number
       if (entries > 0) this.#retired.add(chunk)
       else this.#release(chunk)
       chunk = before
@@ -335,7 +335,7 @@ export class DecisionTrees {
 
   /** Drops the entries of forgotten trees, and frees their chunks. */
   #sweep(): void {
-    this.#others.keep((node) => this.#isLive(node))
+    this.#overflow.keep((node) => this.#isLive(node))
     this.#marks.forEach((marks, search) => {
       this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))
     })
@@ -351,18 +351,18 @@ export class DecisionTrees {
 
   #release(chunk: number): void {
     this.#pool.fill(0, chunk << LOG2, (chunk + 1) << LOG2)
-    this.#before[chunk] = this.#free
+    this.#chunkLinks[chunk] = this.#free
     this.#free = chunk
   }
 
   /** Empties all trees and releases their memory. */
   clear(): void {
-    for (const array of [this.#pool, this.#before]) this.#memory.free(array)
+    for (const array of [this.#pool, this.#chunkLinks]) this.#memory.free(array)
     this.#pool = this.#memory.words(SMALLEST_POOL)
-    this.#before = this.#memory.words(SMALLEST_POOL / CHUNK)
+    this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
     this.#chunks = 1
     this.#free = 0
-    this.#others.keep(() => false)
+    this.#overflow.keep(() => false)
     this.#marks.length = 0
     this.#retired.clear()
     this.#entries = this.#deadEntries = 0
@@ -394,15 +394,15 @@ export class DecisionTrees {
     if (node === 0) return this.#roots[tree] as number
     return value < (this.#pool[node + ARITY] as number)
       ? this.#pool[node + CHILDREN + value] as number
-      : this.#others.get(node, value)
+      : this.#overflow.get(node, value)
   }
 
   #setChild(tree: number, node: number, value: number, child: number): void {
     if (node === 0) this.#roots[tree] = child
     else if (value < (this.#pool[node + ARITY] as number)) this.#pool[node + CHILDREN + value] = child
     else {
-      const bytes = this.#others.set(node, value, child)
-      this.#takes(tree, bytes)
+      const bytes = this.#overflow.set(node, value, child)
+      this.#charge(tree, bytes)
       if (bytes > 0) this.#addEntry(tree)
     }
   }
@@ -412,29 +412,29 @@ export class DecisionTrees {
     this.#entries++
   }
 
-  #takes(tree: number, bytes: number): void {
+  #charge(tree: number, bytes: number): void {
     ;(this.#bytesOf[tree] as number) += bytes
     this.bytes += bytes
   }
 
-  #takesObject(tree: number, bytes: number): void {
+  #chargeObject(tree: number, bytes: number): void {
     this.#memory.take(bytes)
     ;(this.#bytesOfObjects[tree] as number) += bytes
-    this.#takes(tree, bytes)
+    this.#charge(tree, bytes)
   }
 
   #addNode(tree: number, read: number, steps: boolean): number {
     const field = read >> 1
-    this.#reading(tree, read)
+    this.#recordRead(tree, read)
     const values = this.#layout.room(field)
-    const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MOST_CHILDREN))
+    const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MAX_INLINE_CHILDREN))
     this.#pool[node + FIELD] = steps ? read : field
     return node
   }
 
   /** A mark has room for two children, so that it can become the node of an element's bit. */
   #addMark(tree: number, mark: number, steps: boolean): number {
-    this.#takesObject(tree, MARK)
+    this.#chargeObject(tree, MARK_BYTES)
     const node = this.#allocate(tree, 2)
     const search = -1 - mark
     this.#pool[node + FIELD] = mark
@@ -456,14 +456,14 @@ export class DecisionTrees {
   /** Allocates another chunk for a tree. */
   #chunk(tree: number): number {
     let chunk = this.#free
-    if (chunk > 0) this.#free = this.#before[chunk] as number
+    if (chunk > 0) this.#free = this.#chunkLinks[chunk] as number
     else {
       this.#pool = this.#memory.grown(this.#pool, (this.#chunks + 1) * CHUNK)
-      this.#before = this.#memory.grown(this.#before, this.#chunks + 1)
+      this.#chunkLinks = this.#memory.grown(this.#chunkLinks, this.#chunks + 1)
       chunk = this.#chunks++
     }
-    this.#before[chunk] = Math.max(0, ((this.#ends[tree] as number) - 1) >> LOG2)
-    this.#takes(tree, 4 * CHUNK)
+    this.#chunkLinks[chunk] = Math.max(0, ((this.#ends[tree] as number) - 1) >> LOG2)
+    this.#charge(tree, 4 * CHUNK)
     return chunk
   }
 
@@ -480,16 +480,16 @@ export class DecisionTrees {
       this.#pool[mark.node] = mark.steps ? 2 * field + mark.side : field
       this.#pool[mark.node + CHILDREN] = rest
       mark.node = rest
-      this.#reading(mark.tree, 2 * field + mark.side)
-      this.#readingForZero(mark.tree, 2 * field + mark.side)
+      this.#recordRead(mark.tree, 2 * field + mark.side)
+      this.#recordZeroRead(mark.tree, 2 * field + mark.side)
     }
   }
 
-  #reading(tree: number, read: number): void {
+  #recordRead(tree: number, read: number): void {
     if (this.#addRead(this.#reads, tree, read)) this.#reshape(tree)
   }
 
-  #readingForZero(tree: number, read: number): void {
+  #recordZeroRead(tree: number, read: number): void {
     if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)
   }
 
@@ -498,11 +498,11 @@ export class DecisionTrees {
     let reads = sets[tree] as Set<number>
     if (reads.has(read)) return false
     if (reads === NO_READS) {
-      this.#memory.take(READS)
-      ;(this.#bytesOfObjects[tree] as number) += READS
+      this.#memory.take(READ_SET_BYTES)
+      ;(this.#bytesOfObjects[tree] as number) += READ_SET_BYTES
       reads = sets[tree] = new Set()
     }
-    this.#takesObject(tree, READ)
+    this.#chargeObject(tree, READ_BYTES)
     reads.add(read)
     return true
   }

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { refuseChange } from "../state/snapshot.ts"
+import { rejectMutation } from "../state/snapshot.ts"
 import { declared, freezingTraps, INSPECTABLE, type Path, recordView, type View, viewOf } from "./views.ts"
 
 type Getters = ReadonlyMap<string, () => unknown>
@@ -21,8 +21,8 @@ const copier = (getters: Getters, path: Path): () => View => {
   const keys = Object.fromEntries(getters)
   const guard: object = new Proxy(INSPECTABLE, {
     // `console.log` bypasses the view and probes the copy for arbitrary keys, which must not throw.
-    get: (plain, key, asked) =>
-      Object.getPrototypeOf(asked) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
+    get: (plain, key, receiver) =>
+      Object.getPrototypeOf(receiver) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
   })
   /**
    * A proxy cannot hide the prototype of a frozen target. So the copy is frozen only on demand, and from then on a
@@ -32,7 +32,11 @@ const copier = (getters: Getters, path: Path): () => View => {
     handler.get = (target, key) => declared(target, path, key)
     return Object.freeze(Object.setPrototypeOf(copy, Object.prototype) as object)
   }
-  const handler: ProxyHandler<object> = { ...freezingTraps(frozen), deleteProperty: refuseChange, set: refuseChange }
+  const handler: ProxyHandler<object> = {
+    ...freezingTraps(frozen),
+    deleteProperty: rejectMutation,
+    set: rejectMutation,
+  }
   const numbered = Array.from(getters, ([key, get]) => ({ key: Number(key), get }))
   const filled = (copy: { [key: number]: unknown }): object => {
     for (const { get, key } of numbered) copy[key] = get()
@@ -53,25 +57,25 @@ const copier = (getters: Getters, path: Path): () => View => {
  *
  * @param untrackedState - returns the number of the current state, or −1 while reads are being tracked.
  */
-export const numberedView = (getters: Getters, path: Path, unnoted: () => number): View => {
+export const numberedView = (getters: Getters, path: Path, untrackedState: () => number): View => {
   const copy = copier(getters, path)
   /** Set once the reads in one state exceed half the number of keys. Copying a key costs less than a proxied read. */
-  let isWorthIt = false
+  let shouldCopy = false
   let [counted, reads] = [-1, 0]
   const counting = (get: () => unknown) => () => {
-    const state = unnoted()
+    const state = untrackedState()
     reads = state === counted ? reads + 1 : 1
     counted = state
-    isWorthIt ||= state >= 0 && 2 * reads > getters.size
+    shouldCopy ||= state >= 0 && 2 * reads > getters.size
     return get()
   }
-  const asking = recordView(new Map(Array.from(getters, ([key, get]) => [key, counting(get)])), path)
-  let [copied, ofCopy] = [-1, asking]
-  return (look) => {
-    const state = isWorthIt ? unnoted() : -1
-    if (state < 0) return asking(look)
-    if (state !== copied) ofCopy = copy()
+  const proxied = recordView(new Map(Array.from(getters, ([key, get]) => [key, counting(get)])), path)
+  let [copied, copyView] = [-1, proxied]
+  return (onAccess) => {
+    const state = shouldCopy ? untrackedState() : -1
+    if (state < 0) return proxied(onAccess)
+    if (state !== copied) copyView = copy()
     copied = state
-    return ofCopy(look)
+    return copyView(onAccess)
   }
 }

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 import { LimitReached } from "../memory.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
@@ -26,7 +26,7 @@ const FAILED = Symbol("failed")
 
 /** A completed call of a model's function. `K` identifies its inputs. */
 export interface AuditedCall<K> {
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** It is compared with `===`. */
   readonly result: unknown
   /** Lists the snapshots that the latest run has received. */

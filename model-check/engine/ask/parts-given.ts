@@ -9,15 +9,15 @@
  */
 import { type View, viewOf } from "./views.ts"
 
-const refuse = (): never => {
+const throwUnread = (): never => {
   throw new Error("this part of the state was not read in the previous call")
 }
 
 /** The placeholders for unread lists and for all other unread objects. */
-const [LIST, OTHER] = [viewOf([], {})(refuse), viewOf({}, {})(refuse)]
+const [LIST, OTHER] = [viewOf([], {})(throwUnread), viewOf({}, {})(throwUnread)]
 
 /** Tracks the state objects that a function receives in successive calls. */
-export class PartsGiven {
+export class ArgumentTracker {
   /** The accesses that return a placeholder, keyed by their index within a call. */
   replaced: ReadonlyMap<number, string> = new Map()
   #count = 0
@@ -36,9 +36,9 @@ export class PartsGiven {
 
   /** Returns a tracked view of the named part of the state, or a placeholder. */
   give(part: View, name: string): object {
-    const place = this.#count++
-    if (this.replaced.has(place)) return Array.isArray(part()) ? LIST : OTHER
-    const unread = this.#unread.set(place, name)
-    return part(() => unread.delete(place))
+    const index = this.#count++
+    if (this.replaced.has(index)) return Array.isArray(part()) ? LIST : OTHER
+    const unread = this.#unread.set(index, name)
+    return part(() => unread.delete(index))
   }
 }

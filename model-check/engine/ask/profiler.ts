@@ -5,11 +5,11 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { FunctionProfile } from "../report.ts"
 import type { Layout } from "../state/layout.ts"
-import type { Questions } from "./question.ts"
+import type { CallCache } from "./question.ts"
 
 /** The reads of a function's first calls are all sampled; after that, one call in `SAMPLE_EVERY`, a prime. */
 const SAMPLE_FIRST = 256
@@ -20,7 +20,7 @@ const SAMPLE_EVERY = 61
  *
  * @param valueOf - the current value of a slot, by its name. This access is not recorded as a read.
  */
-export type HandlerOf = (asked: Asked, valueOf: (slot: string) => unknown) => string | undefined
+export type HandlerOf = (asked: ModelCall, valueOf: (slot: string) => unknown) => string | undefined
 
 /** The totals of one function. */
 interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
@@ -67,7 +67,7 @@ export class Profiler {
    *
    * @param caller - absent if the call's reads cannot be observed.
    */
-  enter(asked: Asked, caller: Questions | undefined): () => void {
+  enter(asked: ModelCall, caller: CallCache | undefined): () => void {
     const totals = this.#totalsOf(asked, caller)
     const isSampled = totals.calls < SAMPLE_FIRST || totals.calls % SAMPLE_EVERY === 0
     totals.calls++
@@ -97,7 +97,7 @@ export class Profiler {
     })).toSorted((one, other) => other.seconds - one.seconds || other.calls - one.calls)
   }
 
-  #totalsOf(asked: Asked, caller: Questions | undefined): Totals {
+  #totalsOf(asked: ModelCall, caller: CallCache | undefined): Totals {
     const { name } = asked
     const kind = asked.kind === "action" && caller?.isAbstract === true ? "abstract action" : asked.kind
     const handler = kind === "action" ? this.#handlerOf?.(asked, (slot) => this.#valueOf(caller, slot)) : undefined
@@ -112,7 +112,7 @@ export class Profiler {
     return totals
   }
 
-  #valueOf(caller: Questions | undefined, name: string): unknown {
+  #valueOf(caller: CallCache | undefined, name: string): unknown {
     if (caller === undefined) return undefined
     const { layout, recorder } = caller
     const numbers = this.#slotNumbers.get(layout) ?? new Map(layout.slots.map((slot, index) => [slot.name, index]))

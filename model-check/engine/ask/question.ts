@@ -7,27 +7,27 @@
  * @module
  */
 import type { DependentParameters } from "../../../src/model/action.ts"
-import { ToldApart, Unowned } from "../../../src/model/counter-scope.ts"
+import { Unowned, ViewMismatch } from "../../../src/model/counter-scope.ts"
 import {
-  type Asked,
   FunctionThrew,
   ImpureFunction,
   InputMutated,
   InvalidDefinition,
   LostUpdate,
   MissingVariable,
+  type ModelCall,
   NeverEqual,
   NotSymmetric,
   OrderDependent,
   SpreadSequence,
-  StatesToldApart,
   UndeclaredRead,
   UnencodableValue,
   UnknownVariable,
+  UnsoundView,
   ValueOutsideDomain,
 } from "../../../src/model/errors.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { placeOf } from "../../../src/model/user-code.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
@@ -38,26 +38,26 @@ import {
   ALL_TREES_BYTES,
   ALL_TREES_SHARE,
   FEW_BYTES,
-  FEW_WHOLES,
+  FEW_FULL_PATHS,
   LONG_PATH,
   LONG_PATHS,
+  MAX_MISS_RATE,
   MAX_TREE_BYTES,
   TREE_ALLOWANCE,
-  WORTHWHILE,
   YOUNG_PATHS,
 } from "../thresholds.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
 import { OrderAudit } from "./order-audit.ts"
-import { PartsGiven } from "./parts-given.ts"
-import { ComparedWhole, Recorder, Sought } from "./recorder.ts"
+import { ArgumentTracker } from "./parts-given.ts"
+import { ComparedWhole, InvalidLookup, Recorder } from "./recorder.ts"
 import { ReorderedCall } from "./reordered-call.ts"
 import { Undeclared } from "./views.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
-const ASKED_TWICE = 8
+const PURITY_CHECKS = 8
 
 /** Errors that already carry their full context, and are rethrown unchanged. */
-const COMPLETE = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
+const PASS_THROUGH_ERRORS = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
 
 const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
 
@@ -71,7 +71,7 @@ export class BindingFailed extends Error {
 }
 
 /** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
-export interface Says {
+export interface ResultDecoder {
   readonly layout: Layout
   readonly kind: (answer: number) => number
   readonly writes: (answer: number) => ReadonlyArray<number>
@@ -84,7 +84,7 @@ export type Parameterised = { readonly [name: string]: { readonly parameters: De
 export interface Prover {
   readonly names: SymmetricNames
   /** Registers a call before it is first evaluated. */
-  add(question: Question): void
+  add(memoized: MemoizedCall): void
   /**
    * Checks the instances that may never be evaluated. Call it once the parameters are bound.
    *
@@ -97,11 +97,11 @@ export interface Prover {
    *
    * @throws a ModelError, or `PermutedWitness` when searching for an example.
    */
-  answer(question: Question): number
+  answer(question: MemoizedCall): number
 }
 
 /** Statistics of one function, across all its arguments. */
-interface Calls {
+interface FunctionStats {
   /** The number of calls repeated as a purity check. */
   askedTwice: number
   hasRead: boolean
@@ -110,8 +110,8 @@ interface Calls {
 }
 
 /** One user's function with its arguments bound. */
-export interface Question {
-  readonly asked: Asked
+export interface MemoizedCall {
+  readonly asked: ModelCall
   readonly tree: number
   /** Whether it reads the states before and after a step. */
   readonly steps: boolean
@@ -124,13 +124,13 @@ export interface Question {
   /** The result that makes a state an example, if the property looks for one. */
   readonly example?: number | undefined
   /** Decodes the results, if they stand for writes to a state. */
-  readonly says?: Says | undefined
+  readonly says?: ResultDecoder | undefined
   /** Whether a result comes from a call that was cut short, and so does not count as a purity check. */
   readonly isPartial?: ((answer: number) => boolean) | undefined
   /** Whether it only repeats another memoised call, and so needs no order audit. */
   readonly isDerived?: boolean | undefined
   /** Shared by all memoised calls of the same function. */
-  readonly calls: Calls
+  readonly calls: FunctionStats
   /** Whether its arguments hold an instance of a class. */
   readonly hasInstances: boolean
   /** Set when the tree is abandoned in favour of direct evaluation. */
@@ -151,11 +151,11 @@ interface Run {
 const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(names.values())].join(" or ")
 
 /** The context in which a model's functions are called. */
-export interface Asker {
+export interface CallContext {
   /** The time slice that limits the calls. */
   readonly slice?: Slice
   /** Called before each call of a user's function. If it returns a function, that is called afterwards. */
-  readonly onCall?: ((asked: Asked, caller: Questions) => void) | undefined
+  readonly onCall?: ((asked: ModelCall, caller: CallCache) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
   /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
@@ -165,7 +165,7 @@ export interface Asker {
 }
 
 /** Calls the functions of a model, and memoises their results. */
-export class Questions {
+export class CallCache {
   readonly layout: Layout
   readonly recorder: Recorder
   readonly trees: DecisionTrees
@@ -175,24 +175,24 @@ export class Questions {
   /** Optionally verifies results. It must be set before the first call. */
   prover: Prover | undefined
   /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
-  onReads: ((asked: Asked, log: ReadonlyArray<number>) => void) | undefined
+  onReads: ((asked: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** Calls of the user's functions. */
   userCalls = 0
   /** The number of states evaluated so far; set by the search. */
   states = 0
 
-  readonly #asker: Asker
+  readonly #context: CallContext
   /** By the kind and name of the function. */
-  readonly #calls = new Map<string, Calls>()
+  readonly #stats = new Map<string, FunctionStats>()
   /** The trees that have learned reads of trials. */
   readonly #extended = new Set<number>()
   #state = -1
   #instance = 0
 
-  constructor(layout: Layout, asker: Asker = {}) {
+  constructor(layout: Layout, context: CallContext = {}) {
     this.layout = layout
-    this.slice = asker.slice ?? new Slice()
-    this.#asker = asker
+    this.slice = context.slice ?? new Slice()
+    this.#context = context
     this.recorder = new Recorder(layout)
     this.trees = new DecisionTrees(layout, this.recorder)
     this.orderAudit = new OrderAudit(layout.orders)
@@ -204,9 +204,9 @@ export class Questions {
   }
 
   /** The call context for an abstract model that this model refines. */
-  onBehalf(): Asker {
+  onBehalf(): CallContext {
     return {
-      ...this.#asker,
+      ...this.#context,
       slice: this.slice,
       trace: () => this.trace(),
       isAbstract: true,
@@ -216,7 +216,7 @@ export class Questions {
 
   /** Whether this cache belongs to the abstract model of a refinement. */
   get isAbstract(): boolean {
-    return this.#asker.isAbstract === true
+    return this.#context.isAbstract === true
   }
 
   /**
@@ -236,25 +236,25 @@ export class Questions {
   /** The trace to the current state or step. */
   trace(): Trace {
     // The error of a trial is discarded, and building a trace would load other states.
-    return (this.isTrial ? undefined : this.#asker.trace?.(this.#state, this.#instance)) ?? { steps: [] }
+    return (this.isTrial ? undefined : this.#context.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
   /** The state objects that a property received, if it has never read them or anything else. */
   blind(property: string): string | undefined {
-    const calls = this.#calls.get(`property ${property}`)
+    const calls = this.#stats.get(`property ${property}`)
     return calls?.hasRead === false ? calls.unread : undefined
   }
 
   /** Creates a memoised call. `answer` must call the user's function through {@link run}. */
   add(
-    definition: Omit<Question, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
-  ): Question {
+    definition: Omit<MemoizedCall, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
+  ): MemoizedCall {
     const { answer, asked, example, isDerived, isPartial, part, says, show, steps } = definition
     const name = `${asked.kind} ${asked.name}`
-    const calls = this.#calls.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
-    this.#calls.set(name, calls)
+    const calls = this.#stats.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
+    this.#stats.set(name, calls)
     // A single object literal gives all calls the same hidden class.
-    const question: Question = {
+    const memoized: MemoizedCall = {
       asked,
       tree: this.trees.add(),
       steps,
@@ -272,8 +272,8 @@ export class Questions {
       keptIn: -1,
       kept: -1,
     }
-    this.prover?.add(question)
-    return question
+    this.prover?.add(memoized)
+    return memoized
   }
 
   /**
@@ -281,42 +281,42 @@ export class Questions {
    *
    * @throws `Paused` when the function would have to be called, and the slice is over.
    */
-  answer(question: Question, words: Int32Array, base: number): number {
-    const known = question.direct ? this.#kept(question) : this.trees.walk(question.tree, words, base)
+  answer(memoized: MemoizedCall, words: Int32Array, base: number): number {
+    const known = memoized.direct ? this.#cachedResult(memoized) : this.trees.walk(memoized.tree, words, base)
     if (known >= 0) return known
     this.slice.beforeCall()
     this.recorder.load(0, words, base)
-    return this.#ask(question)
+    return this.#compute(memoized)
   }
 
   /** Like {@link answer}, for a step. */
   answerStep(
-    question: Question,
+    memoized: MemoizedCall,
     before: Int32Array,
     beforeBase: number,
     after: Int32Array,
     afterBase: number,
   ): number {
-    const known = question.direct
-      ? this.#kept(question)
-      : this.trees.walkStep(question.tree, before, beforeBase, after, afterBase)
+    const known = memoized.direct
+      ? this.#cachedResult(memoized)
+      : this.trees.walkStep(memoized.tree, before, beforeBase, after, afterBase)
     if (known >= 0) return known
     this.slice.beforeCall()
     this.recorder.load(0, before, beforeBase)
     this.recorder.load(1, after, afterBase)
-    return this.#ask(question)
+    return this.#compute(memoized)
   }
 
   /**
    * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. It is
    * not counted in `userCalls`, which would otherwise depend on when reports are requested.
    */
-  recall(question: Question, words: Int32Array, base: number): number {
-    const known = question.direct ? -1 : this.trees.walk(question.tree, words, base)
+  recall(memoized: MemoizedCall, words: Int32Array, base: number): number {
+    const known = memoized.direct ? -1 : this.trees.walk(memoized.tree, words, base)
     if (known >= 0) return known
     const { userCalls } = this
     this.recorder.load(0, words, base)
-    const answer = this.#run(question)
+    const answer = this.#run(memoized)
     this.userCalls = userCalls
     return answer
   }
@@ -326,38 +326,38 @@ export class Questions {
    *
    * @throws {@link ImpureFunction} if the result differs.
    */
-  crossCheck(question: Question, words: Int32Array, base: number): void {
-    if (question.direct || question.steps) return
-    const known = this.trees.walk(question.tree, words, base)
+  crossCheck(memoized: MemoizedCall, words: Int32Array, base: number): void {
+    if (memoized.direct || memoized.steps) return
+    const known = this.trees.walk(memoized.tree, words, base)
     if (known < 0) return
     this.recorder.load(0, words, base)
-    const answer = this.#run(question)
-    if (answer !== known) throw this.#impure(question, known, answer)
+    const answer = this.#run(memoized)
+    if (answer !== known) throw this.#impure(memoized, known, answer)
   }
 
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
-  run<A>(asked: Asked, call: () => A): A {
+  run<A>(asked: ModelCall, call: () => A): A {
     if (this.isTrial) return call()
     this.userCalls++
-    const over: unknown = this.#asker.onCall?.(asked, this)
+    const onReturn: unknown = this.#context.onCall?.(asked, this)
     try {
       return call()
     } catch (cause) {
       throw this.error(asked, cause)
     } finally {
-      if (typeof over === "function") over()
+      if (typeof onReturn === "function") onReturn()
     }
   }
 
   /** Converts an exception from a user's function into a typed error. */
-  error(asked: Asked, cause: unknown): unknown {
-    if (cause instanceof LimitReached || COMPLETE.some((error) => cause instanceof error)) return cause
+  error(asked: ModelCall, cause: unknown): unknown {
+    if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
     if (cause instanceof BindingFailed) return cause.reason
     if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
-    if (cause instanceof ToldApart) return new StatesToldApart({ asked, reason: cause.message, trace: this.trace() })
-    const isSought = cause instanceof Sought
+    if (cause instanceof ViewMismatch) return new UnsoundView({ asked, reason: cause.message, trace: this.trace() })
+    const isSought = cause instanceof InvalidLookup
     const reason = isSought ? cause.reason : cause
-    const place = placeOf(cause)
+    const place = userLocationOf(cause)
     const at = place === undefined ? {} : { at: place }
     if (reason instanceof OutsideDomain) {
       const { slot, value } = reason
@@ -402,38 +402,38 @@ export class Questions {
   }
 
   /** The result of a direct evaluation in the current unit of work, or -1. */
-  #kept({ kept, keptIn }: Question): number {
+  #cachedResult({ kept, keptIn }: MemoizedCall): number {
     return this.slice.isCurrent(keptIn) ? kept : -1
   }
 
-  #keep(question: Question, answer: number): number {
-    question.keptIn = this.slice.unit
-    question.kept = answer
+  #cacheResult(memoized: MemoizedCall, answer: number): number {
+    memoized.keptIn = this.slice.unit
+    memoized.kept = answer
     return answer
   }
 
-  #ask(question: Question): number {
-    if (question.direct) {
-      const answer = this.prover?.answer(question) ?? this.call(question)
-      return this.#keep(question, this.layout.orders.isWatching ? this.#audited(question, answer) : answer)
+  #compute(memoized: MemoizedCall): number {
+    if (memoized.direct) {
+      const answer = this.prover?.answer(memoized) ?? this.call(memoized)
+      return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, answer) : answer)
     }
-    const { calls } = question
-    const checked = calls.askedTwice < ASKED_TWICE ? this.#askTwice(question) : undefined
-    if (checked !== undefined && question.isPartial?.(checked) !== true) calls.askedTwice++
-    const answer = this.#audited(question, this.prover?.answer(question) ?? checked ?? this.#run(question))
+    const { calls } = memoized
+    const checked = calls.askedTwice < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
+    if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
+    const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) calls.hasRead = true
     try {
-      this.trees.learn(question.tree, answer, question.steps)
+      this.trees.learn(memoized.tree, answer, memoized.steps)
     } catch (cause) {
-      if (cause instanceof Inconsistent) throw this.#impure(question, answer, answer)
+      if (cause instanceof Inconsistent) throw this.#impure(memoized, answer, answer)
       throw cause
     }
     const { fieldCount, slots } = this.layout
-    if (!question.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) question.wholes++
-    if (this.#isWorthless(question)) {
-      question.direct = true
-      this.trees.forget(question.tree)
-      this.#keep(question, answer)
+    if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.wholes++
+    if (this.#shouldAbandon(memoized)) {
+      memoized.direct = true
+      this.trees.forget(memoized.tree)
+      this.#cacheResult(memoized, answer)
     }
     return answer
   }
@@ -444,14 +444,14 @@ export class Questions {
    * @returns the result, or a partial one if a trial was cut short.
    * @throws OrderDependent
    */
-  #audited(question: Question, answer: number): number {
+  #audited(memoized: MemoizedCall, answer: number): number {
     const { layout, recorder } = this
-    const { asked, direct, isDerived, isPartial, steps, tree } = question
+    const { asked, direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
     if (isDerived !== true && isPartial?.(answer) !== true && this.orderAudit.isDue()) {
       const call = new ReorderedCall(layout, recorder, asked, answer, () => {
-        const again = this.call(question)
+        const again = this.call(memoized)
         if (isPartial?.(again) !== true) return again
         partial = again
         return answer
@@ -474,35 +474,35 @@ export class Questions {
    * @throws {@link ImpureFunction} if the results differ, or {@link NeverEqual} if only the placeholder makes them
    * differ.
    */
-  #askTwice(question: Question): number {
-    const given = this.recorder.given = new PartsGiven()
+  #checkPurity(memoized: MemoizedCall): number {
+    const tracker = this.recorder.given = new ArgumentTracker()
     const isLike = (one: Run, other: Run) => one.answer === other.answer && one.log.join() === other.log.join()
     try {
-      const first = this.#logged(question)
-      if (given.unread.size > 0) question.calls.unread ??= partsOf(given.unread)
-      let replaced = given.unread
+      const first = this.#logged(memoized)
+      if (tracker.unread.size > 0) memoized.calls.unread ??= partsOf(tracker.unread)
+      let replaced = tracker.unread
       // The checker accesses a written object more often while its value is new, so the access indices of the first
       // call may differ from those of later calls.
       for (let tries = 0; tries < 2; tries++) {
-        replaced = given.replaced = given.unread
-        const second = this.#runReplaced(question, given)
+        replaced = tracker.replaced = tracker.unread
+        const second = this.#runReplaced(memoized, tracker)
         if (second !== undefined && isLike(first, second)) return first.answer
-        given.replaced = new Map()
-        const third = second !== undefined && replaced.size === 0 ? second : this.#logged(question)
-        if (!isLike(first, third)) throw this.#impure(question, first.answer, third.answer)
+        tracker.replaced = new Map()
+        const third = second !== undefined && replaced.size === 0 ? second : this.#logged(memoized)
+        if (!isLike(first, third)) throw this.#impure(memoized, first.answer, third.answer)
       }
       const reason = "with ===, which is always false for two objects in the state; " +
         "compare their contents, for example with isDeepStrictEqual from node:util"
-      throw new NeverEqual({ asked: question.asked, variable: partsOf(replaced), reason, trace: this.trace() })
+      throw new NeverEqual({ asked: memoized.asked, variable: partsOf(replaced), reason, trace: this.trace() })
     } finally {
       this.recorder.given = undefined
     }
   }
 
   /** Calls the function with placeholders. Returns undefined if they make it throw. */
-  #runReplaced(question: Question, { replaced }: PartsGiven): Run | undefined {
+  #runReplaced(memoized: MemoizedCall, { replaced }: ArgumentTracker): Run | undefined {
     try {
-      return this.#logged(question)
+      return this.#logged(memoized)
     } catch (cause) {
       if (replaced.size === 0 || cause instanceof LimitReached) throw cause
       return undefined
@@ -510,53 +510,53 @@ export class Questions {
   }
 
   /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
-  #isWorthless({ tree, wholes }: Question): boolean {
-    if (wholes > FEW_WHOLES && wholes > WORTHWHILE * this.states) return true
+  #shouldAbandon({ tree, wholes }: MemoizedCall): boolean {
+    if (wholes > FEW_FULL_PATHS && wholes > MAX_MISS_RATE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
     if (bytes > MAX_TREE_BYTES) return true
     const paths = this.trees.paths(tree)
-    if (paths <= WORTHWHILE * this.states) return false
+    if (paths <= MAX_MISS_RATE * this.states) return false
     if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
     if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
     const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * this.trees.count)
-    const most = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
-    return this.trees.bytes > most && bytes * this.trees.count > most
+    const maxBytes = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
+    return this.trees.bytes > maxBytes && bytes * this.trees.count > maxBytes
   }
 
   /**
    * Runs the function. If it searched a set and a new element was discovered during the same call, runs it again, so
    * that the log covers all elements.
    */
-  #run(question: Question): number {
+  #run(memoized: MemoizedCall): number {
     for (;;) {
       const fields = this.layout.fieldCount
-      const answer = this.call(question)
+      const answer = this.call(memoized)
       const { log } = this.recorder
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return answer
     }
   }
 
   /** Like `#run`, but also returns a copy of the log. */
-  #logged(question: Question): Run {
-    return { answer: this.#run(question), log: [...this.recorder.log] }
+  #logged(memoized: MemoizedCall): Run {
+    return { answer: this.#run(memoized), log: [...this.recorder.log] }
   }
 
   /** Calls the function once, on the recorder's views. */
-  call(question: Question): number {
+  call(memoized: MemoizedCall): number {
     // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
     const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
-    this.recorder.begin(!question.direct || isLogged || this.recorder.shown !== undefined)
-    const answer = question.answer()
-    this.onReads?.(question.asked, this.recorder.log)
+    this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
+    const answer = memoized.answer()
+    this.onReads?.(memoized.asked, this.recorder.log)
     // The function may have caught these errors and returned normally.
     if (this.layout.memory.exceeded) throw new LimitReached()
-    if (this.recorder.compared !== undefined) throw this.error(question.asked, this.recorder.compared)
-    if (this.layout.holdsInstances || question.hasInstances) this.#verify(question.asked)
+    if (this.recorder.compared !== undefined) throw this.error(memoized.asked, this.recorder.compared)
+    if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.asked)
     return answer
   }
 
   /** Checks that the function did not mutate the class instances that it received, which nothing prevents. */
-  #verify(asked: Asked): void {
+  #verify(asked: ModelCall): void {
     const changed = this.recorder.changed()
     const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))
     const name = changed ?? (parameter === undefined ? undefined : `its parameter ${parameter}`)
@@ -565,11 +565,11 @@ export class Questions {
     throw new InputMutated({ asked, reason, trace: this.trace() })
   }
 
-  #impure(question: Question, first: number, second: number): ImpureFunction {
+  #impure(memoized: MemoizedCall, first: number, second: number): ImpureFunction {
     return new ImpureFunction({
-      asked: question.asked,
-      first: question.show(first),
-      second: first === second ? "the same after different reads" : question.show(second),
+      asked: memoized.asked,
+      first: memoized.show(first),
+      second: first === second ? "the same after different reads" : memoized.show(second),
       trace: this.trace(),
     })
   }

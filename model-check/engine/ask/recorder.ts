@@ -14,7 +14,7 @@ import { VIEW } from "../../../src/model/view.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged, snapshot } from "../state/snapshot.ts"
 import { numberedView } from "./numbered-view.ts"
-import type { PartsGiven } from "./parts-given.ts"
+import type { ArgumentTracker } from "./parts-given.ts"
 import { collectionView, INSPECT, listView, recordView, type View } from "./views.ts"
 
 /** A pattern search of a set or bag. */
@@ -35,13 +35,13 @@ interface Members {
 }
 
 /** Estimated sizes in bytes: a search, and each of its matching fields. */
-const SEARCH = 600
-const FOUND = 12
+const SEARCH_BYTES = 600
+const MATCH_BYTES = 12
 
 type Pattern = { readonly [field: string]: unknown }
 
 /** A user's function searched a set or bag for a value that it can never contain. The caller adds the context. */
-export class Sought extends Error {
+export class InvalidLookup extends Error {
   readonly reason: OutsideDomain | UnencodableValue
   constructor(reason: OutsideDomain | UnencodableValue) {
     super(reason.message)
@@ -60,11 +60,11 @@ export class ComparedWhole extends Error {
   }
 }
 
-const seek = <A>(look: () => A): A => {
+const checkedLookup = <A>(lookup: () => A): A => {
   try {
-    return look()
+    return lookup()
   } catch (cause) {
-    throw cause instanceof OutsideDomain || cause instanceof UnencodableValue ? new Sought(cause) : cause
+    throw cause instanceof OutsideDomain || cause instanceof UnencodableValue ? new InvalidLookup(cause) : cause
   }
 }
 
@@ -92,18 +92,18 @@ export const matcher = (
 const everything = {}
 
 /** The pending writes of a step, by field. A negative number `−n` means an increment by `n`. */
-interface Writing {
+interface PendingWrites {
   readonly get: (field: number) => number | undefined
 }
 
 /** No pending writes: views show the loaded state. */
-export const NOTHING_WRITTEN: Writing = new Map<number, number>()
+export const NOTHING_WRITTEN: PendingWrites = new Map<number, number>()
 
 /** The state that a view shows: 0 before a step, 1 after it. */
 export type Side = 0 | 1
 
 /** Supplies field values in place of the loaded states. It must track the reads itself. */
-export interface Shown {
+export interface StateOverride {
   readonly read: (side: Side, field: number) => number
   /** Called before the candidate elements of a search are read. */
   readonly search: (side: Side, search: number) => void
@@ -121,9 +121,9 @@ export class Recorder {
   /** The searches that marks refer to. */
   readonly searches: Array<Search> = []
   /** Writes overlaid on side 0 in recorded runs, to show the state after a step. Reads of them are not recorded. */
-  written: Writing = NOTHING_WRITTEN
+  written: PendingWrites = NOTHING_WRITTEN
   /** If set, replaces the loaded states. */
-  shown: Shown | undefined
+  shown: StateOverride | undefined
   /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
   beforeRead: ((field: number) => void) | undefined
   /** During a trial: the values and elements to show in place of the interned ones, by `Input`. */
@@ -131,7 +131,7 @@ export class Recorder {
   /** The comparison error thrown in this run, stored because the function may have caught it. */
   compared: ComparedWhole | undefined
   /** If set, tracks which state objects the function receives and reads. */
-  given: PartsGiven | undefined
+  given: ArgumentTracker | undefined
   readonly #layout: Layout
   readonly #views: readonly [before: () => object, after: () => object]
   readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
@@ -156,7 +156,7 @@ export class Recorder {
     layout.onElement((slot, field, element) => {
       for (const search of this.searches) {
         if (search.slot !== slot || !search.matches(element)) continue
-        layout.memory.take(FOUND)
+        layout.memory.take(MATCH_BYTES)
         search.fields.push(field)
       }
     })
@@ -253,7 +253,7 @@ export class Recorder {
   }
 
   /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
-  readAfter(field: number, written: Writing): number {
+  readAfter(field: number, written: PendingWrites): number {
     const number = written.get(field)
     if (number !== undefined && number >= 0) return number
     return this.#readBefore(0, field) - (number ?? 0)
@@ -283,7 +283,7 @@ export class Recorder {
   }
 
   /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
-  current(slot: number, written: Writing): unknown {
+  current(slot: number, written: PendingWrites): unknown {
     const read = (field: number) => this.readAfter(field, written)
     const field = this.#layout.valueField[slot] as number
     if (field >= 0) return this.#valueAfter(field, written)
@@ -292,7 +292,7 @@ export class Recorder {
   }
 
   /** The contents of a list on side 0 after the given writes. */
-  currentList(list: ReadonlyArray<number>, written: Writing): ReadonlyArray<unknown> {
+  currentList(list: ReadonlyArray<number>, written: PendingWrites): ReadonlyArray<unknown> {
     return this.#listView(list, (field) => this.#valueAfter(field, written))()
   }
 
@@ -301,7 +301,7 @@ export class Recorder {
     return this.substitutes?.get(2 * field + side) ?? this.#layout.value(field, number)
   }
 
-  #valueAfter(field: number, written: Writing): unknown {
+  #valueAfter(field: number, written: PendingWrites): unknown {
     const number = this.readAfter(field, written)
     const value = this.#layout.value(field, number)
     if (written.get(field) === undefined) return this.substitutes?.get(2 * field) ?? value
@@ -317,7 +317,7 @@ export class Recorder {
   }
 
   /** The length of a list after the given writes. */
-  lengthOf(slot: number, written: Writing): number {
+  lengthOf(slot: number, written: PendingWrites): number {
     const field = this.#layout.valueField[slot] as number
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
@@ -340,24 +340,24 @@ export class Recorder {
     const known = this.#searchNumbers.get(name)
     if (known !== undefined) return known
     const { name: variable, patternObjection } = this.#layout.slots[slot] as Slot
-    const wrong = patternObjection?.(pattern)
-    if (wrong !== undefined) throw new OutsideDomain({ name: variable, expected: () => wrong }, pattern)
+    const problem = patternObjection?.(pattern)
+    if (problem !== undefined) throw new OutsideDomain({ name: variable, expected: () => problem }, pattern)
     const matches = pattern === everything ? () => true : matcher(pattern, encode)
     const fields = (this.#layout.elementFields[slot] as Array<number>)
       .filter((field) => matches(this.#layout.elementOf(field)))
-    this.#layout.memory.entry(this.#searchNumbers, SEARCH + name.length + FOUND * fields.length)
+    this.#layout.memory.entry(this.#searchNumbers, SEARCH_BYTES + name.length + MATCH_BYTES * fields.length)
     // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
-    const kept = pattern === everything ? everything : snapshot(pattern, this.#layout.slots[slot]?.instances)
-    const number = this.searches.push({ slot, pattern: kept, matches, fields }) - 1
+    const copy = pattern === everything ? everything : snapshot(pattern, this.#layout.slots[slot]?.instances)
+    const number = this.searches.push({ slot, pattern: copy, matches, fields }) - 1
     this.#searchNumbers.set(name, number)
     return number
   }
 
   /** The members that match, as fields, in the order of discovery. All that match are read. */
   #found(side: Side, number: number, read?: (field: number) => number): Members {
-    const isKept = read === undefined && !this.#isRecorded
+    const isCached = read === undefined && !this.#isRecorded
     const state = this.#states[side]
-    const known = isKept ? this.#known[side][number] : undefined
+    const known = isCached ? this.#known[side][number] : undefined
     if (known?.state === state) return known
     this.shown?.search(side, number)
     const candidates = (this.searches[number] as Search).fields
@@ -368,7 +368,7 @@ export class Recorder {
     }
     const found: Members = { state, fields, values: undefined }
     this.mark(side, number)
-    if (isKept) this.#known[side][number] = found
+    if (isCached) this.#known[side][number] = found
     return found
   }
 
@@ -423,15 +423,15 @@ export class Recorder {
         getters.set(String(key), get)
       }
       const isNumbered = below.keys().every((key) => typeof key === "number")
-      return isNumbered ? numberedView(getters, path, () => this.#unnoted(side)) : recordView(getters, path)
+      return isNumbered ? numberedView(getters, path, () => this.#untrackedState(side)) : recordView(getters, path)
     }
     return part([...this.#layout.slots.keys()], [])
   }
 
   /** The sequence number of the state loaded on a side; −1 while reads are tracked or the state is overridden. */
-  #unnoted(side: Side): number {
-    const isNoted = this.#isRecorded || this.given !== undefined
-    return isNoted || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
+  #untrackedState(side: Side): number {
+    const isTracked = this.#isRecorded || this.given !== undefined
+    return isTracked || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
   }
 
   #getter(side: Side, slot: number): () => unknown {
@@ -451,11 +451,11 @@ export class Recorder {
   }
 
   /** The view of a set or bag. It could never equal a `Set` or an array, so comparing it throws. */
-  #guardedMembers(side: Side, index: number, slot: Slot, given?: (field: number) => number): View {
+  #guardedMembers(side: Side, index: number, slot: Slot, customRead?: (field: number) => number): View {
     const compared = () => {
       throw this.compared = new ComparedWhole(slot)
     }
-    return collectionView(this.#membersView(side, index, slot, given), slot.path, compared)
+    return collectionView(this.#membersView(side, index, slot, customRead), slot.path, compared)
   }
 
   /** The methods of a set or bag view. */
@@ -463,23 +463,23 @@ export class Recorder {
     side: Side,
     slot: number,
     { kind, path }: Slot,
-    given?: (field: number) => number,
+    customRead?: (field: number) => number,
   ): object {
     const layout = this.#layout
-    const read = given ?? ((field: number) => this.read(side, field))
-    const search = (pattern: unknown) => seek(() => this.#search(slot, pattern))
-    const found = (pattern: unknown) => this.#found(side, search(pattern), given)
-    const all = () => this.#found(side, this.#searchAll(slot), given)
+    const read = customRead ?? ((field: number) => this.read(side, field))
+    const search = (pattern: unknown) => checkedLookup(() => this.#search(slot, pattern))
+    const found = (pattern: unknown) => this.#found(side, search(pattern), customRead)
+    const all = () => this.#found(side, this.#searchAll(slot), customRead)
     const copies = (fields: ReadonlyArray<number>) =>
       kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
     const shown = (field: number): unknown =>
       this.substitutes?.get(2 * field + side) ??
-        (given === undefined ? layout.elementOf(field) : this.#intermediate(field, 1, layout.elementOf(field)))
+        (customRead === undefined ? layout.elementOf(field) : this.#intermediate(field, 1, layout.elementOf(field)))
     const values = (members: Members) => members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
     const count = (element: unknown): number => {
-      const field = seek(() => layout.knownElement(slot, element))
+      const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return read(field)
-      if (this.substitutes === undefined) return read(seek(() => layout.element(slot, element)))
+      if (this.substitutes === undefined) return read(checkedLookup(() => layout.element(slot, element)))
       // A trial must intern nothing. The mark of a search notices if the element appears later.
       found(element)
       return 0

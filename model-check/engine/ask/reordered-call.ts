@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Location } from "../state/location.ts"
 import type { AuditedCall } from "./order-audit.ts"
@@ -17,7 +17,7 @@ export type Input = number | string
 
 /** The call that a recorder has just logged. */
 export class ReorderedCall implements AuditedCall<Input> {
-  readonly asked: Asked
+  readonly asked: ModelCall
   readonly result: number
   readonly #layout: Layout
   readonly #recorder: Recorder
@@ -26,7 +26,7 @@ export class ReorderedCall implements AuditedCall<Input> {
   #log: ReadonlyArray<number> | undefined
   #deviating: Set<number> | undefined
 
-  constructor(layout: Layout, recorder: Recorder, asked: Asked, result: number, call: () => number) {
+  constructor(layout: Layout, recorder: Recorder, asked: ModelCall, result: number, call: () => number) {
     this.#layout = layout
     this.#recorder = recorder
     this.asked = asked

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { refuseChange } from "../state/snapshot.ts"
+import { rejectMutation } from "../state/snapshot.ts"
 
 /** The keys that lead to a part of the state. */
 export type Path = ReadonlyArray<string | number>
@@ -18,17 +18,17 @@ export type Path = ReadonlyArray<string | number>
  *
  * @param onAccess - called on every access to the view.
  */
-export type View<A extends object = object> = (look?: () => void) => A
+export type View<A extends object = object> = (onAccess?: () => void) => A
 
 /**
  * Uses a single proxy, even with `onAccess`: `console.log` bypasses only one, and its probes would make a second throw.
  */
-export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (look) =>
+export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (onAccess) =>
   new Proxy(
     target,
-    look === undefined
+    onAccess === undefined
       ? handler
-      : new Proxy(handler, { get: (_, trap) => (look(), Reflect.get(handler, trap) as unknown) }),
+      : new Proxy(handler, { get: (_, trap) => (onAccess(), Reflect.get(handler, trap) as unknown) }),
   )
 
 /** A user's function read an undeclared key of a view. The caller adds the context. */
@@ -43,14 +43,14 @@ export class Undeclared extends Error {
 }
 
 /** Undeclared keys that may be read, because template strings and `JSON.stringify` probe them. */
-const MAY_BE_ASKED: ReadonlySet<string> = new Set(["toJSON", "toString", "valueOf", "hasOwnProperty", "constructor"])
+const PROBED_KEYS: ReadonlySet<string> = new Set(["toJSON", "toString", "valueOf", "hasOwnProperty", "constructor"])
 
 /** The keys that deep-equality functions read first, besides the prototype, to compare the types of two objects. */
-const KIND: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
+const TYPE_KEYS: ReadonlySet<string | symbol> = new Set(["constructor", Symbol.toStringTag])
 
 /** Reads a property, and throws {@link Undeclared} if the key is not declared. */
 export const declared = (object: object, path: Path, key: string | symbol): unknown => {
-  if (typeof key === "string" && !Object.hasOwn(object, key) && !MAY_BE_ASKED.has(key)) {
+  if (typeof key === "string" && !Object.hasOwn(object, key) && !PROBED_KEYS.has(key)) {
     throw new Undeclared([...path, key].join("."), Object.keys(object))
   }
   return Reflect.get(object, key)
@@ -86,7 +86,7 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
     ...freezingTraps(frozen),
   }
   let view = create()
-  return (look) => view(look)
+  return (onAccess) => view(onAccess)
 }
 
 /**
@@ -98,8 +98,8 @@ export const freezingTraps = (frozen: (target: object) => object): ProxyHandler<
   getPrototypeOf: () => Object.prototype,
   isExtensible: (target) => Reflect.isExtensible(frozen(target)),
   preventExtensions: (target) => Reflect.preventExtensions(frozen(target)),
-  defineProperty: (target, key, property) => Reflect.defineProperty(frozen(target), key, property) || refuseChange(),
-  setPrototypeOf: refuseChange,
+  defineProperty: (target, key, property) => Reflect.defineProperty(frozen(target), key, property) || rejectMutation(),
+  setPrototypeOf: rejectMutation,
 })
 
 /**
@@ -116,7 +116,7 @@ export const collectionView = (methods: object, path: Path, compared: () => neve
       // Nearly every access is one of these, which need no test.
       if (key === "has") return own["has"]
       if (key === "size") return own["size"]
-      return KIND.has(key) ? compared() : declared(methods, path, key)
+      return TYPE_KEYS.has(key) ? compared() : declared(methods, path, key)
     },
   }
   return viewOf(methods, handler)
@@ -136,20 +136,20 @@ function itemsOf(this: ReadonlyArray<unknown>): ReadonlyArray<unknown> {
  */
 export const listView = (
   length: () => number,
-  item: (place: number) => ReadonlyArray<unknown>,
+  item: (index: number) => ReadonlyArray<unknown>,
 ): View<ReadonlyArray<unknown>> =>
   viewOf<Array<unknown>>(Object.assign([], { [INSPECT]: itemsOf }), {
     get: (target, key, receiver) =>
       key === "length" ? length() : at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown,
     has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),
-    ownKeys: () => [...Array.from({ length: length() }, (_, place) => String(place)), "length"],
+    ownKeys: () => [...Array.from({ length: length() }, (_, index) => String(index)), "length"],
     getOwnPropertyDescriptor: (target, key) => {
       if (key === "length") return { ...Reflect.getOwnPropertyDescriptor(target, key), value: length() }
       const held = at(key) >= 0 ? item(at(key)) : []
       return held.length > 0 ? { value: held[0], configurable: true, enumerable: true, writable: false } : undefined
     },
-    set: refuseChange,
-    defineProperty: refuseChange,
-    deleteProperty: refuseChange,
-    preventExtensions: refuseChange,
+    set: rejectMutation,
+    defineProperty: rejectMutation,
+    deleteProperty: rejectMutation,
+    preventExtensions: rejectMutation,
   })

@@ -7,9 +7,9 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/property.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
-import type { Question, Questions } from "../ask/question.ts"
+import type { CallCache, MemoizedCall } from "../ask/question.ts"
 import { PermutedWitness } from "../reduce/permuted-witness.ts"
-import type { KeptFairness } from "../report.ts"
+import type { FairnessWitness } from "../report.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Labeller } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
@@ -34,13 +34,13 @@ export interface CheckOptions {
  */
 export interface Lasso {
   readonly state: number
-  readonly way: ReadonlyArray<number>
+  readonly stem: ReadonlyArray<number>
   /** Empty if the behaviour terminates. */
   readonly cycle: ReadonlyArray<number>
   /** The steps from an initial state to the end of the first cycle; termination counts as one. */
   readonly length: number
   /** Why the behaviour is fair. Steps are counted from the start of the cycle. */
-  readonly fairness: ReadonlyArray<KeptFairness>
+  readonly fairness: ReadonlyArray<FairnessWitness>
 }
 
 /** The counterexample or example that decides a property. */
@@ -56,7 +56,7 @@ export interface Found {
 }
 
 /** A fast path that skips the steps of a batch that are cached as correct. */
-export interface Lookout {
+export interface StepScanner {
   /**
    * The first step at or after `from` that is not cached as satisfying the step predicates; `undefined` if the fast
    * path is unavailable.
@@ -67,7 +67,7 @@ export interface Lookout {
 }
 
 /** The arguments and permutation for which a predicate decides its property. */
-type Deciding = Pick<Found, "parameters" | "renaming">
+type WitnessBinding = Pick<Found, "parameters" | "renaming">
 
 /** The checks of one search. */
 export class Checks {
@@ -83,12 +83,12 @@ export class Checks {
   readonly predicates: Predicates
 
   readonly #options: CheckOptions
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #frontier: Frontier
   readonly #successors: Successors
   readonly #stepTable: StepTable
   /** The constraint and the labels: evaluated on states, but they decide no property directly. */
-  readonly #alsoAsked: ReadonlyArray<{ readonly question: Question }>
+  readonly #auxiliaryCalls: ReadonlyArray<{ readonly question: MemoizedCall }>
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
@@ -102,7 +102,7 @@ export class Checks {
    * Witnesses found under a permutation. Trees do not cache these, so a retried unit of work needs them here to make
    * progress.
    */
-  readonly #renamed = new Map<Question, { readonly unit: number; readonly deciding: Deciding }>()
+  readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
   constructor(
     model: Model<any>,
@@ -113,14 +113,17 @@ export class Checks {
     options: CheckOptions,
   ) {
     this.#options = options
-    this.#questions = transitions.questions
+    this.#calls = transitions.questions
     this.#frontier = frontier
     this.#successors = successors
     this.predicates = new Predicates(transitions, model)
     this.#stepTable = new StepTable(transitions)
     this.#labellers = labellers
     const { constraint } = this.predicates
-    this.#alsoAsked = [...(constraint === undefined ? [] : [constraint]), ...labellers.flatMap(({ asked }) => asked)]
+    this.#auxiliaryCalls = [
+      ...(constraint === undefined ? [] : [constraint]),
+      ...labellers.flatMap(({ asked }) => asked),
+    ]
       .map((question) => ({ question }))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" ? [new Refinement(transitions, name, property, options.seed ?? 0)] : []
@@ -138,13 +141,15 @@ export class Checks {
   }
 
   /** All calls that are evaluated on states, including the constraint. */
-  get asked(): ReadonlyArray<{ readonly question: Question }> {
-    return this.#alsoAsked.length === 0 ? this.predicates.states : [...this.predicates.states, ...this.#alsoAsked]
+  get asked(): ReadonlyArray<{ readonly question: MemoizedCall }> {
+    return this.#auxiliaryCalls.length === 0
+      ? this.predicates.states
+      : [...this.predicates.states, ...this.#auxiliaryCalls]
   }
 
   /** The maximum number of calls evaluated per state. */
   get work(): number {
-    return this.predicates.states.length + this.#alsoAsked.length
+    return this.predicates.states.length + this.#auxiliaryCalls.length
   }
 
   /** Whether a record of the current page is within the constraint of the model. */
@@ -152,7 +157,7 @@ export class Checks {
     if (this.predicates.constraint === undefined) return true
     const { current, stride } = this.#frontier
     const at = record * stride
-    this.#questions.about(current.words[at + NUMBER] as number, -1)
+    this.#calls.about(current.words[at + NUMBER] as number, -1)
     return this.predicates.isWithin(current.words, at + HEADER)
   }
 
@@ -162,8 +167,8 @@ export class Checks {
   }
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
-  refuseOutside(words: Int32Array, index: number): void {
-    this.predicates.refuseOutside(words, index)
+  validateInitial(words: Int32Array, index: number): void {
+    this.predicates.validateInitial(words, index)
   }
 
   /**
@@ -177,7 +182,7 @@ export class Checks {
       if (this.found.has(refinement.property) || refinement.initial(words)) continue
       this.#decide(refinement, { parameters: {} }, number, -1, 0)
     }
-    this.#conclude()
+    this.#removeDecided()
     this.#label(number, words, 0)
   }
 
@@ -193,14 +198,14 @@ export class Checks {
       const { hold, predicates } = groups[position] as PredicateGroup
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold !== undefined && hold.cells[at] === 1) continue
-      this.#questions.about(number, -1)
+      this.#calls.about(number, -1)
       let holds = 1
       for (let index = 0; index < predicates.length; index++) {
         if (this.#check(predicates[index] as Predicate, words, base, number, depth)) holds = 0
       }
       if (hold !== undefined) hold.cells[at] = holds
     }
-    this.#conclude()
+    this.#removeDecided()
   }
 
   /**
@@ -208,28 +213,28 @@ export class Checks {
    * incrementally, which requires the read sets of all predicates in this state.
    */
   see(words: Int32Array, base: number, number: number): void {
-    this.#questions.about(number, -1)
+    this.#calls.about(number, -1)
     for (const { hold, predicates } of this.predicates.all) {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
-      for (const predicate of predicates) this.#deciding(predicate, words, base)
+      for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
       // Here a 1 only means that the results are cached. The search that found the state reports any violation.
       if (hold !== undefined) hold.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.see(words, base)
-    this.#questions.slice.done(this.work)
+    this.#calls.slice.done(this.work)
   }
 
   /** Checks the steps in the batch. After `Paused`, the next call resumes. */
-  steps(lookout?: Lookout): void {
+  steps(scanner?: StepScanner): void {
     if (!this.#predicatesDone) {
-      if (this.predicates.steps.length > 0) this.#checkSteps(lookout)
+      if (this.predicates.steps.length > 0) this.#checkSteps(scanner)
       this.#predicatesDone = true
       this.#stepsDone = 0
     }
     while (this.#refinementsDone < this.#refinements.length) {
       const refinement = this.#refinements[this.#refinementsDone] as Refinement
-      if (!this.#isSettled(refinement.property)) this.#checkRefinement(refinement, lookout)
+      if (!this.#isSettled(refinement.property)) this.#checkRefinement(refinement, scanner)
       this.#refinementsDone++
       this.#stepsDone = 0
     }
@@ -247,45 +252,49 @@ export class Checks {
     const { current, stride } = this.#frontier
     const at = record * stride
     const number = current.words[at + NUMBER] as number
-    this.#questions.about(number, -1)
+    this.#calls.about(number, -1)
     let decides = false
     for (const predicate of this.predicates.ends) {
-      if ((kinds & predicate.waysOut) !== 0) continue
+      if ((kinds & predicate.progressKinds) !== 0) continue
       // A deadlock is found when its state is expanded, one level later than an invariant violation.
       const depth = (current.words[at + DEPTH] as number) + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
-    this.#conclude()
+    this.#removeDecided()
     return decides
   }
 
   /** Evaluates a predicate on a state, and returns whether that decides its property. */
   #check(predicate: Predicate, words: Int32Array, base: number, state: number, depth: number): boolean {
-    const deciding = this.#deciding(predicate, words, base)
+    const deciding = this.#witnessBinding(predicate, words, base)
     if (deciding !== undefined) this.#decide(predicate, deciding, state, -1, depth)
     return deciding !== undefined
   }
 
-  #deciding({ decisive, parameters, question }: Predicate, words: Int32Array, base: number): Deciding | undefined {
-    const { slice } = this.#questions
-    const kept = this.#renamed.size === 0 ? undefined : this.#renamed.get(question)
-    if (kept !== undefined && slice.isCurrent(kept.unit)) return kept.deciding
+  #witnessBinding(
+    { decisive, parameters, question }: Predicate,
+    words: Int32Array,
+    base: number,
+  ): WitnessBinding | undefined {
+    const { slice } = this.#calls
+    const cached = this.#permutedWitnesses.size === 0 ? undefined : this.#permutedWitnesses.get(question)
+    if (cached !== undefined && slice.isCurrent(cached.unit)) return cached.deciding
     try {
-      return this.#questions.answer(question, words, base) === decisive ? { parameters } : undefined
+      return this.#calls.answer(question, words, base) === decisive ? { parameters } : undefined
     } catch (error) {
       if (!(error instanceof PermutedWitness)) throw error
       const deciding = { parameters: error.parameters, renaming: error.permutation }
-      this.#renamed.set(question, { unit: slice.unit, deciding })
+      this.#permutedWitnesses.set(question, { unit: slice.unit, deciding })
       return deciding
     }
   }
 
-  #checkSteps(lookout: Lookout | undefined): void {
+  #checkSteps(scanner: StepScanner | undefined): void {
     const { current: { words }, stride } = this.#frontier
     const { count, outcomes, parents } = this.#successors
     for (let index = this.#stepsDone; index < count; index++) {
-      if (lookout !== undefined && this.#stepTable.covers(this.predicates.steps)) {
-        index = lookout.firstUnknownStep(this.#stepTable, index) ?? index
+      if (scanner !== undefined && this.#stepTable.covers(this.predicates.steps)) {
+        index = scanner.firstUnknownStep(this.#stepTable, index) ?? index
         if (index === count) return
       }
       const outcome = outcomes[index] as number
@@ -296,7 +305,7 @@ export class Checks {
       this.#stepsDone = index
       this.#checkStep(index)
       this.#stepsDone = index + 1
-      this.#questions.slice.done(this.predicates.steps.length)
+      this.#calls.slice.done(this.predicates.steps.length)
     }
   }
 
@@ -320,38 +329,38 @@ export class Checks {
     const state = words[at + NUMBER] as number
     const depth = (words[at + DEPTH] as number) + 1
     const after = this.#successors.vector(index)
-    this.#questions.about(state, instance)
+    this.#calls.about(state, instance)
     let holds = true
     for (const predicate of this.predicates.steps) {
-      if (this.#questions.answerStep(predicate.question, words, at + HEADER, after, 0) !== predicate.decisive) continue
+      if (this.#calls.answerStep(predicate.question, words, at + HEADER, after, 0) !== predicate.decisive) continue
       this.#decide(predicate, { parameters: predicate.parameters }, state, instance, depth)
       holds = false
     }
-    this.#conclude()
+    this.#removeDecided()
     if (!holds) return
     const outcome = this.#successors.outcomes[index] as number
     this.#stepTable.learn(this.predicates.steps, outcome, words, at + HEADER, state)
   }
 
   /** Checks that the steps in the batch are steps of a more abstract model, until one is not. */
-  #checkRefinement(refinement: Refinement, lookout: Lookout | undefined): void {
+  #checkRefinement(refinement: Refinement, scanner: StepScanner | undefined): void {
     const { current: { words }, stride } = this.#frontier
     for (;;) {
-      const index = lookout?.firstUnknownRefined(refinement, this.#stepsDone) ??
+      const index = scanner?.firstUnknownRefined(refinement, this.#stepsDone) ??
         refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
       if (index === this.#successors.count) return
       const at = (this.#successors.parents[index] as number) * stride
       const state = words[at + NUMBER] as number
       const depth = (words[at + DEPTH] as number) + 1
       const instance = this.#successors.instances[index] as number
-      this.#questions.about(state, instance)
+      this.#calls.about(state, instance)
       this.#stepsDone = index
       if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER, false)) {
         this.#decide(refinement, { parameters: {} }, state, instance, depth)
         if (this.violators === undefined) return
       }
       this.#stepsDone = index + 1
-      this.#questions.slice.done(1)
+      this.#calls.slice.done(1)
     }
   }
 
@@ -361,7 +370,7 @@ export class Checks {
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },
-    deciding: Deciding,
+    deciding: WitnessBinding,
     state: number,
     instance: number,
     depth: number,
@@ -376,7 +385,7 @@ export class Checks {
     }
     this.found.set(property, found)
     this.#isDecided = true
-    this.#questions.slice.cut()
+    this.#calls.slice.cut()
     // The search ends before states at the depth of the violation are expanded.
     if (sought === "example" || this.#options.keepGoing === true) return
     this.stopDepth = this.#options.search === "dfs" ? 0 : Math.min(this.stopDepth, Math.max(depth, 1))
@@ -386,7 +395,7 @@ export class Checks {
     const states = violators.get(property) ?? []
     violators.set(property, states)
     if (states.at(-1) === state) return
-    this.#questions.layout.memory.take(8)
+    this.#calls.layout.memory.take(8)
     states.push(state)
   }
 
@@ -396,7 +405,7 @@ export class Checks {
   }
 
   /** Removes the predicates of decided properties, after a state or step has been fully checked. */
-  #conclude(): void {
+  #removeDecided(): void {
     if (!this.#isDecided || this.#options.repeats === true) return
     for (const property of this.found.keys()) if (this.#isSettled(property)) this.predicates.decided(property)
     this.#isDecided = false

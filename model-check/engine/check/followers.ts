@@ -3,48 +3,50 @@
  *
  * @module
  */
-import { type Asked, InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
+import { InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { Follower } from "../../../src/model/property.ts"
+import type { GraphObserver } from "../../../src/model/property.ts"
 import { show } from "../../../src/model/show.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import { truthOf } from "./predicates.ts"
+import { memoizePredicate } from "./predicates.ts"
 
 /** A graph property, with its follower and the calls that compute its labels. */
-interface Followed {
+interface TrackedProperty {
   readonly name: string
-  readonly follower: Follower
-  readonly labels: ReadonlyArray<Question>
+  readonly follower: GraphObserver
+  readonly labels: ReadonlyArray<MemoizedCall>
 }
 
 /** Checks the graph properties of one search. */
-export class Followers implements Observer, Labeller {
+export class GraphProperties implements Observer, Labeller {
   readonly #transitions: Transitions
-  readonly #followed: ReadonlyArray<Followed>
+  readonly #tracked: ReadonlyArray<TrackedProperty>
   /** The number of states labelled so far. */
   #labelled = 0
 
   constructor(model: Model<any>, transitions: Transitions) {
     const { questions } = transitions
     this.#transitions = transitions
-    this.#followed = Object.entries(model.properties).flatMap(([name, property]) => {
+    this.#tracked = Object.entries(model.properties).flatMap(([name, property]) => {
       if (property.about !== "graph") return []
-      const asked: Asked = { kind: "property", name, parameters: {} }
-      const labels = property.labels.map((label) => truthOf(questions, asked, () => label(questions.recorder.view(0))))
+      const asked: ModelCall = { kind: "property", name, parameters: {} }
+      const labels = property.labels.map((label) =>
+        memoizePredicate(questions, asked, () => label(questions.recorder.view(0)))
+      )
       return [{ name, follower: property.follow(), labels }]
     })
   }
 
   /** Whether the model has no graph properties. */
   get isEmpty(): boolean {
-    return this.#followed.length === 0
+    return this.#tracked.length === 0
   }
 
   /** The calls that are evaluated on each state. */
-  get asked(): ReadonlyArray<Question> {
-    return this.#followed.flatMap(({ labels }) => labels)
+  get asked(): ReadonlyArray<MemoizedCall> {
+    return this.#tracked.flatMap(({ labels }) => labels)
   }
 
   /**
@@ -54,26 +56,26 @@ export class Followers implements Observer, Labeller {
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labelled) return
-    const answers = this.#followed.map(({ labels }) =>
+    const values = this.#tracked.map(({ labels }) =>
       labels.map((label) => this.#transitions.questions.answer(label, words, base) !== 0)
     )
     this.#labelled = state + 1
-    this.#tell(({ follower }, index) => follower.state(state, answers[index] as ReadonlyArray<boolean>))
+    this.#notify(({ follower }, index) => follower.state(state, values[index] as ReadonlyArray<boolean>))
   }
 
   step(from: number, instance: number, to: number, isFault: boolean): void {
     const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
-    this.#tell(({ follower }) => follower.step(from, to, name, parameters, isFault))
+    this.#notify(({ follower }) => follower.step(from, to, name, parameters, isFault))
   }
 
   expanded(state: number): void {
-    this.#tell(({ follower }) => follower.expanded(state))
+    this.#notify(({ follower }) => follower.expanded(state))
   }
 
   /** The violated properties, each with the last state of its counterexample. Requires a complete search. */
   violated(): ReadonlyArray<readonly [property: string, state: number]> {
     const violated: Array<readonly [property: string, state: number]> = []
-    this.#tell(({ follower, name }) => {
+    this.#notify(({ follower, name }) => {
       const state = follower.violatedIn()
       if (state === undefined) return
       if (!Number.isInteger(state) || state < 0 || state >= this.#labelled) {
@@ -88,13 +90,13 @@ export class Followers implements Observer, Labeller {
   }
 
   /** Calls each follower, and wraps any exception in a typed error that names the property. */
-  #tell(what: (followed: Followed, index: number) => void): void {
-    this.#followed.forEach((followed, index) => {
+  #notify(callback: (tracked: TrackedProperty, index: number) => void): void {
+    this.#tracked.forEach((tracked, index) => {
       try {
-        what(followed, index)
+        callback(tracked, index)
       } catch (cause) {
         if (isModelError(cause)) throw cause
-        throw this.#transitions.questions.error({ kind: "property", name: followed.name, parameters: {} }, cause)
+        throw this.#transitions.questions.error({ kind: "property", name: tracked.name, parameters: {} }, cause)
       }
     })
   }

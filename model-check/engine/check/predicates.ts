@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asked, InitialStateOutside, InvalidDefinition, NotBoolean } from "../../../src/model/errors.ts"
+import { InitialStateOutside, InvalidDefinition, type ModelCall, NotBoolean } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import {
   type DeadlockFree,
@@ -17,8 +17,8 @@ import {
 } from "../../../src/model/property.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { CHANGE, STUTTER, TRUE } from "../abi.ts"
-import type { Question, Questions } from "../ask/question.ts"
-import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
+import type { CallCache, MemoizedCall } from "../ask/question.ts"
+import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
@@ -27,13 +27,13 @@ import type { Transitions } from "../step/transitions.ts"
 import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../thresholds.ts"
 
 /** The size of a group without its table, in bytes. */
-const GROUP = 500
+const GROUP_BYTES = 500
 /** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
 const OTHER = -1
 const show = (answer: number): string => (answer === TRUE ? "true" : "false")
 
 /** Options for a memoised predicate. */
-interface Truth {
+interface PredicateOptions {
   /** Whether the predicate takes a step instead of a state. */
   readonly steps?: boolean
   /** The fields of set elements that must be present; otherwise the result is `vacuous`. */
@@ -44,12 +44,12 @@ interface Truth {
 }
 
 /** Registers a memoised Boolean call, whose result is 1 or 0. */
-export const truthOf = (
-  questions: Questions,
-  asked: Asked,
+export const memoizePredicate = (
+  questions: CallCache,
+  asked: ModelCall,
   holds: () => unknown,
-  { isSought = false, members = [], steps = false, vacuous = TRUE }: Truth = {},
-): Question => {
+  { isSought = false, members = [], steps = false, vacuous = TRUE }: PredicateOptions = {},
+): MemoizedCall => {
   const answer = (): number => {
     for (const field of members) if (questions.recorder.read(0, field) === 0) return vacuous
     const truth = questions.run(asked, holds)
@@ -68,7 +68,7 @@ export interface Predicate {
   readonly kind: string
   readonly sought: Sought
   readonly parameters: { readonly [name: string]: unknown }
-  readonly question: Question
+  readonly question: MemoizedCall
   /** The result that decides the property: false for a counterexample, true for an example. */
   readonly decisive: number
 }
@@ -76,11 +76,11 @@ export interface Predicate {
 /** A predicate that is evaluated on potentially terminal states. */
 export interface EndPredicate extends Predicate {
   /** The kinds of steps that count as progress. The predicate applies only if no such step is enabled. */
-  readonly waysOut: number
+  readonly progressKinds: number
 }
 
 /** The kinds of steps that a deadlock property counts as progress. */
-const waysOut = ({ faults, stutters }: DeadlockFree): number => {
+const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
   const kinds = stutters === "allowed" ? CHANGE | STUTTER : CHANGE
   return faults === "allowed" ? kinds | faulty(kinds) : kinds
 }
@@ -93,7 +93,7 @@ export interface PredicateGroup {
 }
 
 /** The predicates of one model. */
-export class Predicates implements KnownByOutcome {
+export class Predicates implements OutcomeImageSource {
   /** The undecided state predicates. */
   states: ReadonlyArray<Predicate> = []
   /** The undecided step predicates. */
@@ -101,7 +101,7 @@ export class Predicates implements KnownByOutcome {
   /** The undecided predicates of terminal states. */
   ends: ReadonlyArray<EndPredicate> = []
   /** The constraint of the model, if it has one. */
-  readonly constraint: Question | undefined
+  readonly constraint: MemoizedCall | undefined
 
   /** The properties whose functions have run. */
   readonly tested = new Set<string>()
@@ -109,7 +109,7 @@ export class Predicates implements KnownByOutcome {
   readonly premises = new Map<string, boolean>()
 
   readonly #model: string
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
@@ -119,7 +119,7 @@ export class Predicates implements KnownByOutcome {
   readonly #changed = new Set([OTHER])
   /** Per field: the trees that read it. Decided predicates may still be among them. */
   readonly #dependents: Array<Set<number>> = []
-  readonly #everywhere = new Set<number>()
+  readonly #alwaysAffected = new Set<number>()
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
@@ -135,11 +135,11 @@ export class Predicates implements KnownByOutcome {
   constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: Model<any>) {
     this.#outcomes = outcomes
     this.#model = model.name
-    this.#questions = questions
+    this.#calls = questions
     const { constraint } = model
     if (constraint !== undefined) {
-      const asked: Asked = { kind: "constraint", name: model.name, parameters: {} }
-      this.constraint = truthOf(questions, asked, () => constraint(questions.recorder.view(0)))
+      const asked: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
+      this.constraint = memoizePredicate(questions, asked, () => constraint(questions.recorder.view(0)))
     }
     for (const [name, property] of Object.entries(model.properties)) {
       switch (property.about) {
@@ -149,8 +149,8 @@ export class Predicates implements KnownByOutcome {
           break
         case "ends": {
           const { kind, mayEnd, sought } = property
-          const asked: Asked = { kind: "property", name, parameters: {} }
-          const question = truthOf(questions, asked, () => {
+          const asked: ModelCall = { kind: "property", name, parameters: {} }
+          const question = memoizePredicate(questions, asked, () => {
             const state = questions.recorder.view(0)
             if (model.goesOn?.(state) === true) return true
             this.tested.add(name)
@@ -163,7 +163,7 @@ export class Predicates implements KnownByOutcome {
             parameters: {},
             question,
             decisive: 0,
-            waysOut: waysOut(property),
+            progressKinds: progressKinds(property),
           }
           this.ends = [end, ...this.ends]
           break
@@ -195,20 +195,20 @@ export class Predicates implements KnownByOutcome {
    * @throws `Paused`.
    */
   isWithin(words: Int32Array, base: number): boolean {
-    return this.constraint === undefined || this.#questions.answer(this.constraint, words, base) === TRUE
+    return this.constraint === undefined || this.#calls.answer(this.constraint, words, base) === TRUE
   }
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
-  refuseOutside(words: Int32Array, index: number): void {
+  validateInitial(words: Int32Array, index: number): void {
     if (this.isWithin(words, 0)) return
-    throw new InitialStateOutside({ model: this.#model, number: index + 1, trace: this.#questions.trace() })
+    throw new InitialStateOutside({ model: this.#model, number: index + 1, trace: this.#calls.trace() })
   }
 
   /** The reason why a property is vacuous, if it was never exercised. */
   vacuity(name: string, property: Property): string | undefined {
     if (property.about === "behaviours" || property.about === "graph") return undefined
     if (this.tested.has(name)) {
-      const blind = this.#questions.blind(name)
+      const blind = this.#calls.blind(name)
       return this.premises.get(name) === false
         ? "its premise was never true"
         : blind === undefined
@@ -236,7 +236,7 @@ export class Predicates implements KnownByOutcome {
 
   /** Whether earlier results of {@link affected} are out of date. */
   get stale(): boolean {
-    return this.#changed.size > 0 || this.#questions.states >= this.#groupAt
+    return this.#changed.size > 0 || this.#calls.states >= this.#groupAt
   }
 
   /** The state predicates whose value an outcome may change. */
@@ -253,7 +253,7 @@ export class Predicates implements KnownByOutcome {
 
   /** The kernel image of the groups that an outcome affects. */
   imageOf(heap: Heap, outcome: number): Address {
-    const { trees } = this.#questions
+    const { trees } = this.#calls
     const imageOf = ({ hold, predicates }: PredicateGroup) =>
       heap.struct("PredicateGroup", {
         predicates: heap.list(predicates.flatMap(({ decisive, question }) => [trees.root(question.tree), decisive])),
@@ -265,10 +265,10 @@ export class Predicates implements KnownByOutcome {
 
   /** The kernel image of the constraint and the end predicates, which are evaluated when a state is expanded. */
   endsImage(heap: Heap): Address {
-    const { trees } = this.#questions
+    const { trees } = this.#calls
     return heap.struct("Ends", {
       constraint: heap.list(this.constraint === undefined ? [] : [trees.root(this.constraint.tree)]),
-      ends: heap.list(this.ends.flatMap(({ question, waysOut }) => [waysOut, trees.root(question.tree)])),
+      ends: heap.list(this.ends.flatMap(({ question, progressKinds }) => [progressKinds, trees.root(question.tree)])),
     })
   }
 
@@ -284,13 +284,13 @@ export class Predicates implements KnownByOutcome {
     for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]!]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
     if (known !== undefined) return this.#affected.set(outcome, known)
-    let most = this.#everywhere.size
-    for (let at = 0; at < writes.length; at += 2) most += this.#dependents[writes[at] as number]?.size ?? 0
-    if (!this.#isStable && most >= Math.max(MANY_PREDICATES, this.states.length / 4)) {
-      this.#groupAt = Math.min(this.#groupAt, this.#questions.states + GROUPING_COST)
+    let maxAffected = this.#alwaysAffected.size
+    for (let at = 0; at < writes.length; at += 2) maxAffected += this.#dependents[writes[at] as number]?.size ?? 0
+    if (!this.#isStable && maxAffected >= Math.max(MANY_PREDICATES, this.states.length / 4)) {
+      this.#groupAt = Math.min(this.#groupAt, this.#calls.states + GROUPING_COST)
       return this.#affected.set(outcome, this.#ungrouped ??= [{ predicates: [...this.states], hold: undefined }])
     }
-    const found = new Set(this.#everywhere)
+    const found = new Set(this.#alwaysAffected)
     for (let at = 0; at < writes.length; at += 2) {
       for (const predicate of this.#dependents[writes[at] as number] ?? []) found.add(predicate)
     }
@@ -303,16 +303,16 @@ export class Predicates implements KnownByOutcome {
 
   /** Packs predicates, first fit, into groups that read few enough bits for a table. */
   #group(found: Iterable<number>): ReadonlyArray<PredicateGroup> {
-    const { layout, trees } = this.#questions
+    const { layout, trees } = this.#calls
     const groups: Array<{ readonly fields: Set<number>; readonly predicates: Array<Predicate> }> = []
-    const alone: Array<Predicate> = []
+    const untabulated: Array<Predicate> = []
     for (const number of found) {
       const predicate = this.#byTree.get(number)
       if (predicate === undefined) continue
       const { direct, tree } = predicate.question
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct || trees.paths(tree) === 0 || denseBits(layout, fields) > GROUP_BITS) {
-        alone.push(predicate)
+        untabulated.push(predicate)
         continue
       }
       const fitting = groups.find((group) => denseBits(layout, group.fields.union(fields)) <= GROUP_BITS)
@@ -324,18 +324,18 @@ export class Predicates implements KnownByOutcome {
     }
     const grouped = groups.map(({ fields, predicates }): PredicateGroup => {
       const make = (size: number) => {
-        layout.memory.take(GROUP + size)
-        this.#bytes += GROUP + size
+        layout.memory.take(GROUP_BYTES + size)
+        this.#bytes += GROUP_BYTES + size
         return new Uint8Array(size)
       }
       return { predicates, hold: new LookUpTable(layout, fields, make) }
     })
-    if (alone.length === 0) return grouped
-    return [...grouped, { predicates: alone, hold: undefined }]
+    if (untabulated.length === 0) return grouped
+    return [...grouped, { predicates: untabulated, hold: undefined }]
   }
 
   #index(): void {
-    const { layout, trees } = this.#questions
+    const { layout, trees } = this.#calls
     this.#indexed++
     layout.memory.give(this.#bytes)
     this.#bytes = 0
@@ -348,8 +348,8 @@ export class Predicates implements KnownByOutcome {
     for (const tree of this.#changed) {
       const question = this.#byTree.get(tree)?.question
       if (question === undefined) continue
-      this.#everywhere.delete(tree)
-      if (question.direct || trees.paths(tree) === 0) this.#everywhere.add(tree)
+      this.#alwaysAffected.delete(tree)
+      if (question.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)
       for (const read of trees.reads(tree)) (this.#dependents[read >> 1] ??= new Set()).add(tree)
     }
     this.#changed.clear()
@@ -362,19 +362,19 @@ export class Predicates implements KnownByOutcome {
   }
 
   #add(name: string, property: StateProperty | StepProperty): void {
-    const { recorder } = this.#questions
+    const { recorder } = this.#calls
     const { about, kind, sought } = property
     const decisive = sought === "example" ? TRUE : 0
-    const claim = property.holds as ((...given: ReadonlyArray<unknown>) => boolean) & {
+    const condition = property.holds as ((...args: ReadonlyArray<unknown>) => boolean) & {
       readonly [PREMISE]?: (...given: ReadonlyArray<unknown>) => unknown
     }
-    const premise = claim[PREMISE]
+    const premise = condition[PREMISE]
     if (premise !== undefined) this.premises.set(name, false)
     let isTested = false
-    bind(this.#questions.layout, `property ${name}`, property.parameters, (parameters, members) => {
+    bind(this.#calls.layout, `property ${name}`, property.parameters, (parameters, members) => {
       if (this.#decided.has(name)) return
-      const asked: Asked = { kind: "property", name, parameters }
-      const apply = <A>(predicate: (...given: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
+      const asked: ModelCall = { kind: "property", name, parameters }
+      const apply = <A>(predicate: (...args: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
         about === "steps" ? predicate(state, second, recorder.argumentsOf(parameters)) : predicate(state, second)
       const holds = (): boolean => {
         const state = recorder.view(0)
@@ -385,10 +385,10 @@ export class Predicates implements KnownByOutcome {
         if (premise !== undefined && this.premises.get(name) === false && apply(premise, state, second) === true) {
           this.premises.set(name, true)
         }
-        return apply(claim, state, second)
+        return apply(condition, state, second)
       }
       // The predicate is vacuous while an argument is absent from the set that it ranges over.
-      const question = truthOf(this.#questions, asked, holds, {
+      const question = memoizePredicate(this.#calls, asked, holds, {
         steps: about === "steps",
         members,
         vacuous: TRUE - decisive,
@@ -398,6 +398,6 @@ export class Predicates implements KnownByOutcome {
       ;(this[about] as Array<Predicate>).push(predicate)
       if (about === "states") this.#watch(predicate)
     })
-    this.#questions.prover?.assertClosed("property", { [name]: property })
+    this.#calls.prover?.assertClosed("property", { [name]: property })
   }
 }

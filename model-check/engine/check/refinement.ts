@@ -11,15 +11,15 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import { type Asked, ImpureFunction } from "../../../src/model/errors.ts"
+import { ImpureFunction, type ModelCall } from "../../../src/model/errors.ts"
 import type { Refines } from "../../../src/model/model.ts"
 import { show } from "../../../src/model/show.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import { ALLOWED, DISABLED, HEADER, UNSEEN } from "../abi.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.ts"
-import type { Question, Questions } from "../ask/question.ts"
+import type { CallCache, MemoizedCall } from "../ask/question.ts"
 import { NOTHING_WRITTEN } from "../ask/recorder.ts"
-import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
+import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -29,7 +29,7 @@ import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import { compile, type Instance, type Transitions } from "../step/transitions.ts"
 import {
-  FEW_WHOLES,
+  FEW_FULL_PATHS,
   LEARN_EVERY,
   LONG_PATH_SHARE,
   REFINEMENT_BYTES,
@@ -40,7 +40,7 @@ import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
 /** A part of the abstract state: a value, or a set as a whole. */
 interface Part {
-  readonly question: Question
+  readonly question: MemoizedCall
   /** For each result of the call: the fields and values to write into an abstract vector. */
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
@@ -82,10 +82,10 @@ interface Mapped {
 }
 
 /** Checks one refinement. */
-export class Refinement implements KnownByOutcome {
+export class Refinement implements OutcomeImageSource {
   readonly property: string
 
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #outcomes: ReadonlyArray<Written>
   readonly #abstract: Transitions
   readonly #initial: ReadonlySet<string>
@@ -111,14 +111,14 @@ export class Refinement implements KnownByOutcome {
 
   constructor({ outcomes, questions }: Transitions, property: string, { abstract, mapping }: Refines, seed: number) {
     this.property = property
-    this.#questions = questions
+    this.#calls = questions
     this.#outcomes = outcomes
     const symmetric = questions.prover?.names
     this.#abstract = compile(abstract, { ...questions.onBehalf(), memory: questions.layout.memory, seed, symmetric })
-    const { layout, questions: abstractQuestions } = this.#abstract
+    const { layout, questions: abstractCalls } = this.#abstract
     // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. Do not let
     // that trigger direct evaluation.
-    abstractQuestions.states = Infinity
+    abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
     )
@@ -140,7 +140,7 @@ export class Refinement implements KnownByOutcome {
   }
 
   /** The memoised calls of the mapping, one per part of the abstract state. */
-  get mappings(): ReadonlyArray<Question> {
+  get mappings(): ReadonlyArray<MemoizedCall> {
     return this.#parts.map(({ question }) => question)
   }
 
@@ -165,7 +165,7 @@ export class Refinement implements KnownByOutcome {
 
   /** Evaluates the mapping on a state that another search found, to record its read set. */
   see(words: Int32Array, base: number): void {
-    for (const { question } of this.#parts) if (!question.direct) this.#questions.answer(question, words, base)
+    for (const { question } of this.#parts) if (!question.direct) this.#calls.answer(question, words, base)
   }
 
   /**
@@ -232,13 +232,13 @@ export class Refinement implements KnownByOutcome {
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {
     const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
     const [variable, ...keys] = path as readonly [string, ...ReadonlyArray<string | number>]
-    const asked: Asked = { kind: "mapping", name: `${this.property} of ${slot.name}`, parameters: {} }
+    const asked: ModelCall = { kind: "mapping", name: `${this.property} of ${slot.name}`, parameters: {} }
     const map = mapping[variable] as (state: object) => unknown
     const writes: Part["writes"] = []
     const numbers = new Map<string, number>()
     const answer = () =>
-      this.#questions.run(asked, () => {
-        let value = map(this.#questions.recorder.view(0))
+      this.#calls.run(asked, () => {
+        let value = map(this.#calls.recorder.view(0))
         for (const key of keys) {
           value = typeof value === "function"
             ? (value as (key: string | number) => unknown)(key)
@@ -263,13 +263,13 @@ export class Refinement implements KnownByOutcome {
         ),
       )
     const says = { layout, kind: () => 0, writes: (number: number) => (writes[number] ?? []).flat() }
-    const question = this.#questions.add({ asked, part: slot.name, steps: false, answer, show: shown, says })
+    const question = this.#calls.add({ asked, part: slot.name, steps: false, answer, show: shown, says })
     return { question, writes }
   }
 
   /** Invalidates the classification of outcomes if the mapping's read set has grown. */
   #revalidate(): void {
-    const { trees } = this.#questions
+    const { trees } = this.#calls
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
       // Usually only the read set of an action has grown.
@@ -297,7 +297,7 @@ export class Refinement implements KnownByOutcome {
   }
 
   #step(writes: Written): AbstractStep | null {
-    const { trees } = this.#questions
+    const { trees } = this.#calls
     const direct = this.#parts.some(({ question }) => question.direct)
     const read = new Map<number, number>()
     for (let at = 0; at < writes.length; at += 2) {
@@ -334,7 +334,7 @@ export class Refinement implements KnownByOutcome {
    */
   allows(outcome: number, words: Int32Array, base: number, mustLearn = true): boolean {
     const writes = this.#outcomes[outcome] as Written
-    const { layout } = this.#questions
+    const { layout } = this.#calls
     const source = this.#before.vector = sized(this.#before.vector, layout.stride)
     const target = this.#after.vector = sized(this.#after.vector, layout.stride)
     for (let word = 0; word < source.length; word++) target[word] = source[word] = words[base + word]!
@@ -353,18 +353,18 @@ export class Refinement implements KnownByOutcome {
       // Repeat if the mapping has just read more of the written fields.
     } while (step !== this.#find(outcome))
     const { allowing, parts } = step
-    let looked = 0
+    let tried = 0
     if (parts.some((part) => this.#before.parts[part] !== this.#after.parts[part])) {
       this.#pack([this.#before, this.#after])
-      while (looked < allowing.length && !this.#makes(allowing[looked] as number)) looked++
-      if (looked === allowing.length) {
-        const instance = this.#abstract.instances.findIndex((_, instance) => this.#makes(instance))
+      while (tried < allowing.length && !this.#produces(allowing[tried] as number)) tried++
+      if (tried === allowing.length) {
+        const instance = this.#abstract.instances.findIndex((_, instance) => this.#produces(instance))
         if (instance < 0) return false
         allowing.push(instance)
       }
-      looked++
+      tried++
     }
-    if (!this.#lacksProofReads(step) && (mustLearn || step.unlearned-- <= 0)) this.#learn(step, looked)
+    if (!this.#lacksProofReads(step) && (mustLearn || step.unlearned-- <= 0)) this.#learn(step, tried)
     return true
   }
 
@@ -373,7 +373,7 @@ export class Refinement implements KnownByOutcome {
    * it would also answer for states in which the mapping or an abstract action is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
-    return this.#questions.prover !== undefined && (
+    return this.#calls.prover !== undefined && (
       parts.some((part) => this.#parts[part]!.question.direct) ||
       allowing.some((instance) => this.#abstract.instances[instance]!.question.direct)
     )
@@ -381,7 +381,7 @@ export class Refinement implements KnownByOutcome {
 
   /** Allocates a table for a step once its tree is large enough, and replaces it when the read set grows. */
   #tabulate(step: AbstractStep): void {
-    const { layout } = this.#questions
+    const { layout } = this.#calls
     const fields = new Set([...this.#trees.reads(step.tree)].map((read) => read >> 1))
     step.shape = this.#trees.shape
     if (step.allowed?.table.fields.size === fields.size) return
@@ -390,9 +390,9 @@ export class Refinement implements KnownByOutcome {
   }
 
   /** Adds the reads that proved the step allowed to its tree. `tried` is the number of abstract instances tried. */
-  #learn(step: AbstractStep, looked: number): void {
+  #learn(step: AbstractStep, tried: number): void {
     const { allowing, parts, tree, writes } = step
-    const { recorder } = this.#questions
+    const { recorder } = this.#calls
     recorder.load(0, this.#before.vector, 0)
     recorder.begin()
     const read = new Set<number>()
@@ -403,9 +403,9 @@ export class Refinement implements KnownByOutcome {
       this.#read(part)
       recorder.written = NOTHING_WRITTEN
     }
-    for (let at = 0; at < looked; at++) this.#readInstance(allowing[at] as number, read)
-    const isLong = recorder.log.length >= 2 * LONG_PATH_SHARE * this.#questions.layout.fieldCount
-    step.unlearned = isLong && ++this.#longPaths > FEW_WHOLES ? LEARN_EVERY - 1 : 0
+    for (let at = 0; at < tried; at++) this.#readInstance(allowing[at] as number, read)
+    const isLong = recorder.log.length >= 2 * LONG_PATH_SHARE * this.#calls.layout.fieldCount
+    step.unlearned = isLong && ++this.#longPaths > FEW_FULL_PATHS ? LEARN_EVERY - 1 : 0
     if (this.#trees.bytes > REFINEMENT_BYTES) {
       this.#trees.clear()
       for (const step of this.#steps.values()) step.allowed = undefined
@@ -414,9 +414,9 @@ export class Refinement implements KnownByOutcome {
       this.#trees.learn(tree, ALLOWED, false)
     } catch (cause) {
       if (!(cause instanceof Inconsistent)) throw cause
-      const asked: Asked = { kind: "mapping", name: this.property, parameters: {} }
+      const asked: ModelCall = { kind: "mapping", name: this.property, parameters: {} }
       const [first, second] = ["a step of the abstract model", "the same after different reads"]
-      throw new ImpureFunction({ asked, first, second, trace: this.#questions.trace() })
+      throw new ImpureFunction({ asked, first, second, trace: this.#calls.trace() })
     }
     if (this.#trees.paths(tree) !== TABULATED_PATHS) return
     this.#tabulate(step)
@@ -425,7 +425,7 @@ export class Refinement implements KnownByOutcome {
 
   /** Reads a part of the abstract state through the recorder. */
   #read(part: number): void {
-    const { recorder, trees } = this.#questions
+    const { recorder, trees } = this.#calls
     const { question } = this.#parts[part] as Part
     if (question.direct) question.answer()
     else {
@@ -472,7 +472,7 @@ export class Refinement implements KnownByOutcome {
   }
 
   /** Whether an abstract instance produces the step being checked. */
-  #makes(instance: number): boolean {
+  #produces(instance: number): boolean {
     const outcome = this.#abstract.outcome(instance, this.#before.abstract, 0)
     if (outcome === DISABLED) return false
     const { layout, outcomes } = this.#abstract
@@ -490,7 +490,7 @@ export class Refinement implements KnownByOutcome {
   }
 
   #isMapped({ units }: Mapped, part: number): boolean {
-    return this.#questions.slice.isCurrent(units[part] ?? -1)
+    return this.#calls.slice.isCurrent(units[part] ?? -1)
   }
 
   /** Evaluates the mapping for the given parts of a state. */
@@ -500,8 +500,8 @@ export class Refinement implements KnownByOutcome {
       const { question } = this.#parts[part] as Part
       // The saved result of a directly evaluated part may belong to another state.
       question.keptIn = -1
-      state.parts[part] = this.#questions.answer(question, state.vector, 0)
-      state.units[part] = this.#questions.slice.unit
+      state.parts[part] = this.#calls.answer(question, state.vector, 0)
+      state.units[part] = this.#calls.slice.unit
     }
   }
 

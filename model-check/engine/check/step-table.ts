@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { Questions } from "../ask/question.ts"
-import type { Address, Heap, KnownByOutcome } from "../heap.ts"
+import type { CallCache } from "../ask/question.ts"
+import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -16,7 +16,7 @@ import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
 /** The memory needed per outcome and group, in bytes. */
-const LOOK_UP = 500
+const LOOK_UP_BYTES = 500
 
 /** A table, with 1 where a step is known to satisfy the predicates. */
 interface Table {
@@ -39,12 +39,12 @@ interface OutcomeSteps {
 }
 
 /** Caches which steps of a model satisfy its step predicates. */
-export class StepTable implements KnownByOutcome {
+export class StepTable implements OutcomeImageSource {
   /** Increases whenever the tables are rebuilt. */
   version = 0
   /** The total size of the tables. */
   #bytes = 0
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #outcomes: ReadonlyArray<Written>
   /** The predicates for which the tables were built. */
   #predicates: ReadonlyArray<Predicate> = []
@@ -57,7 +57,7 @@ export class StepTable implements KnownByOutcome {
   #groups: Array<Group> = []
   /** Computes each group's table index from the step's source state. */
   #gather: Gather = gatherer([])
-  #places = new Int32Array(0)
+  #indices = new Int32Array(0)
   /** The state for which the indices were computed. */
   #gathered = -1
   /** The fields of predicates that read too much for a table; absent if there are no such predicates. */
@@ -66,11 +66,11 @@ export class StepTable implements KnownByOutcome {
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /** The last state in which the wide predicates are known to hold for steps that write none of their fields. */
-  #left = -1
+  #wideCheckedState = -1
 
   constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">) {
     this.#outcomes = outcomes
-    this.#questions = questions
+    this.#calls = questions
     questions.trees.onReshape((tree) => {
       if (this.#trees.has(tree)) this.#isReshaped = true
     })
@@ -91,8 +91,8 @@ export class StepTable implements KnownByOutcome {
     if (this.#isStale(predicates)) this.#index(predicates)
     if (this.#direct) return false
     const { tables, touches } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
-    if (touches || (this.#wide !== undefined && state !== this.#left)) return false
-    const places = this.#places
+    if (touches || (this.#wide !== undefined && state !== this.#wideCheckedState)) return false
+    const places = this.#indices
     if (state !== this.#gathered) {
       this.#gather(words, base, places)
       this.#gathered = state
@@ -108,12 +108,12 @@ export class StepTable implements KnownByOutcome {
     // Evaluating the predicates may have extended their read sets or moved their fields.
     if (this.#isStale(predicates) || this.#direct) return
     const { tables, touches } = this.#ofOutcome.get(outcome) as OutcomeSteps
-    this.#gather(words, base, this.#places)
+    this.#gather(words, base, this.#indices)
     this.#gathered = state
     tables.forEach((table, group) => {
-      table.cells[this.#places[group] as number] = 1
+      table.cells[this.#indices[group] as number] = 1
     })
-    if (!touches) this.#left = state
+    if (!touches) this.#wideCheckedState = state
   }
 
   /** Whether the tables cover the predicates' whole read sets, which the kernel image requires. */
@@ -124,7 +124,7 @@ export class StepTable implements KnownByOutcome {
 
   /** The kernel image of the groups. */
   image(heap: Heap): Address {
-    const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#questions.layout, fields)))
+    const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#calls.layout, fields)))
     return heap.struct("StepTable", { groups: heap.list(groups), places: heap.room(groups.length) })
   }
 
@@ -136,19 +136,19 @@ export class StepTable implements KnownByOutcome {
 
   /** Drops cached state numbers, because numbering restarts. */
   forget(): void {
-    this.#left = this.#gathered = -1
+    this.#wideCheckedState = this.#gathered = -1
   }
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
-    const { layout } = this.#questions
+    const { layout } = this.#calls
     // Fields that were unplaced when the tables were built can now be tabulated.
-    const isLater = !this.#isSettled && layout.isSettled
-    return isLater || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
+    const hasSettled = !this.#isSettled && layout.isSettled
+    return hasSettled || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
   }
 
   #index(predicates: ReadonlyArray<Predicate>): void {
-    const { layout, trees } = this.#questions
+    const { layout, trees } = this.#calls
     this.version++
     this.#trees = new Set(predicates.map(({ question }) => question.tree))
     this.#isReshaped = false
@@ -162,7 +162,7 @@ export class StepTable implements KnownByOutcome {
     this.#wide = undefined
     this.#direct = false
     this.#ofOutcome.clear()
-    this.#left = -1
+    this.#wideCheckedState = -1
     for (const { question: { direct, tree } } of predicates) {
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct) this.#direct = true
@@ -178,14 +178,14 @@ export class StepTable implements KnownByOutcome {
       }
     }
     this.#gather = gatherer(this.#groups.map(({ fields }) => runsOf(layout, fields)))
-    this.#places = new Int32Array(this.#groups.length)
+    this.#indices = new Int32Array(this.#groups.length)
     this.#gathered = -1
   }
 
   #find(outcome: number): OutcomeSteps {
     const writes = this.#outcomes[outcome] as Written
-    const { layout } = this.#questions
-    this.#takes(LOOK_UP * this.#groups.length)
+    const { layout } = this.#calls
+    this.#reserve(LOOK_UP_BYTES * this.#groups.length)
     let touches = false
     for (let at = 0; at < writes.length; at += 2) touches ||= this.#wide?.has(writes[at] as number) ?? false
     const tables = this.#groups.map(({ fields, tables }) => {
@@ -197,7 +197,7 @@ export class StepTable implements KnownByOutcome {
       const known = tables.get(name)
       if (known !== undefined) return known
       const size = 2 ** bitsOf(layout, fields)
-      this.#takes(size)
+      this.#reserve(size)
       const table = { cells: new Uint8Array(size) }
       tables.set(name, table)
       return table
@@ -205,8 +205,8 @@ export class StepTable implements KnownByOutcome {
     return this.#ofOutcome.set(outcome, { tables, touches })
   }
 
-  #takes(bytes: number): void {
-    this.#questions.layout.memory.take(bytes)
+  #reserve(bytes: number): void {
+    this.#calls.layout.memory.take(bytes)
     this.#bytes += bytes
   }
 }

@@ -13,7 +13,7 @@ export interface Move {
 }
 
 /** The tolerated ratio of a runner's load to the mean. Sending a state takes longer than expanding it. */
-const TOLERATED = 1.1
+const MAX_IMBALANCE = 1.1
 
 /**
  * Plans the transfers of one exchange. The caller repeats this until the plan is empty.
@@ -23,14 +23,14 @@ const TOLERATED = 1.1
  */
 export const movesFor = (
   sizes: ReadonlyArray<number>,
-  [fewest, most]: readonly [number, number],
+  [minTransfer, maxTransfer]: readonly [number, number],
 ): ReadonlyArray<Move> => {
   const mean = sizes.reduce((sum, size) => sum + size, 0) / sizes.length
   const sorted = [...sizes.entries()].toSorted(([, one], [, other]) => other - one)
   // Pair the most loaded runner with the least loaded, the second most with the second least, and so on.
   return sorted.slice(0, sizes.length >> 1).flatMap(([from, more], rank) => {
     const [to, less] = sorted.at(-1 - rank) as readonly [number, number]
-    const states = Math.min(most, Math.floor(more - mean), Math.ceil(mean - less))
-    return more > TOLERATED * mean && states >= fewest ? [{ from, to, states }] : []
+    const states = Math.min(maxTransfer, Math.floor(more - mean), Math.ceil(mean - less))
+    return more > MAX_IMBALANCE * mean && states >= minTransfer ? [{ from, to, states }] : []
   })
 }

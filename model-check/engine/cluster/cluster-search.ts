@@ -15,14 +15,14 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
-import { hadAnyCheckpoint, placeIn, release, takeFolder } from "../threads/checkpoint-folder.ts"
+import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../threads/checkpoint-folder.ts"
 import { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
-import { difference, identityOf, type Searched, storedIdentityOf, type Wording } from "../threads/identity.ts"
+import { difference, identityOf, type SearchIdentity, storedIdentityOf, type Wording } from "../threads/identity.ts"
 import {
-  enter,
-  enterFound,
-  interim,
+  interimReport,
+  mergeCounts,
+  mergeFindings,
   type PartialReport,
   partialReportOf,
   withArguments,
@@ -32,20 +32,20 @@ import { portable, revived } from "../threads/portable.ts"
 import { probe } from "../threads/probe.ts"
 import { isSuspension } from "../threads/suspension.ts"
 import { CLUSTER_SIZES } from "../thresholds.ts"
-import { checkpointsIn, inCommon } from "./common-checkpoint.ts"
+import { checkpointsIn, latestCommonCheckpoint } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
-import { ClusterFailed, Regrouped, type Runners } from "./runners.ts"
+import { ClusterFailed, type Runners, ViewChanged } from "./runners.ts"
 import { isLeaving, Session } from "./session.ts"
 
 /** The runners of a search, and this runner's checkpoint folder. */
 export interface Cluster {
   readonly runners: Runners
-  readonly checkpoint?: { readonly folder: string; readonly given?: Searched } | undefined
+  readonly checkpoint?: { readonly folder: string; readonly given?: SearchIdentity } | undefined
   readonly sizes?: ClusterSizes
 }
 
 /** Milliseconds for which a runner that is leaving waits for the others to agree on a last checkpoint. */
-const LAST_CHECKPOINT = 10_000
+const LAST_CHECKPOINT_TIMEOUT = 10_000
 
 /** The key of the identity entry that records which runner owns a checkpoint. */
 export const RUNNER = "the runner"
@@ -58,7 +58,7 @@ const BETWEEN_RUNNERS: Wording = {
 }
 
 /** Unwinds the session after the caller has ended the search. */
-class Left extends Error {}
+class SearchEnded extends Error {}
 
 /** One runner's part of a distributed search. */
 export class ClusterSearch implements Search {
@@ -67,7 +67,7 @@ export class ClusterSearch implements Search {
   readonly #cluster: Required<Pick<Cluster, "runners" | "sizes">> & Cluster
   #runner: Runner
   #session: Session
-  #hasBegun = false
+  #hasStarted = false
   /** The number of exchanges in this session so far. */
   #exchanges = 0
   #thrown: { readonly error: unknown } | undefined
@@ -76,7 +76,7 @@ export class ClusterSearch implements Search {
   #wake = (): void => {}
   /** The other runners' results, once they have been merged. */
   #others: ReadonlyArray<PartialReport> | undefined
-  readonly #began = performance.now()
+  readonly #startedAt = performance.now()
   readonly #upgrade: (() => void) | undefined
   #phase: "greeting" | "loading" | "exploring" | "concluding" = "greeting"
   /** The seconds spent on loading checkpoints. The time limit leaves them out, so that every run makes progress. */
@@ -90,7 +90,7 @@ export class ClusterSearch implements Search {
     this.#options = options
     const exchange: Runners["exchange"] = async (messages) => {
       const number = this.#exchanges++
-      const all = this.#unlessLeft(await runners.exchange(messages.map((message) => ({ number, message }))))
+      const all = this.#throwIfEnded(await runners.exchange(messages.map((message) => ({ number, message }))))
       const other = all.findIndex((one) => one.number !== number)
       if (other < 0) return all.map(({ message }) => message)
       throw new ClusterFailed(
@@ -98,24 +98,24 @@ export class ClusterSearch implements Search {
       )
     }
     this.#cluster = { checkpoint, runners: { ...runners, exchange }, sizes }
-    ;[this.#runner, this.#session] = this.#anew()
+    ;[this.#runner, this.#session] = this.#newSession()
     if (checkpoint === undefined) return
-    const whose = { [RUNNER]: `number ${runners.self + 1} of ${runners.names.length}` }
-    this.#upgrade = takeFolder(checkpoint.folder, storedIdentityOf(model, options, { ...whose, ...checkpoint.given }))
+    const owner = { [RUNNER]: `number ${runners.self + 1} of ${runners.names.length}` }
+    this.#upgrade = takeFolder(checkpoint.folder, storedIdentityOf(model, options, { ...owner, ...checkpoint.given }))
   }
 
-  #unlessLeft<A>(result: A): A {
-    if (this.#isOver) throw new Left()
+  #throwIfEnded<A>(result: A): A {
+    if (this.#isOver) throw new SearchEnded()
     return result
   }
 
-  #anew(): readonly [Runner, Session] {
+  #newSession(): readonly [Runner, Session] {
     const { runners, sizes } = this.#cluster
     const { maxSeconds: _, maxStates: __, ...options } = this.#options
     this.#exchanges = 0
     const runner = new Runner(this.#model, options, runners, sizes)
-    const breathe = async () => this.#unlessLeft(await new Promise<void>((resolve) => setTimeout(resolve)))
-    return [runner, new Session(runner, runners, sizes, breathe)]
+    const yieldNow = async () => this.#throwIfEnded(await new Promise<void>((resolve) => setTimeout(resolve)))
+    return [runner, new Session(runner, runners, sizes, yieldNow)]
   }
 
   /**
@@ -132,8 +132,8 @@ export class ClusterSearch implements Search {
       const { promise, resolve } = Promise.withResolvers<void>()
       const timer = setTimeout(resolve, Math.min(milliseconds, 1_000))
       this.#wake = resolve
-      if (!this.#hasBegun) void this.#search().finally(() => this.#wake())
-      this.#hasBegun = true
+      if (!this.#hasStarted) void this.#search().finally(() => this.#wake())
+      this.#hasStarted = true
       await promise
       clearTimeout(timer)
     }
@@ -144,11 +144,11 @@ export class ClusterSearch implements Search {
   async #search(): Promise<void> {
     while (!this.#isOver) {
       try {
-        await this.#together()
+        await this.#runSession()
         this.#isOver = true
       } catch (error) {
         if (this.#isOver) return
-        if (error instanceof Regrouped) [this.#runner, this.#session] = this.#anew()
+        if (error instanceof ViewChanged) [this.#runner, this.#session] = this.#newSession()
         else {
           this.#runner.search.stop("error")
           this.#thrown = { error }
@@ -159,21 +159,22 @@ export class ClusterSearch implements Search {
   }
 
   /** Runs one session: handshake, recovery from a checkpoint, exploration, and merging of results. */
-  async #together(): Promise<void> {
+  async #runSession(): Promise<void> {
     const [session, { exploration, set }] = [this.#session, this.#runner]
     const { checkpoint } = this.#cluster
     const parts = checkpoint === undefined ? [] : checkpointsIn(checkpoint.folder)
     try {
       this.#phase = "greeting"
-      const { name, part } = await this.#greet(parts)
-      set.writer = checkpoint && session.locally(() => new CheckpointWriter(placeIn(checkpoint.folder, part), 0))
+      const { name, part } = await this.#handshake(parts)
+      set.writer = checkpoint &&
+        session.locally(() => new CheckpointWriter(createRunFolder(checkpoint.folder, part), 0))
       for (const [key, areSets] of part?.header.areSets ?? []) exploration.names?.areSets.set(key, areSets)
-      await session.begin()
+      await session.start()
       if (part !== undefined) {
-        const began = this.#seconds
+        const startedAt = this.#seconds
         this.#phase = "loading"
         await session.resume(part)
-        this.#loading += this.#seconds - began
+        this.#loading += this.#seconds - startedAt
       }
       if (checkpoint !== undefined && await session.isSound()) session.locally(() => this.#upgrade?.())
       this.#phase = "exploring"
@@ -189,7 +190,7 @@ export class ClusterSearch implements Search {
   }
 
   /** Checks that all runners have the same search. Returns the session's name, and the checkpoint to resume from. */
-  async #greet(parts: ReadonlyArray<Part>): Promise<{ readonly name: string; readonly part: Part | undefined }> {
+  async #handshake(parts: ReadonlyArray<Part>): Promise<{ readonly name: string; readonly part: Part | undefined }> {
     const { checkpoint, runners: { exchange, given, names, self } } = this.#cluster
     const { maxDepth = Infinity, maxStates = Infinity } = this.#options
     const identity = identityOf(this.#model, this.#options, {
@@ -215,7 +216,7 @@ export class ClusterSearch implements Search {
         `the checkpoints of ${damaged.join(", ")} are damaged; delete all checkpoint folders to start over`,
       )
     }
-    const positions = inCommon(all.map(({ checkpoints }) => checkpoints), names)
+    const positions = latestCommonCheckpoint(all.map(({ checkpoints }) => checkpoints), names)
     return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
   }
 
@@ -238,23 +239,23 @@ export class ClusterSearch implements Search {
       partial === undefined ? [] : withArguments(exploration, partial, revived).found
     )
     const [state = -1, instance = -1] = isModelError(failure?.error) ? failure?.subject ?? [] : []
-    const paths = await session.whole([
+    const paths = await session.completePaths([
       ...found.map(({ path }) => path),
       ...state < 0 ? [] : [portableTraceTo(exploration, traces, state)],
     ])
-    this.#unlessLeft(await this.#cluster.runners.finish?.())
-    enterFound(exploration, traces, found.map((one, at) => ({ ...one, path: paths[at] ?? one.path })))
+    this.#throwIfEnded(await this.#cluster.runners.finish?.())
+    mergeFindings(exploration, traces, found.map((one, at) => ({ ...one, path: paths[at] ?? one.path })))
     this.#others = all.flatMap(({ partial }, runner) => runner === self ? [] : partial ?? [])
     for (const other of this.#others) {
-      enter(exploration, other)
+      mergeCounts(exploration, other)
       if (other.stopped !== undefined) search.stop(other.stopped)
     }
-    const wrong = paths[found.length]
-    if (wrong !== undefined && "initial" in wrong.start) {
+    const errorPath = paths[found.length]
+    if (errorPath !== undefined && "initial" in errorPath.start) {
       // Until now, only the end of the path to the error was known here.
-      const { initial } = wrong.start
-      const whole = traces.enter(initial, retrace(exploration, initial, wrong.steps))
-      Object.assign(failure?.error as object, { trace: exploration.paths.to(whole, instance) })
+      const { initial } = errorPath.start
+      const lastState = traces.addPath(initial, retrace(exploration, initial, errorPath.steps))
+      Object.assign(failure?.error as object, { trace: exploration.paths.to(lastState, instance) })
     }
     if (failure !== undefined) throw failure.error
     const failed = all.findIndex(({ reason }) => reason !== undefined)
@@ -269,7 +270,7 @@ export class ClusterSearch implements Search {
     const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"
     if (!canSuspend || !isSuspension(why)) return this.#stopNow(why)
     this.#runner.frontier.suspension ??= why
-    if (isLeaving(why)) this.#leavesAt = Math.min(this.#leavesAt, performance.now() + LAST_CHECKPOINT)
+    if (isLeaving(why)) this.#leavesAt = Math.min(this.#leavesAt, performance.now() + LAST_CHECKPOINT_TIMEOUT)
   }
 
   #stopNow(why: Stopped): void {
@@ -290,15 +291,15 @@ export class ClusterSearch implements Search {
   }
 
   get #seconds(): number {
-    return (performance.now() - this.#began) / 1000
+    return (performance.now() - this.#startedAt) / 1000
   }
 
   /** The combined progress of all runners. */
   progress(): Progress {
     const own = this.#runner.search.progress()
-    const all = [own, ...this.#session.told.filter((_, runner) => runner !== this.#cluster.runners.self)]
+    const all = [own, ...this.#session.statuses.filter((_, runner) => runner !== this.#cluster.runners.self)]
     const sum = (figure: Exclude<keyof Progress, "walks" | "distinctExact" | "phase">) =>
-      all.reduce((sum, told) => sum + told[figure], 0)
+      all.reduce((sum, status) => sum + status[figure], 0)
     const counts = this.#others !== undefined
       ? own
       : { distinct: sum("distinct"), generated: sum("generated"), depth: Math.max(...all.map(({ depth }) => depth)) }
@@ -314,7 +315,7 @@ export class ClusterSearch implements Search {
   /** The results so far. Until they are merged, a finding whose trace crosses runners is omitted. */
   report(): Report {
     const { search, traces } = this.#runner
-    const report = this.#others === undefined ? interim(search, traces) : search.report()
+    const report = this.#others === undefined ? interimReport(search, traces) : search.report()
     const progress = this.progress()
     return {
       ...report,

@@ -7,18 +7,18 @@
  *
  * @module
  */
-import { Part, runsIn, working } from "../threads/checkpoint.ts"
+import { Part, runsIn, withFileErrors } from "../threads/checkpoint.ts"
 import { ClusterFailed } from "./runners.ts"
 
 /** Identifies a checkpoint across runners. */
-export interface Named {
+export interface CheckpointRef {
   readonly session: string | undefined
   readonly number: number
 }
 
 /** Opens the checkpoints in a runner's folder, newest first. The caller must close them. */
 export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
-  working(
+  withFileErrors(
     { folder },
     () =>
       runsIn(folder).flatMap((run) =>
@@ -33,11 +33,11 @@ export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
  * @param all - the checkpoints of each runner, newest first.
  * @throws ClusterFailed if a runner has lost its folder, because starting over would discard the others' work.
  */
-export const inCommon = (
-  all: ReadonlyArray<ReadonlyArray<Named>>,
+export const latestCommonCheckpoint = (
+  all: ReadonlyArray<ReadonlyArray<CheckpointRef>>,
   names: ReadonlyArray<string>,
 ): ReadonlyArray<number> | undefined => {
-  const positionsOf = ({ number, session }: Named) =>
+  const positionsOf = ({ number, session }: CheckpointRef) =>
     all.map((own) => own.findIndex((one) => one.session === session && one.number === number))
   const common = all[0]?.map(positionsOf).find((positions) => !positions.includes(-1))
   const second = all.flat().find(({ number }) => number > 1)

@@ -20,9 +20,9 @@ export type Fresh = Uint8Array | undefined
 /** One runner's partition of the visited set. */
 export class PartitionedSet implements VisitedSet {
   /** Whether initial states are being inserted. Every runner enumerates them all, and each is new only to its owner. */
-  isBeginning = true
+  isInitializing = true
   /** The batch whose remote look-up is pending. */
-  asked: Batch | undefined
+  pending: Batch | undefined
   /** Journals this runner's new states, if checkpoints are enabled. */
   writer: CheckpointWriter | undefined
   readonly #own: FingerprintSet
@@ -42,19 +42,19 @@ export class PartitionedSet implements VisitedSet {
 
   insert(batch: Batch): void {
     if (batch.count === 0) return
-    if (!this.isBeginning) {
-      this.asked = batch
+    if (!this.isInitializing) {
+      this.pending = batch
       throw new Paused()
     }
     if (this.#ownerOf(batch.lo[0] as number) === this.#self) this.#own.insert(batch)
     else batch.found[0] = KNOWN
-    this.writer?.note(batch)
+    this.writer?.buffer(batch)
   }
 
   /** Completes the pending look-up, once its results have arrived. */
-  answered(): void {
-    if (this.asked !== undefined) this.writer?.note(this.asked)
-    this.asked = undefined
+  completePending(): void {
+    if (this.pending !== undefined) this.writer?.buffer(this.pending)
+    this.pending = undefined
   }
 
   /** Partitions by the first lane, because the second lane selects the slot in the owner's table. */
@@ -77,7 +77,7 @@ export class PartitionedSet implements VisitedSet {
   }
 
   /** Looks up fingerprints that this runner owns. */
-  answer(lanes: Lanes): Fresh {
+  lookUp(lanes: Lanes): Fresh {
     const all = lanes.length / 2
     const [fresh, found] = [new Uint8Array(Math.ceil(all / 8)), this.#found]
     for (let from = 0; from < all; from += BATCH) {
@@ -92,11 +92,11 @@ export class PartitionedSet implements VisitedSet {
   }
 
   /** Writes the owners' responses into a batch. */
-  join({ count, found, lo }: Batch, answers: ReadonlyArray<Fresh>): void {
+  join({ count, found, lo }: Batch, responses: ReadonlyArray<Fresh>): void {
     const read = new Int32Array(this.#runners)
     for (let index = 0; index < count; index++) {
       const owner = this.#ownerOf(lo[index] as number)
-      const [fresh, at] = [answers[owner], (read[owner] as number)++]
+      const [fresh, at] = [responses[owner], (read[owner] as number)++]
       found[index] = fresh === undefined ? FULL : ((fresh[at >> 3] as number) >> (at & 7)) & 1 ? FRESH : KNOWN
     }
   }

@@ -10,7 +10,7 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
 import type { CheckpointedSearch } from "../threads/checkpoint-writer.ts"
-import { FarTraces } from "../threads/far-traces.ts"
+import { PartitionedTraceStore } from "../threads/far-traces.ts"
 import { LevelFrontier } from "../threads/level-frontier.ts"
 import { type Counts, countsOf } from "../threads/partial-report.ts"
 import { pack, type StateTransfer } from "../threads/state-transfer.ts"
@@ -39,7 +39,7 @@ export interface ClusterSizes {
 /** The unexpanded states that a runner has found or received. */
 class RunnerFrontier extends LevelFrontier {
   /** `isIdle`: this runner has nothing left to expand in this level. `isClosed`: all runners have stopped exploring. */
-  isResting = false
+  isIdle = false
   isClosed = false
   /** This runner's reason to suspend the search, and whether any runner has one. Either stops it from taking pages. */
   suspension: Suspension | undefined
@@ -52,13 +52,13 @@ class RunnerFrontier extends LevelFrontier {
     if (this.isAtBound(this.suspendsAt)) this.suspension ??= "max-depth"
     if (this.suspension === undefined && !this.isHeld && this.now.take()) return true
     if (this.isClosed) return false
-    this.isResting = true
+    this.isIdle = true
     throw new Paused()
   }
 
   override turn(): void {
     super.turn()
-    this.isResting = false
+    this.isIdle = false
   }
 
   /**
@@ -66,7 +66,7 @@ class RunnerFrontier extends LevelFrontier {
    *
    * @throws NotPortable
    */
-  give(states: number, from: number): StateTransfer {
+  donate(states: number, from: number): StateTransfer {
     return pack(this.layout, this.next.pop(states), from)
   }
 }
@@ -77,7 +77,7 @@ export class Runner implements CheckpointedSearch {
   readonly options: SearchOptions
   readonly search: ExplicitSearch
   readonly set: PartitionedSet
-  readonly traces: FarTraces
+  readonly traces: PartitionedTraceStore
   #frontier: RunnerFrontier | undefined
 
   /** @throws a ModelError. */
@@ -90,7 +90,7 @@ export class Runner implements CheckpointedSearch {
     this.model = model
     this.options = options
     const memory = new Memory()
-    const traces = this.traces = new FarTraces(memory)
+    const traces = this.traces = new PartitionedTraceStore(memory)
     const set = this.set = new PartitionedSet(memory, names.length, self)
     this.search = new ExplicitSearch(model, options, {
       memory,
@@ -123,7 +123,7 @@ export class Runner implements CheckpointedSearch {
    * @throws a ModelError.
    */
   run(milliseconds: number): boolean {
-    const isWaiting = (): boolean => this.set.asked !== undefined || this.frontier.isResting
+    const isWaiting = (): boolean => this.set.pending !== undefined || this.frontier.isIdle
     return this.search.stopped !== undefined || isWaiting() || this.search.run(milliseconds) || isWaiting()
   }
 }

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Searched } from "../threads/identity.ts"
+import type { SearchIdentity } from "../threads/identity.ts"
 
 /** A runner crashed and was replaced. All runners restart, and exchanges are numbered from the start. */
-export class Regrouped extends Error {}
+export class ViewChanged extends Error {}
 
 /**
  * The runners of a cluster cannot search together, for example because of an invalid address or different models.
@@ -33,7 +33,7 @@ export interface Runners {
    * Further named inputs on which the search depends. They must be equal on all runners; an error names any that
    * differs.
    */
-  readonly given?: Searched | undefined
+  readonly given?: SearchIdentity | undefined
   /**
    * Sends one message to each runner, including this one, and waits without a timeout for one message from each.
    *

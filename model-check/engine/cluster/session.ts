@@ -16,7 +16,7 @@ import { Sampler } from "../threads/audit-sample.ts"
 import { audit } from "../threads/audit.ts"
 import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import type { Part } from "../threads/checkpoint.ts"
-import { FAR } from "../threads/far-traces.ts"
+import { REMOTE_BASE } from "../threads/far-traces.ts"
 import { NoSuchStep, type PortableTrace, portableTraceTo, retrace } from "../threads/portable-trace.ts"
 import { NotPortable } from "../threads/portable.ts"
 import { resume, samplesOf, verifyPath } from "../threads/resume.ts"
@@ -29,7 +29,7 @@ import type { ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, type Runners } from "./runners.ts"
 
 /** The status that each runner broadcasts in each round. */
-interface Told extends Progress {
+interface RunnerStatus extends Progress {
   readonly stopped: Stopped | undefined
   /** Why it wants all to write a checkpoint now. */
   readonly suspension: Suspension | undefined
@@ -45,7 +45,7 @@ interface Told extends Progress {
 const NO_BATCH: Batch = { count: 0, lo: new Int32Array(0), hi: new Int32Array(0), found: new Int32Array(0) }
 
 /** The maximum number of states that one runner may find. Higher numbers refer to states received from others. */
-const MOST_STATES = FAR - 2 ** 24
+const MAX_STATES = REMOTE_BASE - 2 ** 24
 
 /** Milliseconds for which a runner explores before it yields to the event loop. */
 const SLICE = 50
@@ -56,20 +56,20 @@ export const isLeaving = (why: Stopped | undefined): boolean => why === "max-sec
 /** The rounds of one runner. */
 export class Session {
   /** The status of each runner in the last round. */
-  told: ReadonlyArray<Told> = []
+  statuses: ReadonlyArray<RunnerStatus> = []
   /** The first local error, and the state and action instance that were being evaluated. */
   failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
   readonly #runner: Runner
   readonly #runners: Runners
   readonly #sizes: ClusterSizes
-  readonly #breathe: () => Promise<void>
+  readonly #yieldNow: () => Promise<void>
   #rounds = 0
   #checkpoints = 0
   #due = 0
 
   /** @param yieldNow - yields to the event loop; rejects once the caller has ended the search. */
-  constructor(runner: Runner, runners: Runners, sizes: ClusterSizes, breathe: () => Promise<void>) {
-    this.#breathe = breathe
+  constructor(runner: Runner, runners: Runners, sizes: ClusterSizes, yieldNow: () => Promise<void>) {
+    this.#yieldNow = yieldNow
     this.#runner = runner
     this.#runners = runners
     this.#sizes = sizes
@@ -97,13 +97,13 @@ export class Session {
 
   /** Explores until an exchange is needed. */
   async #explore(): Promise<void> {
-    while (this.locally(() => this.#runner.run(SLICE)) === false) await this.#breathe()
+    while (this.locally(() => this.#runner.run(SLICE)) === false) await this.#yieldNow()
   }
 
   /** Visits the initial states. Only runner 0 counts them as generated. */
-  async begin(): Promise<void> {
+  async start(): Promise<void> {
     await this.#explore()
-    this.#runner.set.isBeginning = false
+    this.#runner.set.isInitializing = false
     if (this.#runners.self > 0) this.#runner.exploration.counts.generated = 0
   }
 
@@ -114,10 +114,10 @@ export class Session {
     for (const origin of part.header.far) traces.origins.push(origin)
     const firstUses = await this.#lookUp(resume([part], this.#runner, writer, (_, state) => state))
     // The checkpoint may have the rest of a level.
-    frontier.isResting = false
+    frontier.isIdle = false
     if (this.#stopped === undefined) await this.#audit(writer, firstUses ?? [])
     const samples = this.#stopped === undefined ? samplesOf(frontier) : []
-    const paths = await this.whole(samples.map(({ state }) => portableTraceTo(exploration, traces, state)))
+    const paths = await this.completePaths(samples.map(({ state }) => portableTraceTo(exploration, traces, state)))
     this.locally(() => samples.forEach((one, at) => verifyPath(exploration, writer, one, this.#retraced(paths[at]))))
   }
 
@@ -148,14 +148,14 @@ export class Session {
     const sampler = this.locally(() => new Sampler(this.#runner, writer, { firstUses, runner: self, size }))
     for (let isOpen = true; isOpen;) {
       const ids = sampler?.takeForeign() ?? []
-      const asked = await exchange(
+      const requests = await exchange(
         names.map((_, runner) => ({
           isOpen: ids.length > 0,
-          ids: ids.filter((id) => Math.floor(id / FAR) === runner),
+          ids: ids.filter((id) => Math.floor(id / REMOTE_BASE) === runner),
         })),
       )
-      this.locally(() => asked.flatMap(({ ids }) => ids).forEach((id) => sampler?.add(id)))
-      isOpen = asked.some(({ isOpen }) => isOpen)
+      this.locally(() => requests.flatMap(({ ids }) => ids).forEach((id) => sampler?.add(id)))
+      isOpen = requests.some(({ isOpen }) => isOpen)
     }
     const own = this.#runner.search.stopped === undefined ? sampler?.sample : undefined
     const samples = await exchange(names.map(() => own))
@@ -189,37 +189,39 @@ export class Session {
     for (;;) {
       await this.#explore()
       if (writer !== undefined && isNearlyFull(exploration.memory)) frontier.suspension ??= "memory"
-      if (exploration.counts.distinct > MOST_STATES) search.stop("memory")
+      if (exploration.counts.distinct > MAX_STATES) search.stop("memory")
       if (search.stopped === undefined) this.locally(() => writer?.flushIfFull(traces))
-      const hasAsked = await this.#round(set.asked)
+      const hadLookUps = await this.#round(set.pending)
       if (this.#stopped !== undefined) return this.#stopped
-      set.answered()
-      const isBeyondLimit = this.told.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates
+      set.completePending()
+      const isBeyondLimit = this.statuses.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates
       if (isBeyondLimit && writer === undefined) return "max-states"
-      const suspensions = this.told.flatMap(({ suspension }) => suspension ?? [])
+      const suspensions = this.statuses.flatMap(({ suspension }) => suspension ?? [])
       frontier.isHeld = isBeyondLimit || suspensions.length > 0
-      if (hasAsked) continue
+      if (hadLookUps) continue
       if (frontier.isHeld) {
         // A counterexample that ends the search is never stored.
-        if (!this.told.some((told) => told.isViolated)) this.#writeCheckpoint(writer as CheckpointWriter, name, true)
+        if (!this.statuses.some((status) => status.isViolated)) {
+          this.#writeCheckpoint(writer as CheckpointWriter, name, true)
+        }
         const why = isBeyondLimit
           ? "max-states"
-          : suspensions.find((why) => !isLeaving(why)) ?? this.told[this.#runners.self]?.suspension
+          : suspensions.find((why) => !isLeaving(why)) ?? this.statuses[this.#runners.self]?.suspension
         if (why !== undefined) return why
-        frontier.isHeld = frontier.isResting = false
+        frontier.isHeld = frontier.isIdle = false
         continue
       }
-      if (this.told.every(({ queue }) => queue === 0)) return undefined
-      if (this.told.some(({ isViolated }) => isViolated)) return "violation"
+      if (this.statuses.every(({ queue }) => queue === 0)) return undefined
+      if (this.statuses.some(({ isViolated }) => isViolated)) return "violation"
       await this.#balance()
       frontier.turn()
-      if (writer !== undefined && this.told.every(({ isDue }) => isDue)) this.#writeCheckpoint(writer, name)
+      if (writer !== undefined && this.statuses.every(({ isDue }) => isDue)) this.#writeCheckpoint(writer, name)
     }
   }
 
   /** The first stop reason that any runner reported in the last round. */
   get #stopped(): Stopped | undefined {
-    return this.told.find(({ stopped }) => stopped !== undefined)?.stopped
+    return this.statuses.find(({ stopped }) => stopped !== undefined)?.stopped
   }
 
   /**
@@ -227,7 +229,7 @@ export class Session {
    */
   async #round(batch: Batch | undefined): Promise<boolean> {
     const { exploration: { checks, names }, frontier, search, set } = this.#runner
-    const own: Told = {
+    const own: RunnerStatus = {
       ...search.progress(),
       stopped: search.stopped,
       suspension: frontier.suspension,
@@ -236,26 +238,26 @@ export class Session {
       isDue: performance.now() >= this.#due,
       areSets: names?.areSets,
     }
-    const asked = await this.#runners.exchange(set.split(batch ?? NO_BATCH).map((lanes) => ({ lanes, told: own })))
-    this.told = asked.map(({ told }) => told)
+    const requests = await this.#runners.exchange(set.split(batch ?? NO_BATCH).map((lanes) => ({ lanes, told: own })))
+    this.statuses = requests.map(({ told }) => told)
     if (this.#stopped !== undefined) return false
     this.locally(() => this.#learnSets())
-    if (!this.told.some(({ asks }) => asks)) return false
+    if (!this.statuses.some(({ asks }) => asks)) return false
     // If two runners find a state in the same round, the one served first keeps it. Rotate the order to spread the
     // load.
-    const first = this.#rounds++ % asked.length
-    const answers = asked.map((): Fresh => undefined)
-    for (const turn of asked.keys()) {
-      const runner = (first + turn) % asked.length
-      answers[runner] = this.locally(() => set.answer(asked[runner]?.lanes as Lanes))
+    const first = this.#rounds++ % requests.length
+    const responses = requests.map((): Fresh => undefined)
+    for (const turn of requests.keys()) {
+      const runner = (first + turn) % requests.length
+      responses[runner] = this.locally(() => set.lookUp(requests[runner]?.lanes as Lanes))
     }
-    set.join(batch ?? NO_BATCH, await this.#runners.exchange(answers))
+    set.join(batch ?? NO_BATCH, await this.#runners.exchange(responses))
     return true
   }
 
   #learnSets(): void {
     const known = this.#runner.exploration.names?.areSets
-    for (const [key, areSets] of this.told.flatMap(({ areSets = [] }) => [...areSets])) {
+    for (const [key, areSets] of this.statuses.flatMap(({ areSets = [] }) => [...areSets])) {
       if (known?.get(key) === !areSets) {
         throw new ClusterFailed(
           `runners disagree on whether the lists of names in ${key} are sets; turn symmetry reduction off`,
@@ -269,19 +271,19 @@ export class Session {
   async #balance(): Promise<void> {
     const { frontier, search, traces } = this.#runner
     const { names, self } = this.#runners
-    const sizes = this.told.map(({ queue }) => queue)
+    const sizes = this.statuses.map(({ queue }) => queue)
     for (let moves = movesFor(sizes, this.#sizes.gift); moves.length > 0; moves = movesFor(sizes, this.#sizes.gift)) {
       const transfers = names.map((): StateTransfer | undefined => undefined)
       for (const { from, states, to } of moves) {
         if (from === self && search.stopped === undefined) {
-          transfers[to] = this.locally(() => frontier.give(states, self))
+          transfers[to] = this.locally(() => frontier.donate(states, self))
         }
         ;(sizes[from] as number) -= states
         ;(sizes[to] as number) += states
       }
       for (const transfer of await this.#runners.exchange(transfers)) {
         if (transfer !== undefined) {
-          this.locally(() => frontier.refill(transfer, (from, state) => traces.far(from, state)))
+          this.locally(() => frontier.refill(transfer, (from, state) => traces.addRemote(from, state)))
         }
       }
     }
@@ -290,23 +292,23 @@ export class Session {
   #writeCheckpoint(writer: CheckpointWriter, session: string, isMidLevel = false): void {
     // A failed runner may have lost states. By writing no part, it invalidates the others' parts of this checkpoint.
     if (this.#runner.search.stopped !== undefined) return
-    const began = performance.now()
+    const startedAt = performance.now()
     this.locally(() =>
       writer.checkpoint(this.#runner, { number: ++this.#checkpoints, helpers: 0, isMidLevel, session })
     )
-    this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - began)
+    this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - startedAt)
   }
 
   /** Extends each path back to an initial state, by requesting the missing segments from the runners that hold them. */
-  async whole(paths: ReadonlyArray<PortableTrace>): Promise<ReadonlyArray<PortableTrace>> {
+  async completePaths(paths: ReadonlyArray<PortableTrace>): Promise<ReadonlyArray<PortableTrace>> {
     const { exploration, traces } = this.#runner
     const { exchange, names } = this.#runners
     for (let known = paths;;) {
-      const far = known.flatMap(({ start }) => "initial" in start ? [] : [start])
-      const asked = await exchange(names.map((_, runner) => far.filter(({ thread }) => thread === runner)))
-      const isOpen = asked.some(({ length }) => length > 0)
+      const remote = known.flatMap(({ start }) => "initial" in start ? [] : [start])
+      const requests = await exchange(names.map((_, runner) => remote.filter(({ thread }) => thread === runner)))
+      const isOpen = requests.some(({ length }) => length > 0)
       const parts = await exchange(
-        asked.map((starts) => ({
+        requests.map((starts) => ({
           isOpen,
           paths: starts.map(({ state }) => portableTraceTo(exploration, traces, state)),
         })),

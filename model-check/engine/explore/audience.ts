@@ -5,22 +5,22 @@
  */
 import type { Observer } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
-import { IDLE } from "../step/transition-table.ts"
+import { STUTTER_WORDS } from "../step/transition-table.ts"
 import type { Transitions } from "../step/transitions.ts"
 
 /** The observers of a search; most searches have none. */
-export class Audience {
+export class Observers {
   readonly #observers: ReadonlyArray<Observer>
   readonly #transitions: Transitions
   /** Whether there is any observer, and whether any observes steps. */
-  readonly isThere: boolean
-  readonly hearsSteps: boolean
+  readonly hasAny: boolean
+  readonly observesSteps: boolean
 
   constructor(observers: ReadonlyArray<Observer>, transitions: Transitions) {
     this.#observers = observers
     this.#transitions = transitions
-    this.isThere = observers.length > 0
-    this.hearsSteps = observers.some(({ step }) => step !== undefined)
+    this.hasAny = observers.length > 0
+    this.observesSteps = observers.some(({ step }) => step !== undefined)
   }
 
   /** Reports a new state; see {@link Observer.found}. */
@@ -30,18 +30,18 @@ export class Audience {
 
   /** Reports the step to a successor in the batch. */
   step({ instances, outcomes }: Successors, index: number, from: number, to: number): void {
-    this.#tell(from, instances[index] as number, to, outcomes[index] as number)
+    this.#notifyStep(from, instances[index] as number, to, outcomes[index] as number)
   }
 
   /** Reports a state's stuttering steps, which the batch omits, and then that it is expanded. */
   expanded({ stutters }: Successors, state: number): void {
-    for (let at = 0; at < stutters.length; at += IDLE) {
-      this.#tell(state, stutters[at] as number, state, stutters[at + 1] as number)
+    for (let at = 0; at < stutters.length; at += STUTTER_WORDS) {
+      this.#notifyStep(state, stutters[at] as number, state, stutters[at + 1] as number)
     }
     for (const observer of this.#observers) observer.expanded?.(state)
   }
 
-  #tell(from: number, instance: number, to: number, outcome: number): void {
+  #notifyStep(from: number, instance: number, to: number, outcome: number): void {
     const isFault = this.#transitions.faults[outcome] as boolean
     for (const observer of this.#observers) observer.step?.(from, instance, to, isFault)
   }

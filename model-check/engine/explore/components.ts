@@ -6,7 +6,7 @@
 import type { Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { Checks, type Found } from "../check/checks.ts"
-import { Followers } from "../check/followers.ts"
+import { GraphProperties } from "../check/followers.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
@@ -21,13 +21,13 @@ import { Recent } from "../step/recent.ts"
 import { Successors } from "../step/successors.ts"
 import { compile, type Transitions } from "../step/transitions.ts"
 import { BATCH, KERNEL_AFTER } from "../thresholds.ts"
-import { Audience } from "./audience.ts"
+import { Observers } from "./audience.ts"
 import { Counts } from "./counts.ts"
 import { Coverage } from "./coverage.ts"
 import { Depths } from "./depths.ts"
 import { Findings } from "./findings.ts"
 import { InitialStates } from "./initial-states.ts"
-import { Levels } from "./levels.ts"
+import { DepthSamples } from "./levels.ts"
 import { PartialExpansion } from "./partial-expansion.ts"
 import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
@@ -51,8 +51,8 @@ export interface Components {
   readonly checks: Checks
   readonly findings: Findings
   readonly covered: Coverage
-  readonly levels: Levels
-  readonly audience: Audience
+  readonly levels: DepthSamples
+  readonly observers: Observers
   /** The symmetric names, and the facts that mention them. Absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
   readonly facts: FactPermutation | undefined
@@ -102,17 +102,17 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const depths = reopens ? new Depths(memory) : undefined
   const covered = new Coverage(transitions)
 
-  const followers = new Followers(model, transitions)
+  const graphProperties = new GraphProperties(model, transitions)
   // A walk does not know the other steps of its states, so each would look like the fair end of a behaviour.
   const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
-  const judges = [followers, liveness].filter(({ isEmpty }) => !isEmpty)
-  const audience = new Audience(observe === undefined ? judges : [...judges, observe(transitions)], transitions)
-  const { hearsSteps } = audience
+  const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)
+  const observers = new Observers(observe === undefined ? labellers : [...labellers, observe(transitions)], transitions)
+  const { observesSteps } = observers
 
-  const states = stores.visited(layout, exact, reopens || hearsSteps || isLive, options.expectedStates)
+  const states = stores.visited(layout, exact, reopens || observesSteps || isLive, options.expectedStates)
   const frontier = stores.frontier(layout, search)
-  const levels = new Levels(layout)
+  const levels = new DepthSamples(layout)
   const facts = names && FactPermutation.of(layout, names)
   const visited = facts !== undefined
     ? byOrbit(states, facts)
@@ -123,20 +123,20 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const successors = new Successors(transitions, frontier, {
     batch,
     choice: choice?.(transitions),
-    stutters: hearsSteps || liveness.countsStutters,
+    stutters: observesSteps || liveness.countsStutters,
   })
-  const needsAll = exact || reopens || hearsSteps || selection !== undefined || isWalk ||
+  const needsAll = exact || reopens || observesSteps || selection !== undefined || isWalk ||
     (isLive && search === "dfs") ||
     parts.inspect !== undefined
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
   const partial = selection && new PartialExpansion(selection(transitions), frontier, successors)
-  const checks = new Checks(model, transitions, frontier, successors, judges, { ...options, repeats: isWalk })
-  const isFollowed = !followers.isEmpty || observe !== undefined || reopens || selection !== undefined || isWalk
+  const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: isWalk })
+  const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || selection !== undefined || isWalk
   const labeller = isLive ? liveness : undefined
-  const accelerator = isFollowed
+  const accelerator = isObserved
     ? undefined
     : new Accelerator({ transitions, frontier, successors, checks, labeller }, parts.kernel ?? KERNEL_AFTER)
-  const findings = new Findings(model, checks, followers, liveness, {
+  const findings = new Findings(model, checks, graphProperties, liveness, {
     trace: (found) => traceOf(model, components, found),
     prepare: (state) => void paths.vector(state),
   }, { names, remarks })
@@ -161,7 +161,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     findings,
     covered,
     levels,
-    audience,
+    observers,
     names,
     facts,
     partial,
@@ -177,7 +177,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
 /** The behaviour that decides a property. */
 const traceOf = (model: Model<any>, { names, paths, store }: Components, found: Found): Trace => {
   const { instance, lasso, renaming, state } = found
-  if (lasso !== undefined) return paths.endless(lasso)
+  if (lasso !== undefined) return paths.lasso(lasso)
   const trace = paths.to(state, instance)
   return renaming === undefined || names === undefined
     ? trace

@@ -13,7 +13,7 @@ export class Coverage implements Observer {
   /** Per instance. */
   readonly #fresh: Array<number> = []
   /** Coverage merged from other searches. */
-  readonly #entered: Array<ReadonlyArray<ActionCoverage>> = []
+  readonly #merged: Array<ReadonlyArray<ActionCoverage>> = []
 
   constructor(transitions: Transitions) {
     this.#transitions = transitions
@@ -24,15 +24,15 @@ export class Coverage implements Observer {
   }
 
   /** Merges the coverage of another search of the same model. */
-  enter(coverage: ReadonlyArray<ActionCoverage>): void {
-    this.#entered.push(coverage)
+  merge(coverage: ReadonlyArray<ActionCoverage>): void {
+    this.#merged.push(coverage)
   }
 
   /** @param enabled - per instance: how often it was enabled. */
   report(enabled: ReadonlyArray<number>): ReadonlyArray<ActionCoverage> {
     const { actions, instances } = this.#transitions
     const sumOf = (action: number, count: "enabled" | "fresh") =>
-      this.#entered.reduce((sum, coverage) => sum + (coverage[action]?.[count] ?? 0), 0)
+      this.#merged.reduce((sum, coverage) => sum + (coverage[action]?.[count] ?? 0), 0)
     const sums = actions.map((name, at) => ({ name, enabled: sumOf(at, "enabled"), fresh: sumOf(at, "fresh") }))
     instances.forEach(({ action }, instance) => {
       const sum = sums[action] as { enabled: number; fresh: number }

@@ -22,8 +22,8 @@ import type { CycleSchedule } from "./parts.ts"
 const ALLOWANCE = 2 ** 22
 
 /** The limits that leave time and memory for a check of the whole partial graph, and those that do not. */
-const COUNTED: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
-const HURRIED: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
+const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
+const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 
 /** A search for fair cycles, which yields whenever its time slice may end. */
 export type CycleCheck = Iterator<undefined, void>
@@ -65,7 +65,7 @@ export class CycleChecks {
   /** Checks the complete graph. */
   *whole(): CycleCheck {
     this.#schedule.before?.()
-    yield* this.#components.findings.judge(this.#expanders.whole(this.#liveness.states))
+    yield* this.#components.findings.checkGraph(this.#expanders.whole(this.#liveness.states))
   }
 
   /**
@@ -98,19 +98,19 @@ export class CycleChecks {
    * @param grace - the milliseconds that it may take, if the search is out of time.
    * @param isBetweenPages - whether the exploration stopped in its own loop, which leaves the batch empty.
    */
-  after(why: Stopped, grace: number, isBetweenPages: boolean): CycleCheck | undefined {
-    if (why === "max-depth" && this.#schedule.isDeepened === true) return undefined
+  after(reason: Stopped, grace: number, isBetweenPages: boolean): CycleCheck | undefined {
+    if (reason === "max-depth" && this.#schedule.isDeepened === true) return undefined
     if (this.#liveness.states === 0) return undefined
-    if (COUNTED.has(why) && isBetweenPages) return this.#all()
-    if (!COUNTED.has(why) && !HURRIED.has(why)) return undefined
+    if (COUNT_LIMITS.has(reason) && isBetweenPages) return this.#all()
+    if (!COUNT_LIMITS.has(reason) && !RESOURCE_LIMITS.has(reason)) return undefined
     this.#isHurried = true
-    this.hurry(why, grace)
-    return this.#prefixes(why === "memory")
+    this.hurry(reason, grace)
+    return this.#prefixes(reason === "memory")
   }
 
   /** Sets the deadline of the final check. A memory limit imposes no deadline. */
-  hurry(why: Stopped, grace: number): void {
-    if (why !== "memory") this.#deadline = Math.min(this.#deadline, performance.now() + grace)
+  hurry(reason: Stopped, grace: number): void {
+    if (reason !== "memory") this.#deadline = Math.min(this.#deadline, performance.now() + grace)
   }
 
   *#all(): CycleCheck {
@@ -129,7 +129,7 @@ export class CycleChecks {
     }
     const isOutOfTime = (): boolean => performance.now() > this.#deadline
     for (let states = Math.max(FIRST_PREFIX, 2 * this.#checked);; states *= PREFIX_GROWTH) {
-      const scope = this.#expanders.apart(Math.min(states, this.#liveness.states))
+      const scope = this.#expanders.isolated(Math.min(states, this.#liveness.states))
       const check = findings.findLassos({ ...scope, isOutOfTime })
       let turn = check.next()
       for (; turn.done !== true; turn = check.next()) {

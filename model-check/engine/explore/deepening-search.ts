@@ -12,7 +12,7 @@ import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { FIRST_CHECK } from "../thresholds.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 import type { Sample } from "./levels.ts"
-import { type Faults, NONE } from "./minimal-faults.ts"
+import { type Faults, NO_FAULTS } from "./minimal-faults.ts"
 import type { SearchOptions } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
@@ -27,7 +27,7 @@ export class DeepeningSearch implements Search {
   #search: ExplicitSearch
   /** Properties decided in earlier iterations, whose traces are therefore shortest. */
   readonly #decided = new Map<string, PropertyResult>()
-  #former = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
+  #previousTotals = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
   /** The total states of earlier iterations, and the total at which the next iteration ends with a cycle check. */
   #states = 0
   #nextCheck: number
@@ -37,7 +37,7 @@ export class DeepeningSearch implements Search {
     this.#nextCheck = firstCheck
     this.#model = model
     this.#options = options
-    this.#search = this.#deeper()
+    this.#search = this.#nextIteration()
   }
 
   /**
@@ -52,17 +52,17 @@ export class DeepeningSearch implements Search {
       const { stopped, verdict } = this.#search.report()
       const { keepGoing = false, maxDepth = Infinity } = this.#options
       if (stopped !== "max-depth" || this.#bound >= maxDepth || (verdict === "violated" && !keepGoing)) return true
-      this.#keep()
+      this.#recordIteration()
       this.#bound++
-      this.#search = this.#deeper()
+      this.#search = this.#nextIteration()
       if (performance.now() >= until) return false
     }
     return false
   }
 
   /** Stops the search early. */
-  stop(why: Stopped): void {
-    this.#search.stop(why)
+  stop(reason: Stopped): void {
+    this.#search.stop(reason)
   }
 
   /** The current counts. */
@@ -70,8 +70,8 @@ export class DeepeningSearch implements Search {
     const progress = this.#search.progress()
     return {
       ...progress,
-      seconds: this.#former.seconds + progress.seconds,
-      userCalls: this.#former.userCalls + progress.userCalls,
+      seconds: this.#previousTotals.seconds + progress.seconds,
+      userCalls: this.#previousTotals.userCalls + progress.userCalls,
     }
   }
 
@@ -84,7 +84,7 @@ export class DeepeningSearch implements Search {
       ...this.progress(),
       properties,
       verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : report.verdict,
-      peakMemoryBytes: Math.max(this.#former.peakMemoryBytes, report.peakMemoryBytes),
+      peakMemoryBytes: Math.max(this.#previousTotals.peakMemoryBytes, report.peakMemoryBytes),
     }
   }
 
@@ -93,7 +93,7 @@ export class DeepeningSearch implements Search {
     return this.#search.samples()
   }
 
-  #deeper(): ExplicitSearch {
+  #nextIteration(): ExplicitSearch {
     const { maxSeconds = Infinity, ...options } = this.#options
     const isDue = this.#states >= this.#nextCheck
     if (isDue) this.#nextCheck = 2 * this.#states
@@ -102,21 +102,21 @@ export class DeepeningSearch implements Search {
       ...options,
       search: "dfs",
       maxDepth: this.#bound,
-      maxSeconds: Math.max(0, maxSeconds - this.#former.seconds),
+      maxSeconds: Math.max(0, maxSeconds - this.#previousTotals.seconds),
     }, { cycles: { isDeepened } })
   }
 
-  #keep(): void {
+  #recordIteration(): void {
     const { distinct, peakMemoryBytes, properties, seconds, userCalls } = this.report()
     this.#states += distinct
-    this.#former = { peakMemoryBytes, seconds, userCalls }
+    this.#previousTotals = { peakMemoryBytes, seconds, userCalls }
     for (const property of properties) {
       if (property.trace !== undefined) this.#decided.set(property.name, property)
     }
   }
 
   faults(): Faults {
-    return NONE
+    return NO_FAULTS
   }
 
   /** There are no resources to release. */

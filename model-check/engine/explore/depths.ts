@@ -37,7 +37,7 @@ export class Depths {
   }
 
   /** Lowers the depth of a revisited state if this path is shorter, and returns whether it is. */
-  isLess(state: number, depth: number): boolean {
+  relax(state: number, depth: number): boolean {
     const least = this.#least[state] as number
     if (depth >= Math.abs(least)) return false
     this.#least[state] = least < 0 ? -depth : depth
@@ -59,7 +59,7 @@ export class Depths {
   }
 
   /** Whether this depth bound left a state unexpanded. */
-  reach(bound: number): boolean {
+  reaches(bound: number): boolean {
     return this.#least.some((depth) => Math.abs(depth) >= bound)
   }
 }

@@ -78,7 +78,7 @@ export class Discovery {
   flush(): void {
     const {
       accelerator,
-      audience,
+      observers,
       checks,
       counts,
       depths,
@@ -113,9 +113,9 @@ export class Discovery {
         if (counts.distinct < maxStates || this.#found > 0) this.#discover(index)
         else counts.stopped ??= "max-states"
       } else if (known === FULL) counts.stopped ??= "memory"
-      else if (audience.isThere || depths !== undefined) this.#meet(index, known)
+      else if (observers.hasAny || depths !== undefined) this.#revisit(index, known)
     }
-    partial?.putBack()
+    partial?.requeue()
     batch.count = 0
     this.#successor = -1
   }
@@ -127,7 +127,7 @@ export class Discovery {
   }
 
   #discoverInitial(index: number, words: Int32Array): void {
-    const { audience, counts, depths, frontier, store, transitions: { layout }, visited } = this.#components
+    const { observers, counts, depths, frontier, store, transitions: { layout }, visited } = this.#components
     const { batch, fingerprint } = this.#single
     layout.fingerprint(words, 0, fingerprint)
     const lo = batch.lo[0] = fingerprint[LO] as number
@@ -139,7 +139,7 @@ export class Discovery {
     if (batch.found[0] !== FRESH) return
     const number = counts.distinct++
     store.push(-1, index)
-    audience.found(number, -1, index, words, 0)
+    observers.found(number, -1, index, words, 0)
     counts.depth = 1
     depths?.found(number, 1)
     const page = frontier.push()
@@ -160,7 +160,7 @@ export class Discovery {
 
   /** Handles a successor that is a new state. */
   #discover(index: number): void {
-    const { audience, checks, counts, covered, depths, frontier, partial, store, successors, transitions } =
+    const { observers, checks, counts, covered, depths, frontier, partial, store, successors, transitions } =
       this.#components
     this.#successor = index
     const outcome = successors.outcomes[index] as number
@@ -173,21 +173,21 @@ export class Discovery {
       const at = (count - 1) * frontier.stride
       this.#found = words[at + DEPTH] as number
       depths?.found(number, this.#found)
-      partial?.hasLed(successors.parents[index] as number)
+      partial?.markProductive(successors.parents[index] as number)
       covered.found(number, parent, instance)
-      if (audience.isThere) audience.found(number, parent, instance, words, at + HEADER)
+      if (observers.hasAny) observers.found(number, parent, instance, words, at + HEADER)
       checks.state(outcome, words, at + HEADER, number, this.#found)
     } else checks.state(outcome, successors.vector(index), 0, counts.distinct - 1, this.#found)
-    if (audience.hearsSteps) audience.step(successors, index, this.#parent(index), counts.distinct - 1)
+    if (observers.observesSteps) observers.step(successors, index, this.#parent(index), counts.distinct - 1)
     this.#found = 0
     this.#successor = index + 1
     transitions.questions.slice.done(checks.work)
   }
 
   /** Handles a successor that is a known state. */
-  #meet(index: number, known: number): void {
-    const { audience, liveness, successors } = this.#components
-    if (audience.hearsSteps) audience.step(successors, index, this.#parent(index), known)
+  #revisit(index: number, known: number): void {
+    const { observers, liveness, successors } = this.#components
+    if (observers.observesSteps) observers.step(successors, index, this.#parent(index), known)
     liveness?.leads(this.#parent(index), known)
     this.#reopen(index, known)
   }
@@ -196,7 +196,7 @@ export class Discovery {
   #reopen(index: number, number: number): void {
     const { depths, findings, frontier: { current, stride }, store, successors } = this.#components
     const at = (successors.parents[index] as number) * stride
-    if (depths?.isLess(number, (current.words[at + DEPTH] as number) + 1) !== true) return
+    if (depths?.relax(number, (current.words[at + DEPTH] as number) + 1) !== true) return
     findings.forgetTraces()
     store.set(number, current.words[at + NUMBER] as number, successors.instances[index] as number)
     this.#push(index, number)

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Expander, type Lent } from "../liveness/expander.ts"
+import { Expander, type ExpanderContext } from "../liveness/expander.ts"
 import type { Scope } from "../liveness/liveness.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import { Successors } from "../step/successors.ts"
@@ -15,7 +15,7 @@ import { KernelDriver } from "./kernel-driver.ts"
 import { representSuccessors } from "./representatives.ts"
 
 /** How an expander lists successors. */
-type Listing = Pick<Lent, "frontier" | "queue" | "relist" | "successors" | "take">
+type Listing = Pick<ExpanderContext, "frontier" | "queue" | "relist" | "successors" | "take">
 
 /** The scopes of the cycle checks of one exploration. */
 export class Expanders {
@@ -23,7 +23,7 @@ export class Expanders {
   /** These are created on first use, because most searches end before their first check of a partial graph. */
   #queue: Frontier | undefined
   #parked: Frontier | undefined
-  #apart: Listing | undefined
+  #isolated: Listing | undefined
 
   constructor(components: Components) {
     this.#components = components
@@ -50,14 +50,14 @@ export class Expanders {
    * A partial graph with separate buffers, for an exploration that was interrupted with its batch and tables half
    * updated.
    */
-  apart(states: number): Scope {
-    if (this.#apart === undefined) {
+  isolated(states: number): Scope {
+    if (this.#isolated === undefined) {
       const { liveness, transitions } = this.#components
       const queue = this.#spare()
       const successors = new Successors(transitions, queue, { stutters: liveness?.countsStutters === true })
-      this.#apart = { frontier: queue, queue, successors, relist: () => undefined, take: () => queue.take() }
+      this.#isolated = { frontier: queue, queue, successors, relist: () => undefined, take: () => queue.take() }
     }
-    return this.#scope(states, false, this.#apart)
+    return this.#scope(states, false, this.#isolated)
   }
 
   /** Saves the current page in a spare frontier, which relocates it when the layout changes. */
@@ -93,7 +93,7 @@ export class Expanders {
 
   #scope(states: number, isWhole: boolean, listing: Listing): Scope {
     const { paths, transitions, visited } = this.#components
-    const lent: Lent = {
+    const context: ExpanderContext = {
       ...listing,
       transitions,
       states,
@@ -103,6 +103,6 @@ export class Expanders {
         visited.insert(batch, (index) => batch.vector(index))
       },
     }
-    return { states, isWhole, expander: (obligations) => new Expander(lent, obligations) }
+    return { states, isWhole, expander: (obligations) => new Expander(context, obligations) }
   }
 }

@@ -16,7 +16,7 @@ import { Exploration } from "./exploration.ts"
 import type { Extent } from "./findings.ts"
 import type { InitialStates } from "./initial-states.ts"
 import type { Sample } from "./levels.ts"
-import { type Faults, NONE } from "./minimal-faults.ts"
+import { type Faults, NO_FAULTS } from "./minimal-faults.ts"
 import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
 import type { Search } from "./search.ts"
@@ -78,12 +78,12 @@ export class ExplicitSearch implements Search {
    * @throws a ModelError; `report` then has the results so far.
    */
   run(milliseconds: number, states = Infinity): boolean {
-    const began = performance.now()
+    const startedAt = performance.now()
     const { maxSeconds = Infinity } = this.#options
     const { cycles, questions: { slice } } = this.#exploration
     const isHurried = () => cycles?.isHurried === true
     const wasHurried = isHurried()
-    const until = began + (wasHurried ? milliseconds : Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds)))
+    const until = startedAt + (wasHurried ? milliseconds : Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds)))
     slice.begin(until)
     try {
       this.#work(until, states)
@@ -95,12 +95,12 @@ export class ExplicitSearch implements Search {
       }
     } finally {
       slice.end()
-      this.#seconds += (performance.now() - began) / 1000
+      this.#seconds += (performance.now() - startedAt) / 1000
     }
     if (!this.#over && this.#seconds >= maxSeconds) this.stop("max-seconds")
     if (this.#over || wasHurried || !isHurried()) return this.#over
     // The search has just stopped, and the rest of the slice is for its last cycle check.
-    return this.run(milliseconds - (performance.now() - began))
+    return this.run(milliseconds - (performance.now() - startedAt))
   }
 
   #work(until: number, states: number): void {
@@ -128,7 +128,7 @@ export class ExplicitSearch implements Search {
           this.#reached = counts.distinct
           if (counts.distinct >= states) return
         } else {
-          this.#start(cycles?.whole() ?? findings.judge())
+          this.#start(cycles?.whole() ?? findings.checkGraph())
           this.#isLastCheck = true
           continue
         }
@@ -138,13 +138,13 @@ export class ExplicitSearch implements Search {
   }
 
   /** Stops the search early. At a limit, a search with liveness properties still checks its partial graph. */
-  stop(why: Stopped): void {
+  stop(reason: Stopped): void {
     const { counts, cycles } = this.#exploration
-    const isBetweenPages = counts.stopped === why && this.#check === undefined
-    counts.stopped ??= why
+    const isBetweenPages = counts.stopped === reason && this.#check === undefined
+    counts.stopped ??= reason
     if (this.#over) return
-    if (cycles?.isHurried === true && why !== "error") return cycles.hurry(why, this.#graceAfter(why))
-    this.#start(cycles?.after(why, this.#graceAfter(why), isBetweenPages))
+    if (cycles?.isHurried === true && reason !== "error") return cycles.hurry(reason, this.#graceAfter(reason))
+    this.#start(cycles?.after(reason, this.#graceAfter(reason), isBetweenPages))
     this.#isLastCheck = true
     this.#over = this.#check === undefined
   }
@@ -154,10 +154,10 @@ export class ExplicitSearch implements Search {
     if (this.#exploration.cycles !== undefined) this.#queue ??= this.#exploration.progress().queue
   }
 
-  #graceAfter(why: Stopped): number {
+  #graceAfter(reason: Stopped): number {
     const { maxSeconds = Infinity } = this.#options
     // The command's clock is a little ahead of this one, and it interrupts the search at the time limit.
-    const isOutOfTime = why === "max-seconds" || this.#seconds >= (1 - GRACE_SHARE) * maxSeconds
+    const isOutOfTime = reason === "max-seconds" || this.#seconds >= (1 - GRACE_SHARE) * maxSeconds
     return isOutOfTime ? Math.max(GRACE, 1000 * GRACE_SHARE * this.#seconds) : GRACE
   }
 
@@ -210,7 +210,7 @@ export class ExplicitSearch implements Search {
     if (this.#over && stopped === undefined) return "complete"
     // A view is audited only when the search is over.
     const isFinal = stopped !== "error" && (this.#over || !transitions.hasView)
-    return liveness !== undefined && findings.hasFollowed && isFinal ? "explored" : "partial"
+    return liveness !== undefined && findings.isSafetyChecked && isFinal ? "explored" : "partial"
   }
 
   /** The results so far. */
@@ -248,7 +248,7 @@ export class ExplicitSearch implements Search {
   /** The faults in the trace that decides a property. */
   faults(property: string): Faults {
     const found = this.found.get(property)
-    if (found === undefined || found.state < 0 || this.#options.search === "dfs") return NONE
+    if (found === undefined || found.state < 0 || this.#options.search === "dfs") return NO_FAULTS
     return this.#exploration.paths.faults(found.state, found.instance)
   }
 

@@ -9,7 +9,7 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import { CHANGE, DEPTH, NUMBER } from "../abi.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 import type { Checks } from "../check/checks.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Memory } from "../memory.ts"
@@ -26,7 +26,7 @@ import { Discovery } from "./discovery.ts"
 import type { Findings } from "./findings.ts"
 import type { InitialStates } from "./initial-states.ts"
 import { KernelDriver } from "./kernel-driver.ts"
-import type { Levels } from "./levels.ts"
+import type { DepthSamples } from "./levels.ts"
 import type { Parts } from "./parts.ts"
 import type { Paths } from "./paths.ts"
 import type { SearchOptions } from "./search-options.ts"
@@ -35,14 +35,14 @@ import type { SearchOptions } from "./search-options.ts"
 export class Exploration {
   readonly counts: Counts
   readonly memory: Memory
-  readonly questions: Questions
+  readonly questions: CallCache
   readonly transitions: Transitions
   /** The symmetric names; absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
   readonly checks: Checks
   readonly paths: Paths
   readonly covered: Coverage
-  readonly levels: Levels
+  readonly levels: DepthSamples
   readonly findings: Findings
   readonly initial: InitialStates
   /** Both are absent without liveness properties. */
@@ -62,7 +62,7 @@ export class Exploration {
   /** Whether no state is left to expand. From then on, the liveness check borrows the frontier. */
   #isExplored = false
   /** Whether a state was left unexpanded at the depth bound. */
-  #cut = false
+  #hitDepthBound = false
 
   /** @throws a ModelError. */
   constructor(model: Model<any>, options: SearchOptions, parts: Parts) {
@@ -165,7 +165,7 @@ export class Exploration {
       return true
     }
     // A state cut off on a long path may have been reached on a shorter one later.
-    if (depths?.reach(this.#maxDepth) ?? this.#cut) counts.stopped = "max-depth"
+    if (depths?.reaches(this.#maxDepth) ?? this.#hitDepthBound) counts.stopped = "max-depth"
     return false
   }
 
@@ -197,10 +197,10 @@ export class Exploration {
         this.#discovery.flush()
         continue
       }
-      if (depth >= this.#maxDepth) this.#cut = true
+      if (depth >= this.#maxDepth) this.#hitDepthBound = true
       else {
         const number = current.words[at + NUMBER] as number
-        const weight = depths?.weight(number, depth) ?? (partial?.isAgain(number) === true ? 0 : 1)
+        const weight = depths?.weight(number, depth) ?? (partial?.isRequeued(number) === true ? 0 : 1)
         if (weight >= 0) {
           if (this.#enabled < 0 && !checks.isWithin(record)) counts.outside += weight
           else this.#expand(record, weight as 0 | 1)
@@ -214,10 +214,10 @@ export class Exploration {
   }
 
   /** Lets the kernel expand records, up to the next cross-check; returns whether it expanded any. */
-  #expandKnown(tooDeep: number): boolean {
+  #expandKnown(depthLimit: number): boolean {
     if (this.#kernel?.isOn !== true || this.#enabled >= 0) return false
     const from = this.#record
-    this.#record = this.#kernel.expand(from, this.#crossCheck.remaining - 1, tooDeep)
+    this.#record = this.#kernel.expand(from, this.#crossCheck.remaining - 1, depthLimit)
     if (this.#record === from) return false
     this.questions.slice.done((this.#record - from) * this.transitions.instances.length)
     return true
@@ -225,7 +225,7 @@ export class Exploration {
 
   /** Lists the successors of a record. `weight` is 0 if it was expanded before, so that it is not counted again. */
   #expand(record: number, weight: 0 | 1): void {
-    const { audience, checks, counts, frontier, isWalk, liveness, partial, successors } = this.#components
+    const { observers, checks, counts, frontier, isWalk, liveness, partial, successors } = this.#components
     if (this.#enabled < 0) {
       const before = successors.count
       const enabled = successors.list(record, weight)
@@ -233,7 +233,7 @@ export class Exploration {
       counts.generated += enabled * weight
       if (enabled > 0 && (successors.kinds & (CHANGE | faulty(CHANGE))) === 0) counts.stuttering += weight
       const state = frontier.current.words[record * frontier.stride + NUMBER] as number
-      if (audience.hearsSteps) audience.expanded(successors, state)
+      if (observers.observesSteps) observers.expanded(successors, state)
       liveness?.hasSteps(state, successors.kinds)
       if (this.#crossCheck.remaining <= 0) this.#crossCheck.run(record)
       this.#enabled = enabled

@@ -8,9 +8,9 @@ import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Milestone, Model, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
-import type { Followers } from "../check/followers.ts"
-import { type Cut, isLasso } from "../liveness/escapes.ts"
-import type { Broken, LivenessChecker, Scope } from "../liveness/liveness.ts"
+import type { GraphProperties } from "../check/followers.ts"
+import { type CutOff, isLasso } from "../liveness/escapes.ts"
+import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/liveness.ts"
 import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { evaluator } from "../step/evaluator.ts"
@@ -43,11 +43,11 @@ export const exercised = (
   coverage: ReadonlyArray<ActionCoverage>,
   milestones: ReadonlySet<string>,
   vacuity: (name: string, property: Property) => string | undefined,
-  anybody = (text: string): string => text,
+  anonymize = (text: string): string => text,
 ): Required<Pick<Report, "reached" | "vacuous">> => {
-  const reached = new Set(Array.from(milestones, anybody))
-  const isReached = ({ name }: Milestone) => reached.has(anybody(name))
-  const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anybody(name)] : []))
+  const reached = new Set(Array.from(milestones, anonymize))
+  const isReached = ({ name }: Milestone) => reached.has(anonymize(name))
+  const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anonymize(name)] : []))
   const all = model.milestones ?? []
   const optional = new Set(model.mayBeUnexercised)
   return {
@@ -59,7 +59,7 @@ export const exercised = (
           ? []
           : [{ kind: "property", name, reason, ...(property.about === "ends" && { mayBe: true }) }]
       }),
-      ...coverage.filter(({ name }) => !enabled.has(anybody(name))).map(({ name }): Vacuous => ({
+      ...coverage.filter(({ name }) => !enabled.has(anonymize(name))).map(({ name }): Vacuous => ({
         kind: "action",
         name,
         reason: "it was never enabled",
@@ -77,7 +77,7 @@ export const exercised = (
 }
 
 /** The symmetric names, if the reduction is on, and the report's remarks about it. */
-export interface Alike {
+export interface SymmetryInfo {
   readonly names?: SymmetricNames | undefined
   readonly remarks: ReadonlyArray<string>
 }
@@ -96,30 +96,30 @@ export type Extent = "partial" | "explored" | "complete"
 export class Findings {
   readonly #model: Model<any>
   readonly #checks: Checks
-  readonly #followers: Followers
+  readonly #graphProperties: GraphProperties
   readonly #liveness: LivenessChecker
-  readonly #alike: Alike
+  readonly #symmetry: SymmetryInfo
   readonly #tracer: Tracer
   /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
   readonly #lassos = new Map<string, Found>()
-  #hasFollowed = false
+  #isSafetyChecked = false
   /** The liveness properties that a bound of the model leaves undecided, with the state at which it applies. */
-  readonly #open = new Map<string, Cut>()
+  readonly #undecided = new Map<string, CutOff>()
   /** Rebuilt traces, cached by witness. */
   readonly #traces = new Map<Found, Trace>()
 
   constructor(
     model: Model<any>,
     checks: Checks,
-    followers: Followers,
+    graphProperties: GraphProperties,
     liveness: LivenessChecker,
     tracer: Tracer,
-    alike: Alike = { remarks: [] },
+    symmetry: SymmetryInfo = { remarks: [] },
   ) {
-    this.#alike = alike
+    this.#symmetry = symmetry
     this.#model = model
     this.#checks = checks
-    this.#followers = followers
+    this.#graphProperties = graphProperties
     this.#liveness = liveness
     this.#tracer = tracer
   }
@@ -141,15 +141,15 @@ export class Findings {
       const found = this.#checks.found.get(name) ?? this.#lassos.get(name)
       if (found === undefined) {
         const isChecked = extent === "complete" || (extent === "explored" && !isLiveness(property))
-        const isDecided = isChecked && !this.#open.has(name) && (sought === "counterexample" || outside === 0)
+        const isDecided = isChecked && !this.#undecided.has(name) && (sought === "counterexample" || outside === 0)
         const verdict: Verdict = !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds"
         return { name, kind, verdict }
       }
       const trace = this.#traces.get(found) ?? this.#tracer.trace(found)
       this.#traces.set(found, trace)
       const verdict = sought === "example" ? "holds" : "violated"
-      const fairness = found.lasso?.fairness.map(({ step, ...kept }) => ({
-        ...kept,
+      const fairness = found.lasso?.fairness.map(({ step, ...witness }) => ({
+        ...witness,
         ...(step !== undefined && { step: (trace.loop ?? 0) + step }),
       }))
       return { name, kind, verdict, parameters: found.parameters, trace, ...(fairness !== undefined && { fairness }) }
@@ -161,7 +161,7 @@ export class Findings {
 
   /** The report's remarks and assumptions, including the bounds that leave properties undecided. */
   remarks(milestones: ReadonlySet<string>): Pick<Report, "assumptions" | "remarks"> {
-    const open = Array.from(this.#open, ([property, { isOutside, state }]) => {
+    const open = Array.from(this.#undecided, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
       const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
       const { steps } = this.#tracer.trace({ parameters: {}, state, instance: -1 })
@@ -171,7 +171,7 @@ export class Findings {
       return `${property} is undecided: ${bound} cuts off a behaviour that could still satisfy it`
     })
     const { remarks = [], ...assumed } = remarksOn(this.#model, milestones)
-    const all = [...open, ...this.#alike.remarks, ...remarks]
+    const all = [...open, ...this.#symmetry.remarks, ...remarks]
     return all.length === 0 ? assumed : { remarks: all, ...assumed }
   }
 
@@ -186,16 +186,16 @@ export class Findings {
     milestones: ReadonlySet<string>,
   ): Required<Pick<Report, "reached" | "vacuous">> {
     // Under symmetry reduction, coverage of one name implies coverage of all symmetric names.
-    const { names } = this.#alike
-    const anybody = (text: string): string => names?.anonymized(text) ?? text
+    const { names } = this.#symmetry
+    const anonymize = (text: string): string => names?.anonymized(text) ?? text
     const vacuity = (name: string, property: Property): string | undefined =>
       property.about === "cycles" ? this.#liveness.vacuity(name) : this.#checks.predicates.vacuity(name, property)
-    return exercised(this.#model, coverage, milestones, vacuity, anybody)
+    return exercised(this.#model, coverage, milestones, vacuity, anonymize)
   }
 
   /** Whether the exploration is complete and all properties except liveness are checked. */
-  get hasFollowed(): boolean {
-    return this.#hasFollowed
+  get isSafetyChecked(): boolean {
+    return this.#isSafetyChecked
   }
 
   /**
@@ -204,17 +204,17 @@ export class Findings {
    * @param scope - absent without liveness properties.
    * @throws a ModelError.
    */
-  *judge(scope?: Scope): Generator<undefined, void> {
-    for (const [name, state] of this.#followers.violated()) {
+  *checkGraph(scope?: Scope): Generator<undefined, void> {
+    for (const [name, state] of this.#graphProperties.violated()) {
       this.#checks.found.set(name, { parameters: {}, state, instance: -1 })
     }
-    this.#hasFollowed = true
+    this.#isSafetyChecked = true
     if (scope === undefined) return
     // The verdicts of the other properties can be reported from here on.
     yield
     // A lasso of a partial graph is looked for again, because the whole graph may have a shorter one.
     const isWanted = (property: string) => !this.#checks.found.has(property)
-    yield* this.#liveness.judge(scope, isWanted, (broken) => this.#note(broken))
+    yield* this.#liveness.check(scope, isWanted, (violation) => this.#record(violation))
   }
 
   /**
@@ -227,15 +227,15 @@ export class Findings {
     const known = new Set([...this.#checks.found.keys(), ...this.#lassos.keys()])
     const { size } = this.#lassos
     const isWanted = (property: string) => !known.has(property)
-    yield* this.#liveness.judge(scope, isWanted, (broken) => this.#note(broken))
+    yield* this.#liveness.check(scope, isWanted, (violation) => this.#record(violation))
     return this.#lassos.size > size
   }
 
-  #note({ found, parameters, property }: Broken): void {
+  #record({ found, parameters, property }: LivenessFinding): void {
     this.#tracer.prepare(found.state)
     if (isLasso(found)) {
-      this.#open.delete(property)
+      this.#undecided.delete(property)
       this.#lassos.set(property, { parameters, state: found.state, instance: -1, lasso: found })
-    } else if (!this.#lassos.has(property)) this.#open.set(property, found)
+    } else if (!this.#lassos.has(property)) this.#undecided.set(property, found)
   }
 }

@@ -47,7 +47,7 @@ export class InitialStates {
    *
    * @throws a ModelError, including for a state outside the constraint; `Paused`, after which the next call resumes.
    */
-  pack(checks: Pick<Checks, "refuseOutside">): void {
+  pack(checks: Pick<Checks, "validateInitial">): void {
     const { layout, questions } = this.#transitions
     for (; this.#packed < this.#model.initial.length; questions.slice.done(layout.fieldCount)) {
       const index = this.#packed
@@ -56,7 +56,7 @@ export class InitialStates {
         const vector = this.#transitions.initial(this.#model, index)
         this.#words.set(vector, this.#count++ * this.#stride)
       }
-      checks.refuseOutside(this.vector(index), index)
+      checks.validateInitial(this.vector(index), index)
       this.#packed++
     }
   }

@@ -34,11 +34,11 @@ export class KernelDriver {
   expand(from: number, limit: number, maxDepth: number): number {
     if (this.#expanding.skips()) return from
     const { batch, checks, counts, frontier, liveness, successors, transitions: { questions } } = this.#components
-    const most = Math.min(successors.steady, limit)
-    if (most <= 0) return from
-    const to = Math.min(frontier.current.count, from + most)
-    const tooDeep = Math.min(checks.stopDepth, maxDepth)
-    const listed = this.#accelerator.run((kernel) => kernel.list(from, to, batch, tooDeep))
+    const maxCount = Math.min(successors.steady, limit)
+    if (maxCount <= 0) return from
+    const to = Math.min(frontier.current.count, from + maxCount)
+    const depthLimit = Math.min(checks.stopDepth, maxDepth)
+    const listed = this.#accelerator.run((kernel) => kernel.list(from, to, batch, depthLimit))
     if (listed === undefined) return from
     this.#expanding.attempted(listed.end > from)
     counts.generated += listed.generated
@@ -74,8 +74,8 @@ export class KernelDriver {
   discover(from: number, maxStates: number): number {
     if (this.#discovering.skips()) return from
     const { counts, covered, frontier, liveness, store } = this.#components
-    const most = Math.max(0, maxStates - counts.distinct)
-    const built = this.#accelerator.run((kernel) => kernel.build(from, counts.distinct, most))
+    const maxCount = Math.max(0, maxStates - counts.distinct)
+    const built = this.#accelerator.run((kernel) => kernel.build(from, counts.distinct, maxCount))
     if (built === undefined) return from
     this.#discovering.attempted(built.count > 0 || built.end === this.#components.successors.count)
     const { count, end, records, steps } = built

@@ -12,9 +12,9 @@ import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 
 /** The number of states sampled per page. */
-const KEPT = 4
+const SAMPLES_PER_PAGE = 4
 /** The ratio between successive sampled depths. */
-const DEEPER = 5 / 4
+const DEPTH_GROWTH = 5 / 4
 
 /** The number of recent values reported per slot and level. */
 const NEWEST = 32
@@ -35,9 +35,9 @@ export interface Sample {
 }
 
 /** Samples states at geometrically increasing depths. */
-export class Levels {
+export class DepthSamples {
   readonly #layout: Layout
-  readonly #kept: Array<{ readonly depth: number; words: Int32Array }> = []
+  readonly #sampled: Array<{ readonly depth: number; words: Int32Array }> = []
   /** Per sampled level and slot: how many values or elements were known. */
   readonly #counts = new Map<number, ReadonlyArray<number>>()
   /** The deepest sampled level, and the number of its pages seen. */
@@ -47,13 +47,13 @@ export class Levels {
   constructor(layout: Layout) {
     this.#layout = layout
     layout.onRelocate((relocate) => {
-      for (const sample of this.#kept) {
+      for (const sample of this.#sampled) {
         layout.memory.give(sample.words.byteLength)
         const moved = layout.memory.words(layout.stride)
         relocate(sample.words, 0, moved, 0)
         sample.words = moved
       }
-    }, (stride) => 4 * this.#kept.length * (stride - layout.stride))
+    }, (stride) => 4 * this.#sampled.length * (stride - layout.stride))
   }
 
   /** Called before a page is expanded; samples it if due. */
@@ -62,25 +62,25 @@ export class Levels {
     if (depth === this.#depth) {
       this.#pages++
       if ((this.#pages & (this.#pages - 1)) !== 0) return
-    } else if (depth < DEEPER * this.#depth) return
+    } else if (depth < DEPTH_GROWTH * this.#depth) return
     else {
       this.#depth = depth
       this.#pages = 1
     }
     this.#counts.set(depth, this.#layout.slots.map((_, slot) => this.#layout.discovered(slot)))
-    const apart = Math.max(1, Math.floor(count / KEPT))
-    for (let record = 0; record < count; record += apart) {
+    const spacing = Math.max(1, Math.floor(count / SAMPLES_PER_PAGE))
+    for (let record = 0; record < count; record += spacing) {
       const at = record * stride
-      const kept = this.#layout.memory.words(stride - HEADER)
-      kept.set(words.subarray(at + HEADER, at + stride))
-      this.#kept.push({ depth: words[at + DEPTH] as number, words: kept })
+      const copy = this.#layout.memory.words(stride - HEADER)
+      copy.set(words.subarray(at + HEADER, at + stride))
+      this.#sampled.push({ depth: words[at + DEPTH] as number, words: copy })
     }
   }
 
   /** The sampled states. */
   get samples(): ReadonlyArray<Sample> {
     const discovered = new Map(Array.from(this.#counts.keys(), (depth) => [depth, this.#discoveredBy(depth)]))
-    return this.#kept.map(({ depth, words }) => ({
+    return this.#sampled.map(({ depth, words }) => ({
       depth,
       state: this.#layout.plain(words, 0),
       ...discovered.has(depth) && { discovered: discovered.get(depth)! },

@@ -23,10 +23,10 @@ export interface Faults {
 }
 
 /** The empty fault budget. */
-export const NONE: Faults = { count: 0, inSteps: false }
+export const NO_FAULTS: Faults = { count: 0, inSteps: false }
 
 /** All smaller fault budgets, in ascending order. */
-export const fewer = (faults: Faults): ReadonlyArray<Faults> =>
+export const smallerBudgets = (faults: Faults): ReadonlyArray<Faults> =>
   range(0, faults.count)
     .flatMap((count) => [false, true].map((inSteps) => ({ count, inSteps })))
     .filter(({ count, inSteps }) =>
@@ -34,11 +34,11 @@ export const fewer = (faults: Faults): ReadonlyArray<Faults> =>
     )
 
 /** A name for the fault counter that collides with no variable. */
-const counterBeside = (variables: Variables, name = "faults"): string =>
-  Object.hasOwn(variables, name) ? counterBeside(variables, `${name}'`) : name
+const counterName = (variables: Variables, name = "faults"): string =>
+  Object.hasOwn(variables, name) ? counterName(variables, `${name}'`) : name
 
 /** Compares two state views on these variables. Values are interned, so identity comparison suffices. */
-const agreeing = (variables: Variables): (one: AnyState, other: AnyState) => boolean => {
+const equalOn = (variables: Variables): (one: AnyState, other: AnyState) => boolean => {
   const parts = slots(variables).map(({ kind, path, place }) => {
     const keys = place === undefined ? path : path.slice(0, -1)
     const at = (state: AnyState): unknown => keys.reduce((part, key) => part[key], state)
@@ -54,9 +54,9 @@ const agreeing = (variables: Variables): (one: AnyState, other: AnyState) => boo
 }
 
 /** Exempts steps that change only the fault counter from a step property: they stutter in the original model. */
-const besidesCounter = (property: Property, variables: Variables): Property => {
+const ignoringCounter = (property: Property, variables: Variables): Property => {
   if (property.about !== "steps" || property.sought !== "counterexample") return property
-  const isStutter = agreeing(variables)
+  const isStutter = equalOn(variables)
   return {
     ...property,
     holds: (before, after, args) => property.holds(before, after, args) || isStutter(before, after),
@@ -68,7 +68,7 @@ const besidesCounter = (property: Property, variables: Variables): Property => {
  * but leads outside the constraint, so the budget creates no new deadlocks.
  */
 export const withFaults = (model: Model<any>, property: string, { count, inSteps }: Faults): Model<any> => {
-  const counter = counterBeside(model.variables)
+  const counter = counterName(model.variables)
   const { constraint = () => true } = model
   const limited = ({ fault, run, ...action }: Action<any>): Action<any> => ({
     ...action,
@@ -90,7 +90,7 @@ export const withFaults = (model: Model<any>, property: string, { count, inSteps
     actions: Object.fromEntries(Object.entries(model.actions).map(([name, action]) => [name, limited(action)])),
     properties: Object.fromEntries(
       Object.entries(model.properties).filter(([name]) => name === property)
-        .map(([name, property]) => [name, besidesCounter(property, model.variables)]),
+        .map(([name, property]) => [name, ignoringCounter(property, model.variables)]),
     ),
     milestones: [],
     remarks: [],
@@ -101,7 +101,7 @@ export const withFaults = (model: Model<any>, property: string, { count, inSteps
 /** Removes the fault counter from a trace of a {@link withFaults} model. */
 export const withoutCounter = ({ variables }: Model<any>, { steps }: Trace): Trace => ({
   steps: steps.map((step) => {
-    const { [counterBeside(variables)]: _, ...state } = step.state
+    const { [counterName(variables)]: _, ...state } = step.state
     return { ...step, state }
   }),
 })

@@ -4,7 +4,7 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/action.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { Obsolescence } from "../../../src/model/obsolescence.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/property.ts"
@@ -92,7 +92,7 @@ export class ObsoleteSearch implements Search {
 
   run(milliseconds: number): boolean | Promise<boolean> {
     if (this.#reduced === undefined) return this.#search.run(milliseconds)
-    const began = performance.now()
+    const startedAt = performance.now()
     try {
       const isOver = this.#reduced.search.run(milliseconds)
       this.#verify()
@@ -100,12 +100,12 @@ export class ObsoleteSearch implements Search {
     } catch (error) {
       if (!(error instanceof Obstructed)) throw error
       this.#startOver(error.message)
-      return this.run(Math.max(0, milliseconds - (performance.now() - began)))
+      return this.run(Math.max(0, milliseconds - (performance.now() - startedAt)))
     }
   }
 
-  stop(why: Stopped): void {
-    this.#search.stop(why)
+  stop(reason: Stopped): void {
+    this.#search.stop(reason)
   }
 
   end(): void {
@@ -144,7 +144,7 @@ export class ObsoleteSearch implements Search {
       properties[unused] = onStutter(property)
       this.#stutters.set(unused, name)
     }
-    const nameOf = ({ kind, name }: Pick<Asked, "kind" | "name">) =>
+    const nameOf = ({ kind, name }: Pick<ModelCall, "kind" | "name">) =>
       kind === "constraint" ? "the constraint" : `the ${kind} ${this.#stutters.get(name) ?? name}`
     let readers!: ObsoleteReaders
     const search = new ExplicitSearch({ ...this.#model, properties }, this.#plan.options, {

@@ -18,7 +18,7 @@ export class PartialExpansion {
   /** Partially expanded records of the current page that have not yet led to a new state. */
   readonly #records = new Set<number>()
   /** The numbers of the requeued states. */
-  readonly #again = new Set<number>()
+  readonly #requeued = new Set<number>()
 
   constructor(selection: Selection, frontier: Frontier, successors: Successors) {
     this.#selection = selection
@@ -27,14 +27,14 @@ export class PartialExpansion {
   }
 
   /** Whether a state is expanded for the second time, and so is not counted again. */
-  isAgain(state: number): boolean {
-    return this.#again.has(state)
+  isRequeued(state: number): boolean {
+    return this.#requeued.has(state)
   }
 
   /** Applies the selection to a record's successors, which start at `before` in the batch. */
   select(record: number, before: number): void {
     const { current: { words }, stride } = this.#frontier
-    if (this.#again.has(words[record * stride + NUMBER] as number)) return
+    if (this.#requeued.has(words[record * stride + NUMBER] as number)) return
     const instances = this.#successors.instances.slice(before, this.#successors.count)
     const selected = this.#selection([...instances], words, record * stride + HEADER)
     if (instances.every((instance) => selected.has(instance))) return
@@ -43,16 +43,16 @@ export class PartialExpansion {
   }
 
   /** Notes that a record has led to a new state. */
-  hasLed(record: number): void {
+  markProductive(record: number): void {
     this.#records.delete(record)
   }
 
   /** Requeues the records that led to no new state. Called after the batch has been looked up. */
-  putBack(): void {
+  requeue(): void {
     const { current, stride } = this.#frontier
     for (const record of this.#records) {
       const at = record * stride
-      this.#again.add(current.words[at + NUMBER] as number)
+      this.#requeued.add(current.words[at + NUMBER] as number)
       const page = this.#frontier.push()
       page.words.set(current.words.subarray(at, at + stride), (page.count - 1) * stride)
     }

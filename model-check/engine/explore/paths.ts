@@ -23,14 +23,14 @@ export class Paths {
   }
 
   /** The path to a state, extended by `instance` unless that is -1. */
-  #way(state: number, instance = -1): ReturnType<TraceStore["path"]> {
+  #path(state: number, instance = -1): ReturnType<TraceStore["path"]> {
     const { initial, instances } = this.#store.path(state)
     return { initial, instances: instance < 0 ? instances : [...instances, instance] }
   }
 
   /** The vector of a state, by its number. The layout settles: after a checkpoint, the path may have new values. */
   vector(state: number): Int32Array {
-    const { initial, instances } = this.#way(state)
+    const { initial, instances } = this.#path(state)
     const { layout } = this.#transitions
     for (;;) {
       layout.settle()
@@ -42,20 +42,20 @@ export class Paths {
   /** The trace to a state, extended by `instance` unless that is -1. A `state` of -1 means initial state `instance`. */
   to(state: number, instance: number): Trace {
     if (state < 0) return this.#initial.path(instance, [])
-    const { initial, instances } = this.#way(state, instance)
+    const { initial, instances } = this.#path(state, instance)
     return this.#initial.path(initial, instances)
   }
 
   /** The trace of a lasso: its stem and one round of its cycle. */
-  endless({ cycle, state, way }: Lasso): Trace {
-    const { initial, instances } = this.#way(state)
-    const { steps } = this.#initial.path(initial, [...instances, ...way, ...cycle])
-    return { steps, loop: instances.length + way.length }
+  lasso({ cycle, state, stem }: Lasso): Trace {
+    const { initial, instances } = this.#path(state)
+    const { steps } = this.#initial.path(initial, [...instances, ...stem, ...cycle])
+    return { steps, loop: instances.length + stem.length }
   }
 
   /** The faults on the path to a state, extended by `instance` unless that is -1. */
   faults(state: number, instance: number): Faults {
-    const { initial, instances } = this.#way(state, instance)
+    const { initial, instances } = this.#path(state, instance)
     const faults = this.#transitions.wrong(this.#initial.vector(initial), instances)
     return { count: faults.length, inSteps: faults.includes("in a step") }
   }

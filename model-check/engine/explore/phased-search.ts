@@ -107,14 +107,14 @@ export class PhasedSearch implements Search {
 
   /** As {@link Search.run}. */
   run(milliseconds: number): boolean {
-    const began = performance.now()
+    const startedAt = performance.now()
     try {
       this.#advance(this.#stopped === undefined ? Math.min(milliseconds, this.#left) : milliseconds)
     } catch (error) {
       this.#stopped = "error"
       throw error
     } finally {
-      this.#seconds += (performance.now() - began) / 1000
+      this.#seconds += (performance.now() - startedAt) / 1000
     }
     const isOver = this.#stage === "liveness" && this.#isLivenessOver
     if (!isOver && this.#left <= 0) this.stop("max-seconds")
@@ -130,7 +130,7 @@ export class PhasedSearch implements Search {
   #advance(milliseconds: number): void {
     if (this.#stage === "liveness") this.#isLivenessOver ||= this.#liveness.run(milliseconds)
     else if (this.#stage === "head start") this.#start(milliseconds)
-    else if (this.#isTurnOfLiveness) this.#turn(milliseconds)
+    else if (this.#isLivenessTurn) this.#turn(milliseconds)
     else if (this.#isSafetyOver) this.#finishSafety()
     else this.#runSafety(milliseconds)
   }
@@ -156,7 +156,7 @@ export class PhasedSearch implements Search {
   }
 
   /** A turn that is due is taken even if the safety search has just ended, since that depends on its slices. */
-  get #isTurnOfLiveness(): boolean {
+  get #isLivenessTurn(): boolean {
     if (this.#safety === undefined || this.#isLivenessOver || this.#stopped !== undefined) return false
     const { firstCheck } = this.#sizes
     return this.#safety.progress().distinct >= firstCheck + LIVENESS_LAG * (this.#liveness.nextCheck - firstCheck)
@@ -208,12 +208,12 @@ export class PhasedSearch implements Search {
   }
 
   /** As {@link Search.stop}. */
-  stop(why: Stopped): void {
-    this.#stopped ??= why
-    if (!this.#isSafetyOver) this.#safety?.stop(why)
+  stop(reason: Stopped): void {
+    this.#stopped ??= reason
+    if (!this.#isSafetyOver) this.#safety?.stop(reason)
     if (this.#safety === undefined) this.#stage = "liveness"
     // The time for the last cycle check must not run out while the safety search stops.
-    if (this.#stage === "liveness" && !this.#isLivenessOver) this.#liveness.stop(why)
+    if (this.#stage === "liveness" && !this.#isLivenessOver) this.#liveness.stop(reason)
   }
 
   /** As {@link Search.end}. */
@@ -225,7 +225,7 @@ export class PhasedSearch implements Search {
   /** As {@link Search.progress}. */
   progress(): Progress {
     const [liveness, safety] = [this.#liveness.progress(), this.#safety?.progress()]
-    const isSafety = safety !== undefined && !this.#isTurnOfLiveness
+    const isSafety = safety !== undefined && !this.#isLivenessTurn
     return {
       ...isSafety ? { ...safety, phase: "safety" } : liveness,
       ...this.#totals(liveness, safety ?? this.#finished?.report),
@@ -241,8 +241,8 @@ export class PhasedSearch implements Search {
   }
 
   /** Whether the report takes its counts from the safety search, which is running or has ended the whole check. */
-  get #isReportOfSafety(): boolean {
-    if (this.#finished === undefined) return this.#safety !== undefined && !this.#isTurnOfLiveness
+  get #usesSafetyCounts(): boolean {
+    if (this.#finished === undefined) return this.#safety !== undefined && !this.#isLivenessTurn
     const { stopped } = this.#finished.report
     return stopped !== undefined && !isOwnLimit(stopped)
   }
@@ -255,7 +255,7 @@ export class PhasedSearch implements Search {
     if (results === undefined) {
       return this.#remark === undefined ? liveness : { ...liveness, remarks: [...liveness.remarks ?? [], this.#remark] }
     }
-    const { phase: _, ...counted } = safety !== undefined && this.#isReportOfSafety ? safety : liveness
+    const { phase: _, ...counted } = safety !== undefined && this.#usesSafetyCounts ? safety : liveness
     const { phase } = this.progress()
     const properties = liveness.properties.map((result) => this.#merged(result, results))
     const isViolated = properties.some(({ verdict }) => verdict === "violated")
@@ -297,7 +297,7 @@ export class PhasedSearch implements Search {
 
   /** As {@link Search.samples}. */
   samples(): ReadonlyArray<Sample> {
-    return this.#isReportOfSafety ? this.#finished?.samples ?? [] : this.#liveness.samples()
+    return this.#usesSafetyCounts ? this.#finished?.samples ?? [] : this.#liveness.samples()
   }
 
   /** As {@link Search.faults}. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asked, InvalidDefinition } from "../../../src/model/errors.ts"
+import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 
 /**
@@ -43,7 +43,7 @@ export interface SearchOptions {
    * Called before each call of a model function, which identifies a function that never returns. If it returns a
    * function, that is called after the model function has returned or thrown.
    */
-  readonly onCall?: (asked: Asked) => void
+  readonly onCall?: (asked: ModelCall) => void
 }
 
 /** Whether these options need the identity of each state, which rules out symmetry reduction. */

@@ -3,25 +3,25 @@
  *
  * @module
  */
-import type { Lookout } from "../check/checks.ts"
+import type { StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
 import { HeapFull } from "../heap.ts"
 import { HEAP_BYTES_PER_STATE, HEAP_SHARE, LARGEST_HEAP, SMALLEST_HEAP } from "../thresholds.ts"
 import { instantiate } from "./instance.ts"
-import { Kernel, type Searching } from "./kernel.ts"
+import { Kernel, type KernelContext } from "./kernel.ts"
 
 /** The kernels of one search. */
-export class Accelerator implements Lookout {
-  readonly #searching: Searching
+export class Accelerator implements StepScanner {
+  readonly #context: KernelContext
   #kernel: Kernel | undefined
   /** The number of expanded states at which the kernel starts, or at which the current kernel started. */
   #from: number
   #bytes = SMALLEST_HEAP
 
   /** @param after - the states that are expanded without a kernel. */
-  constructor(searching: Searching, after: number) {
-    this.#searching = searching
+  constructor(context: KernelContext, after: number) {
+    this.#context = context
     this.#from = after
   }
 
@@ -32,7 +32,7 @@ export class Accelerator implements Lookout {
 
   /** Called when the search moves to another frontier page. Starts the kernel if it is due. */
   turn(): void {
-    const { layout: { memory }, questions: { states } } = this.#searching.transitions
+    const { layout: { memory }, questions: { states } } = this.#context.transitions
     this.#kernel?.turn()
     if (this.#kernel !== undefined || states < this.#from) return
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
@@ -41,7 +41,7 @@ export class Accelerator implements Lookout {
     this.#from = instance === undefined ? Infinity : states
     if (instance === undefined) return
     memory.take(this.#bytes)
-    this.#kernel = new Kernel(instance, this.#searching)
+    this.#kernel = new Kernel(instance, this.#context)
   }
 
   /** Runs `work` on the kernel. Returns undefined if there is no kernel, or if its heap fills up. */
@@ -50,7 +50,7 @@ export class Accelerator implements Lookout {
       return this.#kernel && work(this.#kernel)
     } catch (error) {
       if (!(error instanceof HeapFull)) throw error
-      const { layout: { memory }, questions: { states } } = this.#searching.transitions
+      const { layout: { memory }, questions: { states } } = this.#context.transitions
       memory.give(this.#bytes)
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
       return this.#kernel = undefined

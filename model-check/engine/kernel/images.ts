@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Address, Heap, KnownByOutcome } from "../heap.ts"
+import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 
 /** A heap image that is rebuilt whenever its version changes. */
 export class Image {
@@ -26,12 +26,12 @@ export class Image {
 /** Per-outcome images, created on demand, in the layout of the kernel's `ByOutcome`. */
 export class OutcomeImages {
   readonly #heap: Heap
-  readonly #source: KnownByOutcome
+  readonly #source: OutcomeImageSource
   #version = -1
   /** The table's length, followed by the image addresses. */
   #table = new Int32Array(0)
 
-  constructor(heap: Heap, source: KnownByOutcome) {
+  constructor(heap: Heap, source: OutcomeImageSource) {
     this.#heap = heap
     this.#source = source
   }

@@ -8,11 +8,11 @@
  * @module
  */
 import { NUMBER, offsetsOf, OWED, RELISTED } from "../abi.ts"
-import type { Question } from "../ask/question.ts"
-import type { Checks, Lookout } from "../check/checks.ts"
+import type { MemoizedCall } from "../ask/question.ts"
+import type { Checks, StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
-import { type Address, type Heap, type KnownByOutcome, NONE } from "../heap.ts"
+import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Recent } from "../step/recent.ts"
 import type { Successors } from "../step/successors.ts"
@@ -22,13 +22,13 @@ import { Image, OutcomeImages } from "./images.ts"
 import type { Functions } from "./instance.ts"
 
 /** The parts of a search whose tables the kernel reads. */
-export interface Searching {
+export interface KernelContext {
   readonly transitions: Transitions
   readonly frontier: Frontier
   readonly successors: Successors
   readonly checks: Checks
   /** The liveness checker's state predicates and state classes. Absent without liveness properties. */
-  readonly labeller: { readonly asked: ReadonlyArray<Question>; classOf(state: number): number } | undefined
+  readonly labeller: { readonly asked: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
 }
 
 /** The totals over the listed records. */
@@ -66,19 +66,19 @@ const RESULTS = offsetsOf("Results")
 const RESULT_WORDS = Object.keys(RESULTS).length
 
 /** The kernel's largest integer. */
-const DEEPEST = 2 ** 31 - 1
+const MAX_DEPTH = 2 ** 31 - 1
 
 /** The kernel of one search, bound to one heap. Every method throws `HeapFull`, without effect, if the heap is full. */
-export class Kernel implements Lookout {
+export class Kernel implements StepScanner {
   readonly #functions: Functions
   readonly #heap: Heap
-  readonly #searching: Searching
+  readonly #context: KernelContext
   readonly #search: Image
   readonly #table: Image
   readonly #ends: Image
   readonly #fair: Image
-  readonly #labels: ReadonlyArray<Question>
-  readonly #byOutcome = new Map<KnownByOutcome, OutcomeImages>()
+  readonly #labels: ReadonlyArray<MemoizedCall>
+  readonly #byOutcome = new Map<OutcomeImageSource, OutcomeImages>()
   readonly #images = new Map<StepTable | Refinement, Image>()
   /** A copy of the current page, and the value of `layout.settled` when it was made; -1 after the page changes. */
   #page = new Int32Array(0)
@@ -92,11 +92,11 @@ export class Kernel implements Lookout {
   #answers = new Int32Array(0)
   #stutters = new Int32Array(0)
 
-  constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, searching: Searching) {
-    const { checks, frontier, labeller, successors, transitions: { instances, layout, questions } } = searching
+  constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, context: KernelContext) {
+    const { checks, frontier, labeller, successors, transitions: { instances, layout, questions } } = context
     this.#functions = functions
     this.#heap = heap
-    this.#searching = searching
+    this.#context = context
     this.#table = new Image(() => successors.table.image(heap))
     this.#ends = new Image(() => checks.predicates.endsImage(heap))
     this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? OWED : 0)) : NONE)
@@ -133,8 +133,8 @@ export class Kernel implements Lookout {
    *
    * @param depthLimit - listing stops before a record of this depth.
    */
-  list(from: number, to: number, enough: number, tooDeep: number): Listed {
-    const { checks, successors, transitions } = this.#searching
+  list(from: number, to: number, batchSize: number, depthLimit: number): Listed {
+    const { checks, successors, transitions } = this.#context
     const { joint, loose, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
@@ -142,13 +142,13 @@ export class Kernel implements Lookout {
     const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#imagesOf(transitions)
     const fair = this.#fair.at(transitions.instances.length)
-    const deepest = Math.min(tooDeep, DEEPEST)
+    const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
     // Images are added only before anything is listed, so that `HeapFull` cannot leave partial counts.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
-      end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, enough, deepest)
-    } while (end === from && this.#added(outcomes))
+      end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
+    } while (end === from && this.#addMissingImage(outcomes))
     const of = (place: number) => results[place] as number
     successors.count = of(RESULTS.count)
     return {
@@ -161,22 +161,22 @@ export class Kernel implements Lookout {
   }
 
   /** Lists the successors of expanded records again, and counts nothing. The layout must have settled. */
-  relist(from: number, enough: number, notesStutters: boolean): Relisted {
-    const { frontier, successors, transitions } = this.#searching
+  relist(from: number, batchSize: number, recordsStutters: boolean): Relisted {
+    const { frontier, successors, transitions } = this.#context
     const { joint, loose, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
     const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(loose)]
     const outcomes = this.#imagesOf(transitions)
-    if (notesStutters) {
-      this.#stutters = this.#atLeast(this.#stutters, RELISTED * (enough + transitions.instances.length))
+    if (recordsStutters) {
+      this.#stutters = this.#atLeast(this.#stutters, RELISTED * (batchSize + transitions.instances.length))
     }
-    const idle = notesStutters ? this.#stutters.byteOffset : NONE
+    const idle = recordsStutters ? this.#stutters.byteOffset : NONE
     let end: number
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
-      end = this.#functions.relist(search, ...tables, outcomes.address, idle, from, frontier.current.count, enough)
-    } while (end === from && this.#added(outcomes))
+      end = this.#functions.relist(search, ...tables, outcomes.address, idle, from, frontier.current.count, batchSize)
+    } while (end === from && this.#addMissingImage(outcomes))
     successors.count = results[RESULTS.count] as number
     return { end, stutters: this.#stutters.subarray(0, results[RESULTS.stutters]) }
   }
@@ -191,7 +191,7 @@ export class Kernel implements Lookout {
 
   /** As {@link Recent.drop}. */
   drop(recent: Recent): number {
-    const { frontier: { current, stride }, labeller, successors } = this.#searching
+    const { frontier: { current, stride }, labeller, successors } = this.#context
     const search = this.#current()
     const { count, parents } = successors
     if (labeller !== undefined && count > 0) {
@@ -207,8 +207,8 @@ export class Kernel implements Lookout {
    *
    * @param first - the number of the first new state.
    */
-  build(from: number, first: number, most: number): Built {
-    const { checks, successors, transitions } = this.#searching
+  build(from: number, first: number, maxCount: number): Built {
+    const { checks, successors, transitions } = this.#context
     const results = this.#heap.words.fill(0, 0, RESULT_WORDS)
     const search = this.#current()
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
@@ -223,7 +223,7 @@ export class Kernel implements Lookout {
         outcomes.address,
         affected.address,
         records.byteOffset,
-        Math.min(most, BUILT),
+        Math.min(maxCount, BUILT),
         steps.byteOffset,
         roots.byteOffset,
         answers.byteOffset,
@@ -231,12 +231,12 @@ export class Kernel implements Lookout {
         end,
         successors.count,
       )
-    } while (this.#added(outcomes) && this.#added(affected))
+    } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
     return { end, count: results[RESULTS.count] as number, records, steps, answers }
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
-    const { successors, transitions: { layout } } = this.#searching
+    const { successors, transitions: { layout } } = this.#context
     const search = this.#current()
     let image = this.#images.get(source)
     if (image === undefined) this.#images.set(source, image = new Image(() => source.image(this.#heap)))
@@ -246,18 +246,18 @@ export class Kernel implements Lookout {
     do {
       this.#heap.words[RESULTS.wanted] = 0
       index = run(search, address, images.address, index, successors.count)
-    } while (this.#added(images))
+    } while (this.#addMissingImage(images))
     return index
   }
 
   /** Adds the image that the kernel requested; false if it requested none. */
-  #added(images: OutcomeImages): boolean {
+  #addMissingImage(images: OutcomeImages): boolean {
     const wanted = this.#heap.words[RESULTS.wanted] as number
     if (wanted > 0) images.add(wanted)
     return wanted > 0
   }
 
-  #imagesOf(source: KnownByOutcome): OutcomeImages {
+  #imagesOf(source: OutcomeImageSource): OutcomeImages {
     let images = this.#byOutcome.get(source)
     if (images === undefined) this.#byOutcome.set(source, images = new OutcomeImages(this.#heap, source))
     return images
@@ -265,7 +265,7 @@ export class Kernel implements Lookout {
 
   /** Updates the image of the search and the copy of its current page, and returns the image's address. */
   #current(): Address {
-    const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#searching
+    const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#context
     const search = this.#search.at(settled + memory.released)
     if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
     this.#copied = settled

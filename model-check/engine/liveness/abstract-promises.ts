@@ -10,7 +10,7 @@ import { encode } from "../../../src/model/encoding.ts"
 import type { Liveness } from "../../../src/model/liveness.ts"
 import type { Refines } from "../../../src/model/model.ts"
 import { show } from "../../../src/model/show.ts"
-import type { Question, Questions } from "../ask/question.ts"
+import type { CallCache, MemoizedCall } from "../ask/question.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { type Evaluate, evaluator } from "../step/evaluator.ts"
@@ -18,7 +18,7 @@ import { fairSteps } from "./fair-steps.ts"
 import { type Numbered, Obligations } from "./obligations.ts"
 
 /** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
-export type AbstractPromise =
+export type AbstractGuarantee =
   | {
     readonly words: string
     readonly kind: Liveness["kind"]
@@ -32,25 +32,25 @@ export type AbstractPromise =
     readonly isTaken: (from: number, to: number) => boolean
   }
 
-const wordsOf = (name: string, parameters: Bound): string => {
-  const given = Object.entries(parameters).map(([parameter, value]) =>
+const formatCall = (name: string, parameters: Bound): string => {
+  const args = Object.entries(parameters).map(([parameter, value]) =>
     `${parameter}: ${typeof value === "object" ? show(value) : String(value)}`
   ).join(", ")
-  return given === "" ? name : `${name}(${given})`
+  return args === "" ? name : `${name}(${args})`
 }
 
 /** The abstract side of one refinement. */
-export class AbstractPromises {
+export class RefinedLiveness {
   readonly property: string
   /** The memoised call that maps a state to its abstract state's number. */
-  readonly question: Question
+  readonly question: MemoizedCall
 
   readonly #abstract: CompiledModel
   readonly #evaluate: Evaluate
   readonly #states: Array<CompiledState> = []
   readonly #numbers = new Map<string, number>()
 
-  constructor(questions: Questions, property: string, { abstract, mapping }: Refines) {
+  constructor(questions: CallCache, property: string, { abstract, mapping }: Refines) {
     this.property = property
     this.#abstract = new CompiledModel(abstract, questions.layout.memory)
     this.#evaluate = evaluator(abstract)
@@ -69,7 +69,7 @@ export class AbstractPromises {
   }
 
   /** All guarantees, evaluated on the abstract states seen so far. */
-  all(): ReadonlyArray<AbstractPromise> {
+  all(): ReadonlyArray<AbstractGuarantee> {
     return [...this.#fairness(), ...this.#liveness()]
   }
 
@@ -81,45 +81,46 @@ export class AbstractPromises {
     return number
   }
 
-  #fairness(): ReadonlyArray<AbstractPromise> {
+  #fairness(): ReadonlyArray<AbstractGuarantee> {
     const obligations = new Obligations(this.#abstract.model, this.#abstract.transitions)
     const fingerprints = this.#states.map((state) => this.#abstract.fingerprint(state))
     const states = this.#states.map((state) => fairSteps(this.#abstract, obligations, state))
-    return [...new Set(states.flatMap(({ owes }) => [...owes]))].map((obligation) => {
+    return [...new Set(states.flatMap(({ enables }) => [...enables]))].map((obligation) => {
       const { action, parameters, strength } = obligations.all[obligation] as Numbered
-      const keeping = states.map(({ steps }) =>
-        steps.filter(({ role }) => obligations.keptBy(role).has(obligation)).map(({ to }) => to)
+      const fulfilling = states.map(({ steps }) =>
+        steps.filter(({ role }) => obligations.fulfilledBy(role).has(obligation)).map(({ to }) => to)
       )
       // If an abstract stutter fulfils the obligation, being in the state is enough.
-      const isKeptIn = keeping.map((successors, state) => successors.includes(fingerprints[state] as string))
+      const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state] as string))
       return {
-        words: `${strength} fairness of ${wordsOf(action, parameters)}`,
+        words: `${strength} fairness of ${formatCall(action, parameters)}`,
         kind: strength,
-        isEnabled: (state) => states[state]?.owes.has(obligation) === true && isKeptIn[state] === false,
-        isTaken: (from, to) => isKeptIn[from] === true || keeping[from]?.includes(fingerprints[to] as string) === true,
+        isEnabled: (state) => states[state]?.enables.has(obligation) === true && isFulfilledIn[state] === false,
+        isTaken: (from, to) =>
+          isFulfilledIn[from] === true || fulfilling[from]?.includes(fingerprints[to] as string) === true,
       }
     })
   }
 
-  #liveness(): ReadonlyArray<AbstractPromise> {
+  #liveness(): ReadonlyArray<AbstractGuarantee> {
     const { layout, model } = this.#abstract
     const states = this.#states.map((state) => this.#abstract.plain(state))
     return Object.entries(model.properties).flatMap(([name, property]) => {
       if (property.about !== "cycles") return []
-      const promises: Array<AbstractPromise> = []
+      const guarantees: Array<AbstractGuarantee> = []
       bind(layout, `property ${name}`, property.parameters, (parameters) => {
         const isTrue = (of: Liveness["holds"]) => {
           const answers = states.map((state) => this.#evaluate(state, name, (s) => of(s, parameters)))
           return (state: number) => answers[state] === true
         }
-        promises.push({
-          words: wordsOf(name, parameters),
+        guarantees.push({
+          words: formatCall(name, parameters),
           kind: property.kind,
           holds: isTrue(property.holds),
           after: property.after === undefined ? () => true : isTrue(property.after),
         })
       })
-      return promises
+      return guarantees
     })
   }
 }

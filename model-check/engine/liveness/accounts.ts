@@ -11,9 +11,9 @@ import type { Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** Strong fairness requires a step only once its action has been enabled; weak fairness is pending from the start. */
-const [UNSEEN, OWED, MET] = [0n, 1n, 3n]
+const [UNSEEN, OUTSTANDING, MET] = [0n, 1n, 3n]
 
-const bitAt = (position: number): bigint => OWED << BigInt(2 * position)
+const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
 /** A step within the component: its place in the graph, its target, and the bits that it and its target set. */
 export interface Move {
@@ -25,7 +25,7 @@ export interface Move {
 /** The accounts of one fair component. */
 export class Accounts {
   /** The account in which every obligation is outstanding. */
-  readonly allOwed: bigint
+  readonly allOutstanding: bigint
 
   readonly #graph: StepGraph
   readonly #obligations: Obligations
@@ -56,7 +56,7 @@ export class Accounts {
     const initial = new Map<number, bigint>()
     for (const state of component) {
       for (const obligation of components.enabledIn(state)) {
-        initial.set(obligation, isStrong(obligation) ? UNSEEN : OWED)
+        initial.set(obligation, isStrong(obligation) ? UNSEEN : OUTSTANDING)
       }
       for (let step = graph.begin(state); step < graph.end(state); step++) {
         if (!components.isInternal(state, step)) continue
@@ -66,8 +66,8 @@ export class Accounts {
     const all = [...initial.keys()]
     all.forEach((obligation, at) => this.#bits.set(obligation, bitAt(visits.length + at)))
     const unvisited = visits.reduce((mask, _, at) => mask | bitAt(at), 0n)
-    this.allOwed = unvisited | this.#mask(all)
-    this.#empty = unvisited | this.#mask(all.filter((obligation) => initial.get(obligation) === OWED))
+    this.allOutstanding = unvisited | this.#mask(all)
+    this.#empty = unvisited | this.#mask(all.filter((obligation) => initial.get(obligation) === OUTSTANDING))
     this.#weak = this.#mask(all.filter((obligation) => !isStrong(obligation)))
   }
 
@@ -78,7 +78,7 @@ export class Accounts {
 
   /** Whether an account has no outstanding obligation. */
   isSettled(account: bigint): boolean {
-    return (account & this.allOwed) === ((account >> 1n) & this.allOwed)
+    return (account & this.allOutstanding) === ((account >> 1n) & this.allOutstanding)
   }
 
   /** The steps out of a state that stay in the component. */
@@ -90,8 +90,8 @@ export class Accounts {
     const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step]! : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
-      const kept = this.#mask(this.#obligations.keptBy(graph.role(step)).keys())
-      taken.set(edgeOf(step), (taken.get(edgeOf(step)) ?? 0n) | kept)
+      const fulfilled = this.#mask(this.#obligations.fulfilledBy(graph.role(step)).keys())
+      taken.set(edgeOf(step), (taken.get(edgeOf(step)) ?? 0n) | fulfilled)
     }
     const moves: Array<Move> = []
     for (let step = graph.begin(state); step < graph.end(state); step++) {

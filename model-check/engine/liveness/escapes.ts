@@ -16,22 +16,22 @@ import type { Obligations, Role } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
 /** The state at which the constraint, or another bound of the model, cuts off a potential lasso. */
-export interface Cut {
+export interface CutOff {
   readonly state: number
   readonly isOutside: boolean
 }
 
 /** Distinguishes a lasso from a cut-off. */
-export const isLasso = (found: Lasso | Cut): found is Lasso => "cycle" in found
+export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in found
 
 /** The length of a lasso; infinite for a cut-off, so that any lasso is preferred. */
-export const lengthOf = (found: Lasso | Cut): number => isLasso(found) ? found.length : Infinity
+export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? found.length : Infinity
 
 /**
  * The shape of a liveness violation: from an `isEntry` state on, the behaviour stays in `isWithin` states forever, and
  * visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
  */
-export interface Escape {
+export interface ViolationPattern {
   readonly isWithin: (state: number) => boolean
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
@@ -54,7 +54,7 @@ const NOT_REACHED = 0
 const ENTERED = -1
 
 /** The breadth-first tree of the states in which a violating behaviour can stay. */
-interface Tail {
+interface StemTree {
   /** The states by distance from an initial state, and the end index of each distance. */
   readonly states: Int32Array
   readonly ends: ReadonlyArray<number>
@@ -84,7 +84,7 @@ export interface Explored {
 }
 
 /** Finds fair lassos among the states of a search. */
-export class Escapes {
+export class FairCycleSearch {
   /** Receives each lasso as soon as it is known, since a limit may end the search for a shorter one. */
   onLasso: (lasso: Lasso) => void = () => {}
 
@@ -92,7 +92,7 @@ export class Escapes {
   readonly #transitions: Transitions
   readonly #explored: Explored
   /** The number of subgraphs requested, and the whole graph once it is worth caching. */
-  #looked = 0
+  #subgraphs = 0
   #all: StepGraph | undefined
   /** Whether every successor encountered is a known state. */
   #isWhole = true
@@ -107,8 +107,8 @@ export class Escapes {
   *decide(
     kind: LivenessKind,
     isDone: (state: number) => boolean,
-    isAsked: (state: number) => boolean,
-  ): Generator<undefined, Lasso | Cut | undefined> {
+    isTriggered: (state: number) => boolean,
+  ): Generator<undefined, Lasso | CutOff | undefined> {
     const isMissing = (state: number) => !isDone(state)
     switch (kind) {
       case "eventually": {
@@ -120,18 +120,18 @@ export class Escapes {
       case "eventuallyAlways":
         return (yield* this.#find({ isWithin: always, isEntry: always, isVisited: isMissing })) ?? this.cutOff()
       case "leadsTo": {
-        const found = yield* this.#find({ isWithin: isMissing, isEntry: isAsked, isVisited: always })
+        const found = yield* this.#find({ isWithin: isMissing, isEntry: isTriggered, isVisited: always })
         if (found === undefined || !isLasso(found)) return found
         // A lasso may be shorter if the trigger lies within its cycle.
-        const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isAsked })
+        const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isTriggered })
         return other !== undefined && lengthOf(other) < found.length ? other : found
       }
       case "leadsToAlways": {
-        const escape = { isWithin: always, isEntry: isAsked, isVisited: isMissing }
-        const found = yield* this.#find(escape)
+        const pattern = { isWithin: always, isEntry: isTriggered, isVisited: isMissing }
+        const found = yield* this.#find(pattern)
         if (found === undefined || !isLasso(found)) return found
         // A lasso may be shorter if the trigger lies within its cycle.
-        const inCycle = yield* this.#find({ ...escape, isEntry: always, isAlsoVisited: isAsked })
+        const inCycle = yield* this.#find({ ...pattern, isEntry: always, isAlsoVisited: isTriggered })
         return inCycle !== undefined && lengthOf(inCycle) < found.length ? inCycle : found
       }
     }
@@ -142,13 +142,13 @@ export class Escapes {
     strength: Fairness,
     isEnabled: (state: number) => boolean,
     isTaken: (from: number, to: number) => boolean,
-  ): Generator<undefined, Lasso | Cut | undefined> {
+  ): Generator<undefined, Lasso | CutOff | undefined> {
     const [isWithin, isVisited] = strength === "weak" ? [isEnabled, always] : [always, isEnabled]
     return (yield* this.#find({ isWithin, isEntry: always, isVisited, avoids: isTaken })) ?? this.cutOff()
   }
 
   /** Finds any cut-off. A recurrence or persistence property could fail beyond it, and so is undecided. */
-  cutOff(): Cut | undefined {
+  cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
       if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
     }
@@ -164,26 +164,26 @@ export class Escapes {
   }
 
   /** Finds a shortest fair lasso that matches the pattern, or else a cut-off. */
-  *#find(escape: Escape): Generator<undefined, Lasso | Cut | undefined> {
+  *#find(pattern: ViolationPattern): Generator<undefined, Lasso | CutOff | undefined> {
     const { memory } = this.#transitions.layout
-    const graph = yield* this.#graph(escape)
-    const { avoids = () => false } = escape
+    const graph = yield* this.#graph(pattern)
+    const { avoids = () => false } = pattern
     graph.mayRecur = (from, step) =>
       this.#role(graph, step).mayRecur &&
       !avoids(graph.number(from), graph.number(graph.to[step] as number))
-    const tail = yield* this.#stay(escape, graph)
-    const open = tail.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
+    const stems = yield* this.#stems(pattern, graph)
+    const open = stems.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
     const isCutOff = (state: number) => this.#explored.isCutOff(graph.number(state))
     const isSpent = (state: number) => this.#explored.isSpent(graph.number(state))
-    const isVisited = (state: number) => escape.isVisited(graph.number(state))
+    const isVisited = (state: number) => pattern.isVisited(graph.number(state))
     const obligations = this.#obligations
     const components = new FairComponents(graph, obligations, memory)
     const isPossible = yield* components.find(open, isVisited, (state) => isCutOff(state) || isSpent(state))
-    const { isAlsoVisited = always } = escape
+    const { isAlsoVisited = always } = pattern
     const cycles = new Cycles(graph, obligations, components, isVisited, (state) => isAlsoVisited(graph.number(state)))
-    const lasso = isPossible ? yield* this.#shortest(graph, tail, components, cycles) : undefined
-    let end = lasso === undefined ? tail.states.find((state) => this.#isOpen(graph.number(state))) : undefined
-    if (lasso === undefined && end === undefined && tail.states.some(isSpent)) {
+    const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
+    let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
+    if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
       // A budget leaves a property undecided only if a behaviour violates it by staying where the budget is exhausted.
       // Pending obligations are ignored: with time stopped they could never be fulfilled, and would hide that
       // behaviour.
@@ -197,8 +197,8 @@ export class Escapes {
       ? undefined
       : { state: 0, isOutside: true }
     components.free()
-    memory.free(tail.step)
-    memory.free(tail.before)
+    memory.free(stems.step)
+    memory.free(stems.before)
     if (graph !== this.#all) graph.free()
     return lasso ?? cut
   }
@@ -213,29 +213,32 @@ export class Escapes {
    * A graph that contains the pattern's states. After `MAX_SUBGRAPHS` requests, the whole graph is built once and
    * reused, if it fits in memory.
    */
-  *#graph(escape: Escape): Generator<undefined, StepGraph> {
+  *#graph(pattern: ViolationPattern): Generator<undefined, StepGraph> {
     if (this.#all !== undefined) return this.#all
     const { states, steps } = this.#explored
-    const isOften = ++this.#looked > MAX_SUBGRAPHS && this.#transitions.layout.memory.fits(bytesFor(states, steps))
-    const everything: Escape = {
+    const buildsWhole = ++this.#subgraphs > MAX_SUBGRAPHS &&
+      this.#transitions.layout.memory.fits(bytesFor(states, steps))
+    const everything: ViolationPattern = {
       isWithin: always,
       isEntry: (state) => state < this.#explored.level(1),
       isVisited: always,
     }
-    const graph = yield* this.#explore(isOften ? everything : escape)
-    if (isOften) this.#all = graph
+    const graph = yield* this.#explore(buildsWhole ? everything : pattern)
+    if (buildsWhole) this.#all = graph
     return graph
   }
 
   /** Builds the subgraph of a pattern. Steps that leave it are recorded only if they enable an obligation. */
-  *#explore({ isEntry, isWithin }: Escape): Generator<undefined, StepGraph> {
+  *#explore({ isEntry, isWithin }: ViolationPattern): Generator<undefined, StepGraph> {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
     const expander = this.#explored.expander(this.#obligations)
     const isNew = (state: number) => graph.add(state) && this.#explored.isExpanded(state)
     const follow: Follow = (from, role, to) => {
       if (to === UNKNOWN) this.#isWhole = false
       const stays = to >= 0 && isWithin(to)
-      if (stays || (this.#obligations.roles[role] as Role).owes.length > 0) graph.step(from, role, stays ? to : NOWHERE)
+      if (stays || (this.#obligations.roles[role] as Role).enables.length > 0) {
+        graph.step(from, role, stays ? to : NOWHERE)
+      }
       return stays && isNew(to)
     }
     let waiting = 0
@@ -250,7 +253,7 @@ export class Escapes {
   }
 
   /** Breadth-first search for the shortest stem to each state in which a violating behaviour can stay. */
-  *#stay({ isEntry, isWithin }: Escape, graph: StepGraph): Generator<undefined, Tail> {
+  *#stems({ isEntry, isWithin }: ViolationPattern, graph: StepGraph): Generator<undefined, StemTree> {
     const { memory } = this.#transitions.layout
     const queue = memory.words(graph.states)
     const [step, before] = [memory.words(graph.states), memory.words(graph.states)]
@@ -286,19 +289,19 @@ export class Escapes {
   /** The shortest lasso into the fair components. It pauses only after it has reported some lasso. */
   *#shortest(
     graph: StepGraph,
-    tail: Tail,
+    stems: StemTree,
     components: FairComponents,
     cycles: Cycles,
   ): Generator<undefined, Lasso | undefined> {
-    const { ends, states } = tail
+    const { ends, states } = stems
     let best: Lasso | undefined
     let distance = 0
     const report = (state: number, cycle: ReadonlyArray<number>): Lasso => {
-      const lasso = this.#lasso(graph, tail, cycles, state, cycle, distance + Math.max(1, cycle.length))
+      const lasso = this.#lasso(graph, stems, cycles, state, cycle, distance + Math.max(1, cycle.length))
       this.onLasso(lasso)
       return lasso
     }
-    for (let index = 0; index < states.length && (best === undefined || cycles.mayLook); index++) {
+    for (let index = 0; index < states.length && (best === undefined || cycles.hasBudget); index++) {
       while (index >= (ends[distance] as number)) distance++
       if (best !== undefined && distance + 1 >= best.length) break
       const state = states[index] as number
@@ -319,19 +322,19 @@ export class Escapes {
 
   #lasso(
     graph: StepGraph,
-    { before, step }: Tail,
+    { before, step }: StemTree,
     cycles: Cycles,
     state: number,
     cycle: ReadonlyArray<number>,
     length: number,
   ): Lasso {
-    const way: Array<number> = []
+    const stem: Array<number> = []
     let entry = state
-    for (; step[entry] !== ENTERED; entry = before[entry] as number) way.push((step[entry] as number) - 1)
+    for (; step[entry] !== ENTERED; entry = before[entry] as number) stem.push((step[entry] as number) - 1)
     const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#role(graph, step).instance)
     return {
       state: graph.number(entry),
-      way: instances(way.toReversed()),
+      stem: instances(stem.toReversed()),
       cycle: instances(cycle),
       length,
       fairness: cycles.fairness(state, cycle),

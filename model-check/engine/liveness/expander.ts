@@ -14,7 +14,7 @@ import { BATCH } from "../thresholds.ts"
 import { NO_ROLE, type Obligations } from "./obligations.ts"
 
 /** The parts of a search that an expander borrows. */
-export interface Lent {
+export interface ExpanderContext {
   readonly transitions: Transitions
   /** The states that wait to be expanded again. It is empty at first. */
   readonly queue: Pick<Frontier, "push" | "stride">
@@ -51,7 +51,7 @@ const INNER = 4
 
 /** Expands states of a search again. */
 export class Expander {
-  readonly #lent: Lent
+  readonly #context: ExpanderContext
   readonly #obligations: Obligations
   /** Per successor in the batch: its role, and its outcome before the view is applied. */
   readonly #roles: Array<number> = []
@@ -59,14 +59,14 @@ export class Expander {
   /** Per stutter or pending obligation: the position in the batch before which it is reported, then the step. */
   readonly #inner: Array<number> = []
 
-  constructor(lent: Lent, obligations: Obligations) {
-    this.#lent = lent
+  constructor(context: ExpanderContext, obligations: Obligations) {
+    this.#context = context
     this.#obligations = obligations
   }
 
   /** Queues a state for expansion. */
   add(state: number): void {
-    const { queue, transitions: { layout }, vector } = this.#lent
+    const { queue, transitions: { layout }, vector } = this.#context
     const words = vector(state)
     const fingerprint = new Int32Array(2)
     layout.fingerprint(words, 0, fingerprint)
@@ -82,7 +82,7 @@ export class Expander {
    * @param follow - receives the steps that change the state or fulfil an obligation, grouped by source state.
    */
   *run(follow: Follow): Generator<undefined, void> {
-    const { frontier, relist, successors, take, transitions: { layout } } = this.#lent
+    const { frontier, relist, successors, take, transitions: { layout } } = this.#context
     const { countsStutters } = this.#obligations
     while (take()) {
       for (let record = 0; record < frontier.current.count;) {
@@ -99,8 +99,8 @@ export class Expander {
   }
 
   /** Lists the successors of one record, as the kernel would. */
-  #list(record: number): NonNullable<ReturnType<Lent["relist"]>> {
-    const { successors } = this.#lent
+  #list(record: number): NonNullable<ReturnType<ExpanderContext["relist"]>> {
+    const { successors } = this.#context
     successors.list(record, 0)
     const stutters: Array<number> = []
     for (let at = 0; at < successors.stutters.length; at += 2) {
@@ -111,7 +111,7 @@ export class Expander {
 
   /** Finds the roles of the steps of some records, whose successors start at `first`, and their pending obligations. */
   #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
-    const { frontier, successors, transitions: { instances, layout, questions: { slice } } } = this.#lent
+    const { frontier, successors, transitions: { instances, layout, questions: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
       // The rules may have read fields that are new.
@@ -136,7 +136,7 @@ export class Expander {
 
   /** The role of a successor that has been looked up, and so replaced by its representative. */
   #roleOf(index: number): number {
-    const { frontier: { current, stride }, successors, transitions } = this.#lent
+    const { frontier: { current, stride }, successors, transitions } = this.#context
     const [role, own, represented] = [this.#roles[index] as number, this.#outcomes[index], successors.outcomes[index]]
     if (own === represented) return role
     const at = (successors.parents[index] as number) * stride
@@ -147,7 +147,7 @@ export class Expander {
 
   /** Looks the batch up, and reports the steps. */
   #flush(follow: Follow): void {
-    const { frontier, lookUp, queue, states, successors, transitions } = this.#lent
+    const { frontier, lookUp, queue, states, successors, transitions } = this.#context
     // The rules may have read fields that are new.
     transitions.layout.settle()
     lookUp(successors)

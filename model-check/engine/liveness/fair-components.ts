@@ -24,7 +24,7 @@ import type { Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** The part number shared by all single-state fair components, of which there may be many. */
-const ALONE = -1
+const SINGLETON = -1
 
 /** A weak pseudo-obligation for steps beyond a bound of the model. It is never fulfilled. */
 const BEYOND = -2
@@ -46,12 +46,12 @@ export class FairComponents {
   /** A bit per step: whether it needs an obligation that its component does not fulfil. */
   readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory
-  #goesOn: (state: number) => boolean = () => false
+  #isTruncated: (state: number) => boolean = () => false
   #countsPending = true
   /** The fair components that were found, by their part. */
   readonly #fair = new Map<number, Int32Array>()
   #parts = 0
-  #looked = 0
+  #work = 0
 
   constructor(graph: StepGraph, obligations: Obligations, memory: Memory) {
     this.#graph = graph
@@ -87,7 +87,7 @@ export class FairComponents {
   /** The fair component that contains a state, if {@link find} found one. */
   of(state: number): Int32Array | undefined {
     const part = this.#part[state] as number
-    return part === ALONE ? Int32Array.of(state) : this.#fair.get(part)
+    return part === SINGLETON ? Int32Array.of(state) : this.#fair.get(part)
   }
 
   /**
@@ -101,10 +101,10 @@ export class FairComponents {
   *find(
     states: Int32Array,
     isVisited: (state: number) => boolean,
-    goesOn: (state: number) => boolean,
+    isTruncated: (state: number) => boolean,
     countsPending = true,
   ): Generator<undefined, boolean> {
-    this.#goesOn = goesOn
+    this.#isTruncated = isTruncated
     this.#countsPending = countsPending
     this.#removed.fill(0)
     this.#part.fill(0)
@@ -118,12 +118,12 @@ export class FairComponents {
         this.#index[state] = 0
       }
       for (const component of yield* this.#components(next, part, isVisited)) {
-        const left = this.#withoutUnkept(component)
+        const left = this.#pruneUnfair(component)
         if (left === undefined) this.#fair.set(this.#part[component[0] as number] as number, component)
         else if (left.length > 0) waiting.push(left)
       }
     }
-    for (const state of states) isAny ||= this.#part[state] === ALONE
+    for (const state of states) isAny ||= this.#part[state] === SINGLETON
     return isAny || this.#fair.size > 0
   }
 
@@ -152,7 +152,7 @@ export class FairComponents {
         const step = this.#next[state] as number
         if (step < this.#graph.end(state)) {
           this.#next[state] = step + 1
-          if (++this.#looked % COMPONENT_WORK === 0) yield
+          if (++this.#work % COMPONENT_WORK === 0) yield
           const to = this.#graph.to[step] as number
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
@@ -172,7 +172,7 @@ export class FairComponents {
         do this.#part[this.#open[--open] as number] = number
         while (this.#open[open] !== state)
         if (end - open === 1) {
-          if (isVisited(state) && this.mayStop(state)) this.#part[state] = ALONE
+          if (isVisited(state) && this.mayStop(state)) this.#part[state] = SINGLETON
           else if (isVisited(state) && this.#hasSelfLoop(state)) found.push(Int32Array.of(state))
         } else if (this.#open.subarray(open, end).some(isVisited)) found.push(this.#open.slice(open, end))
       }
@@ -182,9 +182,9 @@ export class FairComponents {
 
   /** Whether a fair behaviour may stop in a state, because no obligation is enabled there. */
   mayStop(state: number): boolean {
-    if (this.#goesOn(state)) return false
+    if (this.#isTruncated(state)) return false
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-      if (this.#owedBy(step).length > 0) return false
+      if (this.#enabledBy(step).length > 0) return false
     }
     return true
   }
@@ -193,9 +193,9 @@ export class FairComponents {
     return this.#obligations.roles[this.#graph.role(step)] as Role
   }
 
-  #owedBy(step: number): ReadonlyArray<number> {
-    const { instance, owes } = this.#role(step)
-    return instance >= 0 || this.#countsPending ? owes : []
+  #enabledBy(step: number): ReadonlyArray<number> {
+    const { instance, enables } = this.#role(step)
+    return instance >= 0 || this.#countsPending ? enables : []
   }
 
   #mayRecur(state: number, step: number): boolean {
@@ -214,7 +214,7 @@ export class FairComponents {
    *
    * @returns the remaining states, or `undefined` if the component is already fair.
    */
-  #withoutUnkept(component: Int32Array): Int32Array | undefined {
+  #pruneUnfair(component: Int32Array): Int32Array | undefined {
     /** Per obligation: the number of states in which it is enabled. */
     const enabled = new Map<number, number>()
     const roles = new Set<number>()
@@ -227,25 +227,25 @@ export class FairComponents {
         if (this.#role(step).needs.length > 0) conditional.push(step)
       }
     }
-    const kept = new Set(roles.values().flatMap((role) => this.#obligations.keptBy(role).keys()))
-    const unkept = new Set<number>()
+    const fulfilled = new Set(roles.values().flatMap((role) => this.#obligations.fulfilledBy(role).keys()))
+    const unfulfilled = new Set<number>()
     for (const [obligation, states] of enabled) {
-      if (kept.has(obligation)) continue
-      if (this.#obligations.all[obligation]?.strength === "strong") unkept.add(obligation)
+      if (fulfilled.has(obligation)) continue
+      if (this.#obligations.all[obligation]?.strength === "strong") unfulfilled.add(obligation)
       else if (states === component.length) return new Int32Array()
     }
-    const unmet = conditional.filter((step) => !this.#role(step).needs.every((needed) => kept.has(needed)))
+    const unmet = conditional.filter((step) => !this.#role(step).needs.every((needed) => fulfilled.has(needed)))
     for (const step of unmet) (this.#removed[step >> 5] as number) |= 1 << (step & 31)
-    return unkept.size === 0 && unmet.length === 0
+    return unfulfilled.size === 0 && unmet.length === 0
       ? undefined
-      : component.filter((state) => !this.enabledIn(state).some((obligation) => unkept.has(obligation)))
+      : component.filter((state) => !this.enabledIn(state).some((obligation) => unfulfilled.has(obligation)))
   }
 
   /** The obligations enabled in a state, including by steps that leave its component or the model's bounds. */
   enabledIn(state: number): ReadonlyArray<number> {
-    const enabled: Array<number> = this.#goesOn(state) ? [BEYOND] : []
+    const enabled: Array<number> = this.#isTruncated(state) ? [BEYOND] : []
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-      for (const obligation of this.#owedBy(step)) if (!enabled.includes(obligation)) enabled.push(obligation)
+      for (const obligation of this.#enabledBy(step)) if (!enabled.includes(obligation)) enabled.push(obligation)
     }
     return enabled
   }

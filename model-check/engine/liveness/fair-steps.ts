@@ -10,7 +10,7 @@ import { NO_ROLE, type Obligations, type Role } from "./obligations.ts"
 /** The obligations and steps of one state. */
 export interface FairSteps {
   /** The obligations enabled in the state. */
-  readonly owes: ReadonlySet<number>
+  readonly enables: ReadonlySet<number>
   /** The steps that change the state or fulfil an obligation, with their roles and successor fingerprints. */
   readonly steps: ReadonlyArray<{ readonly role: number; readonly to: string }>
 }
@@ -43,5 +43,5 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
     }
   })
   const roles = [...steps.map(({ role }) => role), ...pending === NO_ROLE ? [] : [pending]]
-  return { owes: new Set(roles.flatMap((role) => (obligations.roles[role] as Role).owes)), steps }
+  return { enables: new Set(roles.flatMap((role) => (obligations.roles[role] as Role).enables)), steps }
 }

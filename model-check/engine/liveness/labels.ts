@@ -11,8 +11,8 @@
 import type { Memory } from "../memory.ts"
 
 /** The number of labels per word. The upper half holds their back-edge bits. */
-const ROOM = 16
-const ANSWERS = 2 ** ROOM - 1
+const LABELS_PER_WORD = 16
+const LABEL_MASK = 2 ** LABELS_PER_WORD - 1
 
 /** The base-2 logarithm of the number of states per chunk. */
 const LOG2 = 16
@@ -23,7 +23,7 @@ export class Labels {
   states = 0
 
   readonly #memory: Memory
-  readonly #answers: number
+  readonly #count: number
   /** Words per state. */
   readonly #width: number
   /** Scratch space for the labels of the next state. */
@@ -36,8 +36,8 @@ export class Labels {
   /** @param answers - the number of labels per state. */
   constructor(memory: Memory, answers: number) {
     this.#memory = memory
-    this.#answers = answers
-    this.#width = Math.ceil(answers / ROOM)
+    this.#count = answers
+    this.#width = Math.ceil(answers / LABELS_PER_WORD)
     this.#next = new Int32Array(this.#width)
   }
 
@@ -49,7 +49,7 @@ export class Labels {
   push(answer: (position: number) => boolean): void {
     const next = this.#next
     next.fill(0)
-    for (let position = 0; position < this.#answers; position++) {
+    for (let position = 0; position < this.#count; position++) {
       if (answer(position)) next[position >> 4] = (next[position >> 4] as number) | (1 << (position & 15))
     }
     const state = this.states
@@ -86,27 +86,27 @@ export class Labels {
   }
 
   /** Records a back edge at its target, for each label that is false at both ends. */
-  returns(from: number, to: number): void {
+  addBackEdge(from: number, to: number): void {
     const source = this.#chunks[from >> LOG2] as Int32Array
     const target = this.#chunks[to >> LOG2] as Int32Array
     const [before, at] = [this.#at(from), this.#at(to)]
     for (let word = 0; word < this.#width; word++) {
       const known = target[at + word] as number
-      target[at + word] = known | (~((source[before + word] as number) | known) << ROOM)
+      target[at + word] = known | (~((source[before + word] as number) | known) << LABELS_PER_WORD)
     }
   }
 
   /** Whether a back edge enters the state with this label false at both ends. */
-  isReturn(state: number, position: number): boolean {
-    return this.#bit(state, position, ROOM)
+  hasBackEdge(state: number, position: number): boolean {
+    return this.#bit(state, position, LABELS_PER_WORD)
   }
 
   /** A class number that two states share exactly if their labels are equal. */
   classOf(state: number): number {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state)
-    if (this.#width === 1) return (chunk[at] as number) & ANSWERS
-    const key = String(chunk.subarray(at, at + this.#width).map((word) => word & ANSWERS))
+    if (this.#width === 1) return (chunk[at] as number) & LABEL_MASK
+    const key = String(chunk.subarray(at, at + this.#width).map((word) => word & LABEL_MASK))
     const known = this.#classes.get(key) ?? this.#classes.size
     this.#classes.set(key, known)
     return known

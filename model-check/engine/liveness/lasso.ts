@@ -8,38 +8,38 @@
  *
  * @module
  */
-import type { KeptFairness } from "../report.ts"
+import type { FairnessWitness } from "../report.ts"
 import { LASSO_BUDGET, LASSO_WORK } from "../thresholds.ts"
 import { Accounts } from "./accounts.ts"
 import type { FairComponents } from "./fair-components.ts"
-import type { Kept, Numbered, Obligations } from "./obligations.ts"
+import type { Fulfilment, Numbered, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** A search node: a state, its fairness account, and the step that reached it. */
-interface Place {
+interface SearchNode {
   readonly state: number
   readonly account: bigint
   readonly step: number
-  readonly before: Place | undefined
+  readonly before: SearchNode | undefined
 }
 
-const stepsTo = (place: Place): ReadonlyArray<number> => {
+const stepsTo = (node: SearchNode): ReadonlyArray<number> => {
   const steps: Array<number> = []
-  for (let at = place; at.before !== undefined; at = at.before) steps.push(at.step)
+  for (let at = node; at.before !== undefined; at = at.before) steps.push(at.step)
   return steps.toReversed()
 }
 
 /** A string, since V8 hashes only the lowest 64 bits of a bigint. */
-const keyOf = ({ account, state }: Place): string => `${state} ${account.toString(32)}`
+const keyOf = ({ account, state }: SearchNode): string => `${state} ${account.toString(32)}`
 
 /** Extends a path to the nearest wanted node, by breadth-first search over states. */
-const nearest = (accounts: Accounts, start: Place, isWanted: (place: Place) => boolean): Place => {
-  const places = new Map([[start.state, start]])
-  for (const before of places.values()) {
+const nearest = (accounts: Accounts, start: SearchNode, isWanted: (node: SearchNode) => boolean): SearchNode => {
+  const nodes = new Map([[start.state, start]])
+  for (const before of nodes.values()) {
     for (const { effect, step, to } of accounts.movesFrom(before.state)) {
-      const place: Place = { state: to, account: before.account | effect, step, before }
-      if (isWanted(place)) return place
-      if (!places.has(to)) places.set(to, place)
+      const node: SearchNode = { state: to, account: before.account | effect, step, before }
+      if (isWanted(node)) return node
+      if (!nodes.has(to)) nodes.set(to, node)
     }
   }
   throw new Error("internal error: a fair component has no fair cycle")
@@ -56,7 +56,7 @@ export class Cycles {
   readonly #possible = new Map<Int32Array, boolean>()
   readonly #accounts = new Map<Int32Array, Accounts>()
   /** The total nodes and steps examined by all shortest-cycle searches. */
-  #looked = 0
+  #nodes = 0
   #work = 0
 
   /**
@@ -85,8 +85,8 @@ export class Cycles {
   }
 
   /** Whether some of the budget is left. */
-  get mayLook(): boolean {
-    return this.#looked < LASSO_BUDGET
+  get hasBudget(): boolean {
+    return this.#nodes < LASSO_BUDGET
   }
 
   /**
@@ -94,25 +94,25 @@ export class Cycles {
    *
    * @returns `undefined` if it has `limit` steps or more, or if the budget runs out.
    */
-  *shortest(state: number, fewer: number): Generator<undefined, ReadonlyArray<number> | undefined> {
+  *shortest(state: number, limit: number): Generator<undefined, ReadonlyArray<number> | undefined> {
     if (this.#components.mayStop(state) && this.#isVisited(state) && this.#isAlsoVisited(state)) return []
     const accounts = this.#accountsOf(state)
-    const start: Place = { state, account: accounts.at(state), step: -1, before: undefined }
+    const start: SearchNode = { state, account: accounts.at(state), step: -1, before: undefined }
     const seen = new Set([keyOf(start)])
-    const most = LASSO_BUDGET - this.#looked
-    for (let level = [start], length = 1; level.length > 0 && length < fewer; length++) {
-      const next: Array<Place> = []
+    const maxNodes = LASSO_BUDGET - this.#nodes
+    for (let level = [start], length = 1; level.length > 0 && length < limit; length++) {
+      const next: Array<SearchNode> = []
       for (const before of level) {
         for (const { effect, step, to } of accounts.movesFrom(before.state)) {
           if (++this.#work % LASSO_WORK === 0) yield
-          const place: Place = { state: to, account: before.account | effect, step, before }
-          if (to === state && accounts.isSettled(place.account)) return stepsTo(place)
-          const key = keyOf(place)
+          const node: SearchNode = { state: to, account: before.account | effect, step, before }
+          if (to === state && accounts.isSettled(node.account)) return stepsTo(node)
+          const key = keyOf(node)
           if (seen.has(key)) continue
-          if (seen.size >= most) return undefined
+          if (seen.size >= maxNodes) return undefined
           seen.add(key)
-          next.push(place)
-          this.#looked++
+          next.push(node)
+          this.#nodes++
         }
       }
       level = next
@@ -124,21 +124,21 @@ export class Cycles {
   greedy(state: number): ReadonlyArray<number> {
     const accounts = this.#accountsOf(state)
     // A fair component can meet all obligations, including those that a cycle could avoid.
-    let at: Place = { state, account: accounts.at(state) | accounts.allOwed, step: -1, before: undefined }
+    let at: SearchNode = { state, account: accounts.at(state) | accounts.allOutstanding, step: -1, before: undefined }
     while (!accounts.isSettled(at.account)) {
       const { account } = at
-      at = nearest(accounts, at, (place) => place.account !== account)
+      at = nearest(accounts, at, (node) => node.account !== account)
     }
-    return stepsTo(at.state === state ? at : nearest(accounts, at, (place) => place.state === state))
+    return stepsTo(at.state === state ? at : nearest(accounts, at, (node) => node.state === state))
   }
 
   /** Explains how a cycle satisfies each fairness obligation. Steps are counted from 1; 0 is the starting state. */
-  fairness(state: number, cycle: ReadonlyArray<number>): ReadonlyArray<KeptFairness> {
+  fairness(state: number, cycle: ReadonlyArray<number>): ReadonlyArray<FairnessWitness> {
     const states = [state, ...cycle.map((step) => this.#graph.to[step] as number)]
     const enabled = states.map((state) => new Set(this.#components.enabledIn(state)))
     const listed = this.#obligations.listed()
     const steps = cycle.map((step, index) => this.#taken(states[index] as number, step))
-    return listed.map((number): KeptFairness => {
+    return listed.map((number): FairnessWitness => {
       const { purpose: _, ...obligation } = this.#obligations.all[number] as Numbered
       if (!enabled.some((set) => set.has(number))) return { ...obligation, kept: "never enabled" }
       for (const kept of ["taken", "reset", "renumbered"] as const) {
@@ -161,12 +161,14 @@ export class Cycles {
    * The obligations that a step fulfils. In a plain model, every action that leads from the one state to the other
    * counts as taken.
    */
-  #taken(from: number, step: number): ReadonlyMap<number, Kept> {
-    if (!this.#obligations.areStepsShared) return this.#obligations.keptBy(this.#graph.role(step))
-    const taken = new Map<number, Kept>()
+  #taken(from: number, step: number): ReadonlyMap<number, Fulfilment> {
+    if (!this.#obligations.areStepsShared) return this.#obligations.fulfilledBy(this.#graph.role(step))
+    const taken = new Map<number, Fulfilment>()
     for (let other = this.#graph.begin(from); other < this.#graph.end(from); other++) {
       if (this.#graph.to[other] !== this.#graph.to[step]) continue
-      for (const [obligation, kept] of this.#obligations.keptBy(this.#graph.role(other))) taken.set(obligation, kept)
+      for (const [obligation, kept] of this.#obligations.fulfilledBy(this.#graph.role(other))) {
+        taken.set(obligation, kept)
+      }
     }
     return taken
   }

@@ -11,26 +11,26 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/action.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { OWED, STUTTER } from "../abi.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import type { Lasso } from "../check/checks.ts"
-import { truthOf } from "../check/predicates.ts"
+import { memoizePredicate } from "../check/predicates.ts"
 import { bind } from "../step/bindings.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { type AbstractPromise, AbstractPromises } from "./abstract-promises.ts"
-import { bytesFor, type Cut, Escapes, isLasso, lengthOf } from "./escapes.ts"
+import { type AbstractGuarantee, RefinedLiveness } from "./abstract-promises.ts"
+import { bytesFor, type CutOff, FairCycleSearch, isLasso, lengthOf } from "./escapes.ts"
 import type { Expander } from "./expander.ts"
 import { Labels } from "./labels.ts"
 import { Obligations } from "./obligations.ts"
 
 /** A liveness property with its arguments bound. */
-interface Promised {
+interface BoundProperty {
   readonly name: string
   readonly kind: LivenessKind
   readonly parameters: { readonly [name: string]: unknown }
@@ -40,10 +40,10 @@ interface Promised {
 }
 
 /** The evidence against a liveness property: a lasso, or a cut-off that may hide one. */
-export interface Broken {
+export interface LivenessFinding {
   readonly property: string
   readonly parameters: { readonly [name: string]: unknown }
-  readonly found: Lasso | Cut
+  readonly found: Lasso | CutOff
 }
 
 /** The states that one search for fair cycles covers. */
@@ -58,7 +58,7 @@ export interface Scope {
 }
 
 /** Reserved label positions: always false; expanded; fairness forces a step out of the state. Predicates follow. */
-const [NOTHING, EXPANDED, OWES, FIRST] = [0, 1, 2, 3]
+const [NEVER, EXPANDED, MUST_LEAVE, FIRST] = [0, 1, 2, 3]
 
 /** The memory per state and refinement, in bytes. */
 const ABSTRACT = 8
@@ -71,14 +71,14 @@ const withoutRules = (model: Model<any>): Model<any> => {
 /** Observes a search, and decides the liveness properties of its model. */
 export class LivenessChecker implements Observer, Labeller {
   readonly #transitions: Transitions
-  readonly #promised: Array<Promised> = []
-  readonly #questions: Array<Question> = []
+  readonly #properties: Array<BoundProperty> = []
+  readonly #labelCalls: Array<MemoizedCall> = []
   readonly #labels: Labels
   /** Whether states are found level by level, and the first one of each level. */
   readonly #isLevelled: boolean
   readonly #levels: Array<number> = [0]
   /** The label position for states with successors that the model omits; `NEVER` if it omits none. */
-  readonly #goesOn: number
+  readonly #isTruncated: number
   /** The label position for states at any bound, including an exhausted process budget. */
   readonly #isBounded: number
   /** The label position for states from which a bound hides some behaviours. */
@@ -89,7 +89,7 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #obligations: Obligations
   readonly #counts: { readonly generated: number }
   /** The refinements with liveness, and for each, the abstract state number of every state. */
-  readonly #abstract: ReadonlyArray<AbstractPromises>
+  readonly #abstract: ReadonlyArray<RefinedLiveness>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
@@ -107,23 +107,23 @@ export class LivenessChecker implements Observer, Labeller {
     this.#counts = counts
     this.#isLevelled = order === "bfs"
     for (const [name, property] of Object.entries(model.properties)) {
-      if (property.about === "cycles") this.#promise(name, property)
+      if (property.about === "cycles") this.#addProperty(name, property)
     }
     this.#abstract = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" && property.liveness === true
-        ? [new AbstractPromises(transitions.questions, name, property)]
+        ? [new RefinedLiveness(transitions.questions, name, property)]
         : []
     )
     this.#abstractStates = this.#abstract.map(() => [])
     const { boundOf, goesOn } = model
-    this.#goesOn = this.#askModel(model, goesOn)
-    this.#isBounded = this.#askModel(model, boundOf && ((state) => boundOf(state) !== undefined))
+    this.#isTruncated = this.#addBoundLabel(model, goesOn)
+    this.#isBounded = this.#addBoundLabel(model, boundOf && ((state) => boundOf(state) !== undefined))
     // Without a liveness property, the rules of the model are neither needed nor allowed to reject it.
     const obligations = this.#obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
     const hiddenBy = obligations.rules?.hiddenBy
-    this.#isPartial = this.#askModel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
+    this.#isPartial = this.#addBoundLabel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
     this.countsStutters = !this.isEmpty && obligations.countsStutters
-    this.#labels = new Labels(transitions.layout.memory, FIRST + this.#questions.length)
+    this.#labels = new Labels(transitions.layout.memory, FIRST + this.#labelCalls.length)
   }
 
   /** The number of labelled states. */
@@ -155,12 +155,12 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** Whether the model has no liveness properties. */
   get isEmpty(): boolean {
-    return this.#promised.length + this.#abstract.length === 0
+    return this.#properties.length + this.#abstract.length === 0
   }
 
   /** The calls that are evaluated on each state. */
-  get asked(): ReadonlyArray<Question> {
-    return [...this.#questions, ...this.#abstract.map(({ question }) => question)]
+  get asked(): ReadonlyArray<MemoizedCall> {
+    return [...this.#labelCalls, ...this.#abstract.map(({ question }) => question)]
   }
 
   /**
@@ -173,7 +173,7 @@ export class LivenessChecker implements Observer, Labeller {
     const { layout, questions } = this.#transitions
     const seen = this.#abstract.map(({ question }) => questions.answer(question, words, base))
     this.#labels.push((position) =>
-      position >= FIRST && questions.answer(this.#questions[position - FIRST] as Question, words, base) !== 0
+      position >= FIRST && questions.answer(this.#labelCalls[position - FIRST] as MemoizedCall, words, base) !== 0
     )
     layout.memory.take(ABSTRACT * seen.length)
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
@@ -181,7 +181,7 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** Labels the next state, given the results of {@link asked} in one row of a table. */
   labelled(answers: Int32Array, row: number): void {
-    const [asked, refinements] = [this.#questions.length, this.#abstractStates.length]
+    const [asked, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
     const at = row * (asked + refinements)
     this.#labels.push((position) => position >= FIRST && answers[at + position - FIRST] !== 0)
     if (refinements === 0) return
@@ -198,7 +198,7 @@ export class LivenessChecker implements Observer, Labeller {
     this.#labels.set(state, EXPANDED)
     // A behaviour may fulfil its obligations without leaving: by a step that the view hides, or a stutter that counts.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
-    if ((kinds & OWED) !== 0 && !mayLoop) this.#labels.set(state, OWES)
+    if ((kinds & OWED) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
   }
 
   /** Records a step to a known state. One call suffices for all sources with the same label class and depth. */
@@ -206,7 +206,7 @@ export class LivenessChecker implements Observer, Labeller {
     // At the state limit, the visited set has states that the search has dropped.
     if (to >= this.#labels.states) return
     const last = this.#levels.at(-1) as number
-    if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.returns(from, to)
+    if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
   }
 
   /** The label class of a state; see {@link leads}. */
@@ -216,7 +216,7 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** The reason why a property is vacuous, if it is; for example, the `p` of a `leadsTo(p, q)` was never true. */
   vacuity(name: string): string | undefined {
-    const of = this.#promised.filter((promised) => promised.name === name)
+    const of = this.#properties.filter((bound) => bound.name === name)
     if (of.length === 0) return "its parameters never had a value"
     if (of.some(({ after }) => after < 0 || this.#isEver(after))) return undefined
     return "its premise was never true"
@@ -228,14 +228,18 @@ export class LivenessChecker implements Observer, Labeller {
    * @param isWanted - selects the properties.
    * @param report - receives each result that is shorter than the last one for its property.
    */
-  *judge(
+  *check(
     scope: Scope,
     isWanted: (property: string) => boolean,
-    report: (broken: Broken) => void,
+    report: (finding: LivenessFinding) => void,
   ): Generator<undefined, void> {
-    const escapes = this.#escapesIn(scope)
+    const cycleSearch = this.#cycleSearchIn(scope)
     const shortest = new Map<string, number>()
-    const note = (property: string, parameters: Broken["parameters"], found: Broken["found"] | undefined): void => {
+    const note = (
+      property: string,
+      parameters: LivenessFinding["parameters"],
+      found: LivenessFinding["found"] | undefined,
+    ): void => {
       if (found === undefined || (!scope.isWhole && !isLasso(found))) return
       const known = shortest.get(property)
       if (known !== undefined && known <= lengthOf(found)) return
@@ -244,25 +248,29 @@ export class LivenessChecker implements Observer, Labeller {
     }
     function* search(
       property: string,
-      parameters: Broken["parameters"],
-      deciding: Generator<undefined, Broken["found"] | undefined>,
+      parameters: LivenessFinding["parameters"],
+      deciding: Generator<undefined, LivenessFinding["found"] | undefined>,
     ): Generator<undefined, void> {
       if (shortest.has(property) && scope.isOutOfTime?.() === true) return
-      escapes.onLasso = (lasso) => note(property, parameters, lasso)
+      cycleSearch.onLasso = (lasso) => note(property, parameters, lasso)
       note(property, parameters, yield* deciding)
     }
-    for (const promised of this.#promised) {
-      if (!isWanted(promised.name)) continue
-      yield* search(promised.name, promised.parameters, this.#decide(promised, escapes, scope))
+    for (const bound of this.#properties) {
+      if (!isWanted(bound.name)) continue
+      yield* search(bound.name, bound.parameters, this.#decide(bound, cycleSearch, scope))
     }
-    for (const [refinement, promises] of this.#abstract.entries()) {
-      if (!isWanted(promises.property)) continue
+    for (const [refinement, refined] of this.#abstract.entries()) {
+      if (!isWanted(refined.property)) continue
       const states = this.#abstractStates[refinement] as ReadonlyArray<number>
-      for (const promise of promises.all()) {
-        yield* search(promises.property, { promise: promise.words }, this.#decideAbstract(promise, states, escapes))
+      for (const guarantee of refined.all()) {
+        yield* search(
+          refined.property,
+          { promise: guarantee.words },
+          this.#decideAbstract(guarantee, states, cycleSearch),
+        )
       }
     }
-    escapes.free()
+    cycleSearch.free()
   }
 
   /** The per-state data, for a checkpoint. */
@@ -295,7 +303,7 @@ export class LivenessChecker implements Observer, Labeller {
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
         for (const stored of chunks.next().value as Int32Array) {
-          abstractStates[state] = numbers[stored] ??= this.#answer(question, vector(state))
+          abstractStates[state] = numbers[stored] ??= this.#evaluate(question, vector(state))
           state++
         }
       }
@@ -304,12 +312,12 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** The first function whose result in a state differs from its label. */
-  firstChanged(state: number, words: Int32Array): Asked | undefined {
-    const predicate = this.#questions.find((question, at) =>
-      (this.#answer(question, words) !== 0) !== this.#labels.is(state, FIRST + at)
+  firstChanged(state: number, words: Int32Array): ModelCall | undefined {
+    const predicate = this.#labelCalls.find((question, at) =>
+      (this.#evaluate(question, words) !== 0) !== this.#labels.is(state, FIRST + at)
     )
     const refinement = this.#abstract.find(({ question }, at) =>
-      this.#answer(question, words) !== this.#abstractStates[at]?.[state]
+      this.#evaluate(question, words) !== this.#abstractStates[at]?.[state]
     )
     return (predicate ?? refinement?.question)?.asked
   }
@@ -320,36 +328,37 @@ export class LivenessChecker implements Observer, Labeller {
    * @param numbers - for each state of the other search, its number here.
    * @returns a function whose result differs, or "steps" if only one of the searches has a fair step out of a state.
    */
-  firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): Asked | "steps" | undefined {
+  firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): ModelCall | "steps" | undefined {
     const differs = (position: number): boolean =>
       numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
-    const predicate = this.#questions.find((_, at) => differs(FIRST + at))
+    const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
     // `restore` has recomputed each abstract state from one state, so it remains to check that the others share it.
     const refinement = this.#abstract.find((_, at) => {
       const [own, others, images] = [this.#abstractStates[at]!, other.#abstractStates[at]!, new Array<number>()]
       return numbers.some((state, there) => (images[own[state]!] ??= others[there]!) !== others[there])
     })
-    return (predicate ?? refinement?.question)?.asked ?? (differs(EXPANDED) || differs(OWES) ? "steps" : undefined)
+    return (predicate ?? refinement?.question)?.asked ??
+      (differs(EXPANDED) || differs(MUST_LEAVE) ? "steps" : undefined)
   }
 
   /** Whether the labels of a breadth-first search are consistent with a step: a back edge must have been recorded. */
   accountsFor(from: number, to: number): boolean {
     if (from === to || this.depthOf(to) > this.depthOf(from)) return true
     const labels = this.#labels
-    const isNoted = (at: number): boolean => labels.is(from, at) || labels.is(to, at) || labels.isReturn(to, at)
-    return isNoted(NOTHING) && this.#questions.every((_, at) => isNoted(FIRST + at))
+    const isNoted = (at: number): boolean => labels.is(from, at) || labels.is(to, at) || labels.hasBackEdge(to, at)
+    return isNoted(NEVER) && this.#labelCalls.every((_, at) => isNoted(FIRST + at))
   }
 
   /** Evaluates a call in a new unit of work, because direct results are reused within a unit. */
-  #answer(question: Question, words: Int32Array): number {
+  #evaluate(question: MemoizedCall, words: Int32Array): number {
     const { questions } = this.#transitions
     questions.slice.done(1)
     return questions.answer(question, words, 0)
   }
 
-  #escapesIn(scope: Scope): Escapes {
+  #cycleSearchIn(scope: Scope): FairCycleSearch {
     const [labels, { states }] = [this.#labels, scope]
-    return new Escapes(this.#obligations, this.#transitions, {
+    return new FairCycleSearch(this.#obligations, this.#transitions, {
       states,
       steps: this.#counts.generated * states / labels.states,
       expander: scope.expander,
@@ -364,16 +373,16 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** Like `#decide`, for a guarantee of an abstract model. `states` maps each state to its abstract state. */
   #decideAbstract(
-    promise: AbstractPromise,
+    guarantee: AbstractGuarantee,
     states: ReadonlyArray<number>,
-    escapes: Escapes,
-  ): Generator<undefined, Lasso | Cut | undefined> {
+    cycleSearch: FairCycleSearch,
+  ): Generator<undefined, Lasso | CutOff | undefined> {
     const seen = (is: (state: number) => boolean) => (state: number) => is(states[state] as number)
-    if ("holds" in promise) return escapes.decide(promise.kind, seen(promise.holds), seen(promise.after))
-    return escapes.unfair(
-      promise.kind,
-      seen(promise.isEnabled),
-      (from, to) => promise.isTaken(states[from] as number, states[to] as number),
+    if ("holds" in guarantee) return cycleSearch.decide(guarantee.kind, seen(guarantee.holds), seen(guarantee.after))
+    return cycleSearch.unfair(
+      guarantee.kind,
+      seen(guarantee.isEnabled),
+      (from, to) => guarantee.isTaken(states[from] as number, states[to] as number),
     )
   }
 
@@ -383,24 +392,24 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** Adds a label computed by a call, and returns its position. */
-  #ask(question: Question): number {
-    return FIRST + this.#questions.push(question) - 1
+  #addLabel(question: MemoizedCall): number {
+    return FIRST + this.#labelCalls.push(question) - 1
   }
 
   /** Adds a label for one of the model's bound predicates, if it is defined. */
-  #askModel(model: Model<any>, is: ((state: AnyState) => boolean) | undefined): number {
-    if (this.isEmpty || is === undefined) return NOTHING
+  #addBoundLabel(model: Model<any>, is: ((state: AnyState) => boolean) | undefined): number {
+    if (this.isEmpty || is === undefined) return NEVER
     const { questions } = this.#transitions
-    const asked: Asked = { kind: "constraint", name: model.name, parameters: {} }
-    return this.#ask(truthOf(questions, asked, () => is(questions.recorder.views[0])))
+    const asked: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
+    return this.#addLabel(memoizePredicate(questions, asked, () => is(questions.recorder.views[0])))
   }
 
-  #promise(name: string, { after, holds, kind, parameters }: Liveness): void {
+  #addProperty(name: string, { after, holds, kind, parameters }: Liveness): void {
     const { layout, questions } = this.#transitions
-    const ask = (of: Liveness["holds"], args: Promised["parameters"]): number => {
-      const asked: Asked = { kind: "property", name, parameters: args }
-      return this.#ask(
-        truthOf(questions, asked, () => of(questions.recorder.views[0], questions.recorder.argumentsOf(args))),
+    const addLabel = (of: Liveness["holds"], args: BoundProperty["parameters"]): number => {
+      const asked: ModelCall = { kind: "property", name, parameters: args }
+      return this.#addLabel(
+        memoizePredicate(questions, asked, () => of(questions.recorder.views[0], questions.recorder.argumentsOf(args))),
       )
     }
     bind(layout, `property ${name}`, parameters, (args, members) => {
@@ -409,29 +418,29 @@ export class LivenessChecker implements Observer, Labeller {
           `a parameter of the property ${name} ranges over the members of a set, which change over time; use a fixed list of all values`
         throw new InvalidDefinition({ reason })
       }
-      this.#promised.push({
+      this.#properties.push({
         name,
         kind,
         parameters: args,
-        holds: ask(holds, args),
-        after: after ? ask(after, args) : -1,
+        holds: addLabel(holds, args),
+        after: after ? addLabel(after, args) : -1,
       })
     })
   }
 
   /** Finds a shortest lasso that violates a property, or else a cut-off that may hide one. */
   *#decide(
-    { after, holds, kind }: Promised,
-    escapes: Escapes,
+    { after, holds, kind }: BoundProperty,
+    cycleSearch: FairCycleSearch,
     scope: Scope,
-  ): Generator<undefined, Lasso | Cut | undefined> {
+  ): Generator<undefined, Lasso | CutOff | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
     // A cut-off leaves `leadsToAlways` undecided only if it follows the trigger, which the labels do not record.
-    const mayEscape = this.#mayEscape(mustLast ? NOTHING : holds, (state) => !isDone(state), scope) ||
-      (kind === "leadsToAlways" && scope.isWhole && escapes.cutOff() !== undefined)
-    if (mayEscape) return yield* escapes.decide(kind, isDone, (state) => this.#labels.is(state, after))
-    return kind === "eventually" || kind === "leadsTo" ? undefined : escapes.cutOff()
+    const mayViolate = this.#mayViolate(mustLast ? NEVER : holds, (state) => !isDone(state), scope) ||
+      (kind === "leadsToAlways" && scope.isWhole && cycleSearch.cutOff() !== undefined)
+    if (mayViolate) return yield* cycleSearch.decide(kind, isDone, (state) => this.#labels.is(state, after))
+    return kind === "eventually" || kind === "leadsTo" ? undefined : cycleSearch.cutOff()
   }
 
   /**
@@ -439,13 +448,13 @@ export class LivenessChecker implements Observer, Labeller {
    *
    * @param isVisited - the states in which stopping would be a violation.
    */
-  #mayEscape(position: number, isVisited: (state: number) => boolean, { isWhole, states }: Scope): boolean {
+  #mayViolate(position: number, isVisited: (state: number) => boolean, { isWhole, states }: Scope): boolean {
     const labels = this.#labels
     for (let state = 0; state < states; state++) {
-      if (labels.isReturn(state, position)) return true
+      if (labels.hasBackEdge(state, position)) return true
       // In a partial graph only lassos count, and none stops in a state that is cut off.
       if (!isWhole && this.#isCutOff(state)) continue
-      if (isVisited(state) && (!labels.is(state, OWES) || this.#isCutOff(state))) return true
+      if (isVisited(state) && (!labels.is(state, MUST_LEAVE) || this.#isCutOff(state))) return true
       if (isWhole && labels.is(state, this.#isPartial)) return true
     }
     return false
@@ -453,6 +462,6 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** Whether a state has unexplored successors: it is outside the model's constraint, or at a clock's bound. */
   #isCutOff(state: number): boolean {
-    return !this.#labels.is(state, EXPANDED) || this.#labels.is(state, this.#goesOn)
+    return !this.#labels.is(state, EXPANDED) || this.#labels.is(state, this.#isTruncated)
   }
 }

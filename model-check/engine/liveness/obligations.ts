@@ -19,21 +19,21 @@ import type { FairnessRules, Obligation, StepFairness } from "../../../src/model
 import type { Model } from "../../../src/model/model.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Update } from "../../../src/model/update.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import type { Written } from "../step/outcomes.ts"
 import type { Renumbered } from "../step/representation.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { ViewedNumbers } from "./viewed-numbers.ts"
 
 /** How a step fulfils an obligation. */
-export type Kept = "taken" | "reset" | "renumbered"
+export type Fulfilment = "taken" | "reset" | "renumbered"
 
 /** The effect of a step on fairness obligations, which are identified by number. */
 export interface Role {
   /** The instance that makes the step; -1 for the pending obligations of a state, which belong to no step. */
   readonly instance: number
   /** The obligations that this step enables in its source state. */
-  readonly owes: ReadonlyArray<number>
+  readonly enables: ReadonlyArray<number>
   readonly takes: ReadonlyArray<number>
   readonly resets: ReadonlyArray<number>
   /** The step can recur infinitely often only if these obligations are fulfilled infinitely often. */
@@ -66,15 +66,15 @@ export class Obligations {
   readonly #numbers = new Map<string, number>()
   readonly #roleNumbers = new Map<string, number>()
   /** The distinct results of the fairness rules for steps. */
-  readonly #answers: Array<StepFairness> = [NO_RULE]
-  readonly #answerNumbers = new Map([[encode(NO_RULE), 0]])
+  readonly #ruleResults: Array<StepFairness> = [NO_RULE]
+  readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
   /** Per instance: the memoised call of the rules, and its roles by result and kind of step. */
-  readonly #questions = new Map<number, Question>()
+  readonly #ruleCalls = new Map<number, MemoizedCall>()
   readonly #known: Array<Map<number, number> | undefined> = []
-  #pending: Question | undefined
+  #pending: MemoizedCall | undefined
   /** Per role: the obligations that it fulfils. Under a view, these grow as obligations are discovered. */
-  readonly #kept = new Map<number, ReadonlyMap<number, Kept>>()
-  #keptAmong = 0
+  readonly #fulfilled = new Map<number, ReadonlyMap<number, Fulfilment>>()
+  #cachedCount = 0
 
   /** @throws a ModelError where the model's rules reject it. */
   constructor(model: Model<any>, transitions: Transitions) {
@@ -105,18 +105,18 @@ export class Obligations {
     const { faults, questions } = this.#transitions
     const isFault = faults[outcome] as boolean
     const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesCounter(outcome))
-    const answer = this.rules?.step === undefined ? 0 : questions.answer(this.#question(instance), words, base)
+    const answer = this.rules?.step === undefined ? 0 : questions.answer(this.#ruleCall(instance), words, base)
     const key = 8 * answer + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
     const known = this.#known[instance] ??= new Map()
     let role = known.get(key)
     if (role === undefined) {
       const { needs = [], outlastsFaults = false, resets = [], supplies = [], takes = [] } = this
-        .#answers[answer] as StepFairness
+        .#ruleResults[answer] as StepFairness
       const taken = isTaken ? [...this.#declared(instance), ...takes].flatMap((one) => this.#withFamily(one)) : []
       const supplied = supplies.map((one) => this.#number(one, "supply"))
       role = !changes && taken.length + supplied.length + resets.length === 0 ? NO_ROLE : this.#role({
         instance,
-        owes: changes ? taken : [],
+        enables: changes ? taken : [],
         takes: [...taken, ...supplied],
         resets: resets.map((one) => this.#number(one, "action")),
         needs: needs.map((one) => this.#number(one, "supply")),
@@ -152,11 +152,11 @@ export class Obligations {
       asked,
       steps: false,
       answer: () => {
-        const owes = questions.run(asked, () => pending(questions.recorder.view(0)))
+        const enables = questions.run(asked, () => pending(questions.recorder.view(0)))
           .flatMap((one) => this.#withFamily(one))
-        return owes.length === 0
+        return enables.length === 0
           ? 0
-          : 1 + this.#role({ instance: -1, owes, takes: [], resets: [], needs: [], mayRecur: false })
+          : 1 + this.#role({ instance: -1, enables, takes: [], resets: [], needs: [], mayRecur: false })
       },
       show: String,
     })
@@ -164,19 +164,19 @@ export class Obligations {
   }
 
   /** The obligations that a step with this role fulfils, and how. */
-  keptBy(role: number): ReadonlyMap<number, Kept> {
-    if (this.#keptAmong !== this.all.length && this.#view !== undefined) this.#kept.clear()
-    this.#keptAmong = this.all.length
-    const known = this.#kept.get(role)
+  fulfilledBy(role: number): ReadonlyMap<number, Fulfilment> {
+    if (this.#cachedCount !== this.all.length && this.#view !== undefined) this.#fulfilled.clear()
+    this.#cachedCount = this.all.length
+    const known = this.#fulfilled.get(role)
     if (known !== undefined) return known
     const { resets, takes } = this.roles[role] as Role
-    const kept = new Map<number, Kept>([
-      ...this.#keptUnderView(this.roles[role] as Role).map((number) => [number, "renumbered"] as const),
+    const fulfilled = new Map<number, Fulfilment>([
+      ...this.#fulfilledUnderView(this.roles[role] as Role).map((number) => [number, "renumbered"] as const),
       ...resets.map((number) => [number, "reset"] as const),
       ...takes.map((number) => [number, "taken"] as const),
     ])
-    this.#kept.set(role, kept)
-    return kept
+    this.#fulfilled.set(role, fulfilled)
+    return fulfilled
   }
 
   /** The numbers of the obligations that reports list, including those that no explored state enables. */
@@ -186,7 +186,7 @@ export class Obligations {
     return [...new Set([...numbers, ...this.all.keys()])].filter((number) => this.all[number]?.purpose === "action")
   }
 
-  #keptUnderView({ renumbered = [], takes }: Role): ReadonlyArray<number> {
+  #fulfilledUnderView({ renumbered = [], takes }: Role): ReadonlyArray<number> {
     const view = this.#view
     if (view?.renumbers !== true) return []
     const taken = takes.map((number) => this.all[number] as Numbered)
@@ -238,24 +238,24 @@ export class Obligations {
   }
 
   /** The memoised call that applies the fairness rules to the steps of an instance. */
-  #question(instance: number): Question {
-    const known = this.#questions.get(instance)
+  #ruleCall(instance: number): MemoizedCall {
+    const known = this.#ruleCalls.get(instance)
     if (known !== undefined) return known
     const { instances, questions } = this.#transitions
     const { asked } = (instances[instance] as Instance).question
     const { name: action, parameters } = asked
     const answer = () => {
-      const said = questions.run(asked, () => {
+      const rule = questions.run(asked, () => {
         const state = questions.recorder.view(0)
         const update = this.#model.actions[action]?.run(state, parameters) as Update
         return this.rules?.step?.({ action, parameters, state, update }) ?? NO_RULE
       })
-      const key = encode(said)
-      if (!this.#answerNumbers.has(key)) this.#answerNumbers.set(key, this.#answers.push(said) - 1)
-      return this.#answerNumbers.get(key) as number
+      const key = encode(rule)
+      if (!this.#resultNumbers.has(key)) this.#resultNumbers.set(key, this.#ruleResults.push(rule) - 1)
+      return this.#resultNumbers.get(key) as number
     }
     const question = questions.add({ asked, steps: false, answer, show: String, isDerived: true })
-    this.#questions.set(instance, question)
+    this.#ruleCalls.set(instance, question)
     return question
   }
 

@@ -26,8 +26,8 @@ export class StepGraph {
   /** Per step: the number of its role. */
   #roles: Int32Array<ArrayBuffer>
   /** A membership bit per state of the search, and the prefix count per word, for rank queries. */
-  readonly #isHere: Int32Array<ArrayBuffer>
-  readonly #before: Int32Array<ArrayBuffer>
+  readonly #members: Int32Array<ArrayBuffer>
+  readonly #prefixCounts: Int32Array<ArrayBuffer>
   /** Per state: its number in the search, and the start and end of its steps. */
   #numbers: Int32Array<ArrayBuffer>
   #first: Int32Array<ArrayBuffer>
@@ -38,8 +38,8 @@ export class StepGraph {
     this.#memory = memory
     this.to = memory.words(0)
     this.#roles = memory.words(0)
-    this.#isHere = memory.words(Math.ceil(all / 32) + 1)
-    this.#before = memory.words(this.#isHere.length)
+    this.#members = memory.words(Math.ceil(all / 32) + 1)
+    this.#prefixCounts = memory.words(this.#members.length)
     this.#numbers = memory.words(0)
     this.#first = memory.words(0)
     this.#end = memory.words(0)
@@ -48,8 +48,8 @@ export class StepGraph {
   /** Adds a state; returns false if it is already present. Until {@link order}, states use the search's numbers. */
   add(state: number): boolean {
     const [at, bit] = [state >> 5, 1 << (state & 31)]
-    if (((this.#isHere[at] as number) & bit) !== 0) return false
-    this.#isHere[at] = (this.#isHere[at] as number) | bit
+    if (((this.#members[at] as number) & bit) !== 0) return false
+    this.#members[at] = (this.#members[at] as number) | bit
     this.states++
     return true
   }
@@ -74,8 +74,8 @@ export class StepGraph {
 
   /** Finishes construction, and renumbers the states densely. */
   order(): void {
-    for (let word = 1; word < this.#before.length; word++) {
-      this.#before[word] = (this.#before[word - 1] as number) + ones(this.#isHere[word - 1] as number)
+    for (let word = 1; word < this.#prefixCounts.length; word++) {
+      this.#prefixCounts[word] = (this.#prefixCounts[word - 1] as number) + popCount(this.#members[word - 1] as number)
     }
     const [sources, starts] = [this.#numbers, this.#first]
     this.#numbers = this.#memory.words(this.states)
@@ -99,7 +99,7 @@ export class StepGraph {
   /** Releases the arrays. */
   free(): void {
     for (
-      const array of [this.to, this.#roles, this.#isHere, this.#before, this.#numbers, this.#first, this.#end]
+      const array of [this.to, this.#roles, this.#members, this.#prefixCounts, this.#numbers, this.#first, this.#end]
     ) this.#memory.free(array)
   }
 
@@ -110,7 +110,7 @@ export class StepGraph {
 
   /** How many states here have a lower number in the search. */
   below(number: number): number {
-    return number >> 5 >= this.#isHere.length ? this.states : this.#rank(number)
+    return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }
 
   /** The number of steps. */
@@ -134,17 +134,17 @@ export class StepGraph {
   }
 
   #has(number: number): boolean {
-    return (((this.#isHere[number >> 5] as number) >>> (number & 31)) & 1) === 1
+    return (((this.#members[number >> 5] as number) >>> (number & 31)) & 1) === 1
   }
 
   #rank(number: number): number {
     const word = number >> 5
-    return (this.#before[word] as number) + ones((this.#isHere[word] as number) & ((1 << (number & 31)) - 1))
+    return (this.#prefixCounts[word] as number) + popCount((this.#members[word] as number) & ((1 << (number & 31)) - 1))
   }
 }
 
 /** The number of set bits in a word. */
-const ones = (word: number): number => {
+const popCount = (word: number): number => {
   const pairs = word - ((word >>> 1) & 0x5555_5555)
   const fours = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333)
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24

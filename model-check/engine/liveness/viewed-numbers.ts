@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { NOBODY, type Numbers, Scope } from "../../../src/model/counter-scope.ts"
+import { type CounterAbstraction, NO_OWNER, Scope } from "../../../src/model/counter-scope.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { becomes } from "../../../src/model/numbers.ts"
+import { canRenumberTo } from "../../../src/model/numbers.ts"
 import { someNumber } from "../../../src/model/renumbering.ts"
 import type { Renumbered } from "../step/representation.ts"
 
@@ -20,11 +20,11 @@ export class ViewedNumbers {
 
   readonly #root: Scope
 
-  constructor(model: Model<any>, numbers: Numbers) {
+  constructor(model: Model<any>, numbers: CounterAbstraction) {
     const { difference = [], nothing = [], order = [] } = numbers
     this.renumbers = difference.length + order.length > 0
     this.hasCounters = nothing.length > 0
-    this.becomes = becomes(model)
+    this.becomes = canRenumberTo(model)
     this.#root = new Scope(numbers)
   }
 
@@ -44,7 +44,7 @@ export class ViewedNumbers {
       value,
       (number, { kind, owner }) =>
         renumbered.some(([whose, changed]) =>
-          (owner === whose || owner === NOBODY) && changed === (kind === "order" ? number : kind)
+          (owner === whose || owner === NO_OWNER) && changed === (kind === "order" ? number : kind)
         ),
       this.#root,
     )

@@ -34,7 +34,7 @@
 import type { Actions } from "../../../src/model/action.ts"
 import { premiseOf } from "../../../src/model/equivariant.ts"
 import { isModelError, NotSymmetric, OrderDependent } from "../../../src/model/errors.ts"
-import type { Parameterised, Prover, Question, Questions } from "../ask/question.ts"
+import type { CallCache, MemoizedCall, Parameterised, Prover } from "../ask/question.ts"
 import type { Side } from "../ask/recorder.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
@@ -44,7 +44,7 @@ import { InstanceClosure } from "./instance-closure.ts"
 import { LazyPermutation } from "./lazy-permutation.ts"
 import { PermutedRun } from "./permuted-run.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
-import { QuestionKeys } from "./question-keys.ts"
+import { CallKeys } from "./question-keys.ts"
 import { ReadSet, searchOf, sideOf } from "./read-set.ts"
 import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 
@@ -62,7 +62,7 @@ export class TooManyPermutations extends NotSymmetric {
 
 /** A memoised call, with its proof data. */
 interface Subject {
-  readonly question: Question
+  readonly question: MemoizedCall
   /** Its node in the memo. */
   readonly root: number
   readonly images: Images<Subject>
@@ -73,12 +73,12 @@ interface Subject {
 /** Proves each result equivariant before a decision tree learns it. */
 export class Equivariance implements Prover {
   readonly names: SymmetricNames
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #actions: Actions<any>
   readonly #facts: FactPermutation
-  readonly #keys: QuestionKeys
-  readonly #byKey = new Map<string, Question>()
-  readonly #subjects = new Map<Question, Subject>()
+  readonly #keys: CallKeys
+  readonly #byKey = new Map<string, MemoizedCall>()
+  readonly #subjects = new Map<MemoizedCall, Subject>()
   /** The premises, by the name of their action. */
   readonly #premises = new Map<string, Subject>()
   readonly #memo: RunMemo
@@ -88,20 +88,20 @@ export class Equivariance implements Prover {
   readonly #swap: Permutation
 
   /** The call being proved, and its result. */
-  #question: Question | undefined
-  #answer = 0
+  #call: MemoizedCall | undefined
+  #result = 0
   /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
   /** The size of the read set, and the ends of the runs since it last grew: negated, unless the run read all of it. */
   #size = 0
   readonly #leaves: Array<number> = []
 
-  constructor(questions: Questions, names: SymmetricNames, actions: Actions<any>) {
-    const { layout, recorder } = this.#questions = questions
+  constructor(questions: CallCache, names: SymmetricNames, actions: Actions<any>) {
+    const { layout, recorder } = this.#calls = questions
     this.names = names
     this.#actions = actions
     this.#facts = FactPermutation.of(layout, names)
-    this.#keys = new QuestionKeys(names, layout.memory)
+    this.#keys = new CallKeys(names, layout.memory)
     this.#memo = new RunMemo(layout.memory)
     this.#reads = new ReadSet(recorder, layout)
     this.#run = new PermutedRun(questions, this.#facts, this.#reads, this.#memo)
@@ -114,7 +114,7 @@ export class Equivariance implements Prover {
     }
   }
 
-  add(question: Question): void {
+  add(question: MemoizedCall): void {
     this.#byKey.set(this.#keys.of(question), question)
   }
 
@@ -122,12 +122,12 @@ export class Equivariance implements Prover {
     new InstanceClosure(this.#facts.layout, this.names, kind, definitions).assert()
   }
 
-  answer(question: Question): number {
+  answer(question: MemoizedCall): number {
     const subject = this.#subjectOf(question)
     this.#reads.clear()
     let answer = this.#proved(subject.premise ?? subject)
     if (subject.premise !== undefined) answer = this.#run.answer(question, UNRECORDED)
-    if (!question.direct || this.#questions.layout.orders.isWatching) this.#reads.log()
+    if (!question.direct || this.#calls.layout.orders.isWatching) this.#reads.log()
     return answer
   }
 
@@ -135,8 +135,8 @@ export class Equivariance implements Prover {
     const { question, root } = subject
     const answer = this.#run.answer(question, root)
     if (answer === question.example || this.#memo.kind(this.#run.node) === PROVED) return answer
-    this.#question = question
-    this.#answer = answer
+    this.#call = question
+    this.#result = answer
     if (this.#fixing.size > 0) this.#fixing.clear()
     this.#leaves.length = this.#size = 0
     this.#noteLeaf()
@@ -214,10 +214,10 @@ export class Equivariance implements Prover {
 
   /** Checks that a transposition fixes the result. */
   readonly #assertFixed = (one: number, other: number): void => {
-    const question = this.#question as Question
+    const question = this.#call as MemoizedCall
     const pair = this.names.names.length * one + other
     if (question.says === undefined || this.#fixing.has(pair)) return
-    if (!this.#mapsTo(question, this.#answer, this.#transposition(one, other))) {
+    if (!this.#mapsTo(question, this.#result, this.#transposition(one, other))) {
       throw this.#asymmetry("it singles out one of them", [one, other])
     }
     this.#fixing.add(pair)
@@ -241,7 +241,7 @@ export class Equivariance implements Prover {
     return images.set(permutation, this.#subjectOf(image), layout.memory)
   }
 
-  #subjectOf(question: Question): Subject {
+  #subjectOf(question: MemoizedCall): Subject {
     const known = this.#subjects.get(question)
     if (known !== undefined) return known
     const subject = this.#subject(question, this.#keys.namesIn(question), this.#premiseOf(question))
@@ -249,13 +249,13 @@ export class Equivariance implements Prover {
     return subject
   }
 
-  #subject(question: Question, names: ReadonlyArray<number>, premise?: Subject): Subject {
+  #subject(question: MemoizedCall, names: ReadonlyArray<number>, premise?: Subject): Subject {
     this.#facts.layout.memory.take(SUBJECT)
     return { question, root: this.#memo.add(), images: new Images(names), premise }
   }
 
   /** The premise under which an action is equivariant by construction, provided that its instances are closed. */
-  #premiseOf(question: Question): Subject | undefined {
+  #premiseOf(question: MemoizedCall): Subject | undefined {
     const { kind, name } = question.asked
     const holds = kind === "action" ? premiseOf(this.#actions[name]?.run) : undefined
     const isClosed = holds !== undefined && this.names.occurringIn(name).length === 0 &&
@@ -263,7 +263,7 @@ export class Equivariance implements Prover {
     if (!isClosed) return undefined
     const known = this.#premises.get(name)
     if (known !== undefined) return known
-    const questions = this.#questions
+    const questions = this.#calls
     const { says: _, ...rest } = question
     const premise = this.#subject({
       ...rest,
@@ -301,7 +301,7 @@ export class Equivariance implements Prover {
     const [facts, reads, swap] = [this.#facts, this.#reads, this.#transposition(one, other)]
     const isMoved = (names: ReadonlyArray<number>) => names.includes(one) || names.includes(other)
     const isFixed = (side: Side, field: number): boolean => {
-      const number = this.#questions.recorder.loaded(side, field)
+      const number = this.#calls.recorder.loaded(side, field)
       return (!isMoved(facts.namesInField(field)) && !isMoved(facts.namesInValue(field, number))) ||
         reads.read(side, facts.field(field, swap)) === facts.number(field, number, swap)
     }
@@ -319,9 +319,9 @@ export class Equivariance implements Prover {
   }
 
   /** Whether a permutation maps the result being proved to the result of another call. */
-  #mapsTo(other: Question, otherAnswer: number, permutation: Permutation): boolean {
-    const { says } = this.#question as Question
-    const answer = this.#answer
+  #mapsTo(other: MemoizedCall, otherAnswer: number, permutation: Permutation): boolean {
+    const { says } = this.#call as MemoizedCall
+    const answer = this.#result
     if (says === undefined || other.says === undefined) return answer === otherAnswer
     if (says.kind(answer) !== other.says.kind(otherAnswer)) return false
     const written = says.writes(answer)
@@ -346,14 +346,14 @@ export class Equivariance implements Prover {
   }
 
   #details(reason: string, names?: ReadonlyArray<number>) {
-    const { asked } = this.#question as Question
+    const { asked } = this.#call as MemoizedCall
     const { images } = this.#permutation
     const moved = names ?? [...images.keys()].filter((name) => images[name] !== UNASSIGNED && images[name] !== name)
     return {
       asked,
       names: moved.length === 0 ? this.names.names : moved.map((name) => this.names.names[name] as string),
       reason,
-      trace: this.#questions.trace(),
+      trace: this.#calls.trace(),
     }
   }
 

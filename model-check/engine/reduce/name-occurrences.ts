@@ -38,7 +38,7 @@ export interface Occurrence {
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
-const mixed = (one: number, other: number): number => {
+const mix = (one: number, other: number): number => {
   const product = Math.imul(one ^ Math.imul(other, 0x85ebca6b), 0x9e3779b1)
   return product ^ (product >>> 15)
 }
@@ -146,7 +146,7 @@ export class NameOccurrences {
     for (let at = 0; at < numbers.length; at++) {
       const number = numbers[at] as number
       if (number === 0) continue
-      const place = DELTA * (mixed(code, number) & (DELTA_CACHE - 1))
+      const place = DELTA * (mix(code, number) & (DELTA_CACHE - 1))
       if (deltas[place] !== number || deltas[place + 1] !== code) {
         this.lo = this.hi = 0
         this.#addDeltas(this.#collectWord(at, this.#words[at] as number, []), permutation)
@@ -176,7 +176,7 @@ export class NameOccurrences {
     const wordId = this.#wordIds[word] as number
     const table = this.#table
     const mask = table.length - 1
-    let place = mixed(content, wordId) & mask
+    let place = mix(content, wordId) & mask
     for (; table[place] !== 0; place = (place + 1) & mask) {
       const at = length * (table[place] as number)
       if (this.#contents[at + 1] === content && this.#contents[at] === wordId) return table[place] as number

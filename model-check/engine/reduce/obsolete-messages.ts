@@ -5,7 +5,7 @@
  * @module
  */
 import type { Obsolescence } from "../../../src/model/obsolescence.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch, VisitedSet } from "../state/visited-set.ts"
 import { OBSOLETE, ObsoleteTable, type TableListener, UNKNOWN } from "./obsolete-table.ts"
@@ -29,7 +29,7 @@ export class ObsoleteMessages {
   /** The obsolete messages that `#find` found last. */
   readonly #found: Array<number> = []
 
-  constructor(questions: Questions, { receivers, variable }: Obsolescence, listener: TableListener) {
+  constructor(questions: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
     const layout = this.#layout = questions.layout
     this.tables = receivers.map((receiver) =>
       new ObsoleteTable(questions, receiver, layout.valueField[slotAt(layout, receiver.path)]!, listener)

@@ -8,10 +8,10 @@
  */
 import type { DependentParameters } from "../../../src/model/action.ts"
 import { isEach } from "../../../src/model/definition.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Obsolescence } from "../../../src/model/obsolescence.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 import { bind } from "../step/bindings.ts"
 import type { TableListener } from "./obsolete-table.ts"
 
@@ -22,7 +22,7 @@ export class ObsoleteReaders implements TableListener {
   /** The fields of the messages that have been dropped. */
   readonly droppedFields = new Set<number>()
 
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #slot: number
   /** The first reader of each message's field, and of each search. */
   readonly #fields = new Map<number, string>()
@@ -30,13 +30,13 @@ export class ObsoleteReaders implements TableListener {
 
   /** @param nameOf - describes a function for the report. */
   constructor(
-    questions: Questions,
+    questions: CallCache,
     { actions, properties }: Model<any>,
     { oblivious }: Obsolescence,
     slot: number,
-    nameOf: (asked: Pick<Asked, "kind" | "name">) => string,
+    nameOf: (asked: Pick<ModelCall, "kind" | "name">) => string,
   ) {
-    this.#questions = questions
+    this.#calls = questions
     this.#slot = slot
     const exempt = new Set(
       Object.keys(oblivious).filter((name) =>
@@ -68,7 +68,7 @@ export class ObsoleteReaders implements TableListener {
   /** An instance that ranges over a message may never run, if only merged states contain that message. */
   #watch(parameters: DependentParameters, reader: string): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    bind(this.#questions.layout, reader, parameters, (_, members) => {
+    bind(this.#calls.layout, reader, parameters, (_, members) => {
       for (const field of members) this.#read(field, () => reader)
     })
   }
@@ -83,19 +83,19 @@ export class ObsoleteReaders implements TableListener {
   }
 
   #read(field: number, reader: () => string): void {
-    if (this.#questions.layout.slotOf[field] !== this.#slot || this.#fields.has(field)) return
+    if (this.#calls.layout.slotOf[field] !== this.#slot || this.#fields.has(field)) return
     this.#fields.set(field, reader())
     if (this.droppedFields.has(field)) this.#observes(reader())
   }
 
   #searched(search: number, reader: () => string): void {
-    if (this.#questions.recorder.searches[search]!.slot !== this.#slot || this.#searches.has(search)) return
+    if (this.#calls.recorder.searches[search]!.slot !== this.#slot || this.#searches.has(search)) return
     this.#searches.set(search, reader())
     if (this.droppedFields.values().some((field) => this.#finds(search, field))) this.#observes(reader())
   }
 
   #finds(search: number, field: number): boolean {
-    const { layout, recorder } = this.#questions
+    const { layout, recorder } = this.#calls
     return recorder.searches[search]!.matches(layout.elementOf(field))
   }
 

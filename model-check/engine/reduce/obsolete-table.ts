@@ -9,10 +9,10 @@
  *
  * @module
  */
-import { type Asked, NotBoolean, NotObsolete } from "../../../src/model/errors.ts"
+import { type ModelCall, NotBoolean, NotObsolete } from "../../../src/model/errors.ts"
 import type { Receiver } from "../../../src/model/obsolescence.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 
 /** The values of a cell. */
 export const UNKNOWN = 0
@@ -46,7 +46,7 @@ export class ObsoleteTable {
   /** The field of its local state. */
   readonly field: number
 
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #listener: TableListener
   /** Per column: the field of the message. */
   readonly #messages: Array<number> = []
@@ -54,8 +54,8 @@ export class ObsoleteTable {
   readonly #rows: Array<Uint8Array> = []
   readonly #edges: Array<Array<Edge>> = []
 
-  constructor(questions: Questions, receiver: Receiver, field: number, listener: TableListener) {
-    this.#questions = questions
+  constructor(questions: CallCache, receiver: Receiver, field: number, listener: TableListener) {
+    this.#calls = questions
     this.receiver = receiver
     this.field = field
     this.#listener = listener
@@ -94,7 +94,7 @@ export class ObsoleteTable {
     this.#reserve(before)
     const edges = this.#edges[before]!
     for (const edge of edges) if (edge.after === after) return
-    this.#questions.layout.memory.take(EDGE)
+    this.#calls.layout.memory.take(EDGE)
     const edge = { after, state, instance }
     edges.push(edge)
     const row = this.#rows[before]!
@@ -115,8 +115,8 @@ export class ObsoleteTable {
   #carry(before: number, { after, instance, state }: Edge, column: number): boolean {
     const cell = this.cell(after, column)
     if (cell === OBSOLETE) return false
-    this.#questions.about(state, instance)
-    if (cell === LIVE || !this.#isDeclared(after, column)) throw this.#wrong(before, column, "revived")
+    this.#calls.about(state, instance)
+    if (cell === LIVE || !this.#isDeclared(after, column)) throw this.#notObsolete(before, column, "revived")
     this.#accept(after, column)
     return true
   }
@@ -125,7 +125,7 @@ export class ObsoleteTable {
   #accept(local: number, column: number): void {
     const { name, reception } = this.receiver
     const result = this.#call(local, column, reception)
-    if (result === "handled" || result === "deferred") throw this.#wrong(local, column, result)
+    if (result === "handled" || result === "deferred") throw this.#notObsolete(local, column, result)
     if (result === "unknown") this.#listener.obstruct(`${name} reads the clock when it receives an obsolete message`)
     this.#set(local, column, OBSOLETE)
   }
@@ -134,15 +134,15 @@ export class ObsoleteTable {
     const value = this.#call(local, column, this.receiver.isObsolete)
     if (typeof value === "boolean") return value
     abandonIfPromise(value)
-    throw new NotBoolean({ asked: this.#asked(column), value, trace: this.#questions.trace() })
+    throw new NotBoolean({ asked: this.#modelCall(column), value, trace: this.#calls.trace() })
   }
 
   #call<A>(local: number, column: number, of: (state: unknown, message: unknown) => A): A {
-    const asked = this.#asked(column)
-    const { layout, orderAudit } = this.#questions
+    const asked = this.#modelCall(column)
+    const { layout, orderAudit } = this.#calls
     const fields = [this.field, this.#messages[column]!]
     const values = [layout.value(this.field, local), asked.parameters["envelope"]]
-    const result = this.#questions.run(asked, () => of(values[0], values[1]))
+    const result = this.#calls.run(asked, () => of(values[0], values[1]))
     if (!orderAudit.isDue()) return result
     orderAudit.check<number>({
       asked,
@@ -153,19 +153,19 @@ export class ObsoleteTable {
     return result
   }
 
-  #asked(column: number): Asked {
-    const envelope = this.#questions.layout.elementOf(this.#messages[column]!)
+  #modelCall(column: number): ModelCall {
+    const envelope = this.#calls.layout.elementOf(this.#messages[column]!)
     return { kind: "declaration", name: `${this.receiver.name}.obsolete`, parameters: { envelope } }
   }
 
-  #wrong(local: number, column: number, reason: NotObsolete["reason"]): NotObsolete {
-    const { layout } = this.#questions
+  #notObsolete(local: number, column: number, reason: NotObsolete["reason"]): NotObsolete {
+    const { layout } = this.#calls
     return new NotObsolete({
       process: this.receiver.name,
       state: layout.value(this.field, local),
       envelope: layout.elementOf(this.#messages[column]!),
       reason,
-      trace: this.#questions.trace(),
+      trace: this.#calls.trace(),
     })
   }
 
@@ -175,7 +175,7 @@ export class ObsoleteTable {
     if (column >= row.length) {
       // New messages keep appearing, so a row gets some room for them.
       const length = Math.ceil(1.25 * this.#messages.length)
-      this.#questions.layout.memory.take(length - row.length)
+      this.#calls.layout.memory.take(length - row.length)
       this.#rows[local] = new Uint8Array(length)
       this.#rows[local].set(row)
     }
@@ -184,7 +184,7 @@ export class ObsoleteTable {
 
   #reserve(local: number): void {
     while (this.#rows.length <= local) {
-      this.#questions.layout.memory.take(ROW)
+      this.#calls.layout.memory.take(ROW)
       this.#rows.push(NO_CELLS)
       this.#edges.push([])
     }

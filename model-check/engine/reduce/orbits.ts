@@ -13,7 +13,7 @@ import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { NameOccurrences, type Occurrence } from "./name-occurrences.ts"
 
-const mixed = (one: number, other: number): number => {
+const mix = (one: number, other: number): number => {
   const product = Math.imul(one ^ (other >>> 15) ^ 0x9e3779b1, other | 1)
   return product ^ (product >>> 13)
 }
@@ -167,13 +167,13 @@ export class Orbits {
       let allHi = 0
       for (let index = 0; index < names.length; index++) {
         const place = names.length === 1 ? 0 : rank[names[index] as number] as number
-        allLo += mixed(lo[index] as number, place)
-        allHi += mixed(hi[index] as number, place)
+        allLo += mix(lo[index] as number, place)
+        allHi += mix(hi[index] as number, place)
       }
       for (let index = 0; index < names.length; index++) {
         const name = names[index] as number
-        ;(this.#lo[name] as number) += mixed(lo[index] as number, allLo)
-        ;(this.#hi[name] as number) += mixed(hi[index] as number, allHi)
+        ;(this.#lo[name] as number) += mix(lo[index] as number, allLo)
+        ;(this.#hi[name] as number) += mix(hi[index] as number, allHi)
         if (names.length > 1) (this.#shared[name] as number)++
       }
     }

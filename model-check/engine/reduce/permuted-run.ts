@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Question, Questions } from "../ask/question.ts"
-import type { Recorder, Shown, Side } from "../ask/recorder.ts"
+import type { CallCache, MemoizedCall } from "../ask/question.ts"
+import type { Recorder, Side, StateOverride } from "../ask/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
@@ -24,13 +24,13 @@ const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
 const ascending = (one: number, other: number): number => one - other
 
 /** Evaluates calls on permuted states, using the memo where possible. */
-export class PermutedRun implements Shown {
+export class PermutedRun implements StateOverride {
   /** The node of the memo that the last run reached. */
   node = 0
   /** How many items of the read set it read; -1 if it read a field that the read set has only as part of a search. */
   items = 0
 
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #recorder: Recorder
   readonly #layout: Layout
   readonly #facts: FactPermutation
@@ -52,8 +52,8 @@ export class PermutedRun implements Shown {
   /** The reads in the recorder's log, if one is needed: for a profile, or to find class instances that were modified. */
   #logged: Set<number> | undefined
 
-  constructor(questions: Questions, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
-    this.#questions = questions
+  constructor(questions: CallCache, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
+    this.#calls = questions
     this.#recorder = questions.recorder
     this.#layout = questions.layout
     this.#facts = facts
@@ -68,7 +68,7 @@ export class PermutedRun implements Shown {
    * @param root - the call's node in the memo.
    * @param permutation - is extended to the names that the function meets; the identity if absent.
    */
-  answer(question: Question, root: number, permutation?: LazyPermutation): number {
+  answer(question: MemoizedCall, root: number, permutation?: LazyPermutation): number {
     const memo = this.#memo
     if (++this.#run === 2 ** 30) {
       this.#shown.fill(0)
@@ -88,10 +88,10 @@ export class PermutedRun implements Shown {
     // The function repeats the reads so far, which are cached, and its further reads extend the memo.
     let answer = 0
     this.#failure = undefined
-    this.#logged = this.#layout.holdsInstances || this.#questions.onReads !== undefined ? new Set() : undefined
+    this.#logged = this.#layout.holdsInstances || this.#calls.onReads !== undefined ? new Set() : undefined
     this.#recorder.shown = this
     try {
-      answer = this.#questions.call(question)
+      answer = this.#calls.call(question)
     } catch (cause) {
       this.#failure ??= cause
     }

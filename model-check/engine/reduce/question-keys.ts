@@ -5,7 +5,7 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import type { Memory } from "../memory.ts"
 import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
 import { Images } from "./images.ts"
@@ -22,7 +22,7 @@ interface Part {
 }
 
 /** The keys of the memoised calls of one model. */
-export class QuestionKeys {
+export class CallKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
   /** By list key and value. */
@@ -34,10 +34,10 @@ export class QuestionKeys {
   }
 
   /** The names that occur in a call. */
-  namesIn(question: Question): ReadonlyArray<number> {
-    const { name, parameters } = question.asked
+  namesIn(call: MemoizedCall): ReadonlyArray<number> {
+    const { name, parameters } = call.asked
     const parts = Object.keys(parameters).map((parameter) => this.#argument(name, parameter, parameters[parameter]))
-    return [...new Set([this.#name(question), ...parts].flatMap(({ images }) => images.names))]
+    return [...new Set([this.#name(call), ...parts].flatMap(({ images }) => images.names))]
   }
 
   /**
@@ -45,11 +45,11 @@ export class QuestionKeys {
    *
    * @throws OrderMatters
    */
-  of(question: Question, permutation?: Permutation): string {
-    const { asked: { kind, name, parameters }, part = "" } = question
+  of(call: MemoizedCall, permutation?: Permutation): string {
+    const { asked: { kind, name, parameters }, part = "" } = call
     // Encodings are prefix-free, so they can be concatenated.
     let key = `${kind} ${encode(kind === "action" ? "" : name.slice(0, name.length - part.length))}`
-    key += this.#encoded(this.#name(question), permutation)
+    key += this.#encoded(this.#name(call), permutation)
     for (const parameter of Object.keys(parameters).toSorted()) {
       key += encode(parameter) + this.#encoded(this.#argument(name, parameter, parameters[parameter]), permutation)
     }
@@ -57,7 +57,7 @@ export class QuestionKeys {
   }
 
   /** The part of a name that is permuted: all of an action's, but not a property's, which must be symmetric on its own. */
-  #name({ asked: { kind, name }, part = "" }: Question): Part {
+  #name({ asked: { kind, name }, part = "" }: MemoizedCall): Part {
     return this.#part(kind === "action" ? name : part, "")
   }
 

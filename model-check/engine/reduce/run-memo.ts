@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { Children } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/children.ts"
 import type { Memory } from "../memory.ts"
 import { LISTED_CHILDREN, MEMOISED_RUNS, MEMOISED_SHARE } from "../thresholds.ts"
 
@@ -32,7 +32,7 @@ const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
 /** The tries of all memoised calls of one model. */
 export class RunMemo {
   readonly #memory: Memory
-  readonly #children: Children
+  readonly #children: ChildTable
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /** Never reset: a run that was left out once must not gain a node, which would lack its {@link DEPENDENT} mark. */
@@ -40,7 +40,7 @@ export class RunMemo {
 
   constructor(memory: Memory) {
     this.#memory = memory
-    this.#children = new Children(memory)
+    this.#children = new ChildTable(memory)
     this.#nodes = memory.words(256)
   }
 

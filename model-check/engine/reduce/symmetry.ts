@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Asked, NotSymmetric } from "../../../src/model/errors.ts"
+import { type ModelCall, NotSymmetric } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, SymmetricNames } from "../state/symmetric-names.ts"
@@ -82,7 +82,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
       .filter(([field, number]) => number > 0 || (layout.valueField[layout.slotOf[field] as number] as number) >= 0)
   const all = states.map(valuesOf)
-  const asked = (index: number): Asked => ({
+  const asked = (index: number): ModelCall => ({
     kind: "initial state",
     name,
     parameters: {},

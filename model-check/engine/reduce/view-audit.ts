@@ -14,7 +14,7 @@
 import type { AnyState, DependentParameters } from "../../../src/model/action.ts"
 import { Scope } from "../../../src/model/counter-scope.ts"
 import { encode } from "../../../src/model/encoding.ts"
-import { type Asked, isModelError, StatesToldApart, ValueOutsideDomain } from "../../../src/model/errors.ts"
+import { isModelError, type ModelCall, UnsoundView, ValueOutsideDomain } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/numbers.ts"
 import { withoutNumbers } from "../../../src/model/renumbering.ts"
@@ -32,7 +32,7 @@ type Holds = (...given: ReadonlyArray<any>) => unknown
 
 /** A function of a property, with its arguments bound. */
 interface Predicate {
-  readonly asked: Asked
+  readonly asked: ModelCall
   /** Identifies it in every state, whatever numbers its arguments have there. */
   readonly label: string
   readonly members: ReadonlyArray<number>
@@ -43,7 +43,7 @@ interface Predicate {
 /** Everything that the checker can observe in a state, up to the view. */
 interface Behaviour {
   /** Each observation, and the function that it comes from. */
-  readonly observations: ReadonlyMap<string, Asked>
+  readonly observations: ReadonlyMap<string, ModelCall>
   readonly steps: ReadonlyArray<CompiledStep>
 }
 
@@ -68,7 +68,7 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
 }
 
 /** The members of sets are renumbered in the representative, so their numbers cannot identify an instance. */
-const labelOf = ({ kind, name, parameters }: Asked, members: ReadonlyArray<number>): string =>
+const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<number>): string =>
   encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
 
 /** Compares the reachable states of one model with their representatives. */
@@ -77,7 +77,7 @@ class ViewAudit {
   readonly #compiled: CompiledModel
   readonly #predicates: Array<Predicate> = []
   /** A property for which it matters whether a step changes the state at all. */
-  readonly #deadlock: Asked | undefined
+  readonly #deadlock: ModelCall | undefined
   /** By fingerprint: the steps from each state that was compared, and the behaviour of each representative. */
   readonly #steps = new Map<string, ReadonlyArray<CompiledStep>>()
   readonly #expected = new Map<string, Behaviour | undefined>()
@@ -92,7 +92,7 @@ class ViewAudit {
       if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
       const [parameters, functions] = functionsOf(property)
       bind(this.#compiled.layout, `property ${name}`, parameters, (parameters, members) => {
-        const asked: Asked = { kind: "property", name, parameters }
+        const asked: ModelCall = { kind: "property", name, parameters }
         functions.forEach((holds, index) => {
           const label = `${labelOf(asked, members)} ${index}`
           this.#predicates.push({ asked, label, members, isAboutSteps: property.about === "steps", holds })
@@ -153,13 +153,17 @@ class ViewAudit {
       if (!isModelError(error)) throw error
       // The search itself reports errors in a representative. A domain only needs to contain the renumbered values.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
-      throw this.#toldApart(node, error.asked as Asked, `it fails (${error.message}), but not in its representative`)
+      throw this.#unsoundView(
+        node,
+        error.asked as ModelCall,
+        `it fails (${error.message}), but not in its representative`,
+      )
     }
     for (const [one, other] of [[found, expected], [expected, found]] as const) {
       for (const [observation, asked] of one.observations) {
         if (other.observations.has(observation)) continue
         const what = asked.kind === "action" ? "has different successors" : "has a different result"
-        throw this.#toldApart(node, asked, `it ${what} than in its representative`)
+        throw this.#unsoundView(node, asked, `it ${what} than in its representative`)
       }
     }
     return found.steps
@@ -180,7 +184,7 @@ class ViewAudit {
   #behaviour(state: CompiledState): Behaviour {
     const compiled = this.#compiled
     const { transitions } = compiled
-    const observations = new Map<string, Asked>()
+    const observations = new Map<string, ModelCall>()
     const observe = (states: ReadonlyArray<CompiledState>, context: string): void => {
       for (const { asked, holds, isAboutSteps, label, members } of this.#predicates) {
         if (isAboutSteps !== states.length > 1 || members.some((field) => (state[field] ?? 0) === 0)) continue
@@ -211,7 +215,7 @@ class ViewAudit {
     return { observations, steps }
   }
 
-  #evaluate(asked: Asked, holds: Holds, states: ReadonlyArray<CompiledState>): unknown {
+  #evaluate(asked: ModelCall, holds: Holds, states: ReadonlyArray<CompiledState>): unknown {
     const { questions } = this.#compiled.transitions
     const { recorder } = questions
     states.forEach((state, side) => recorder.load(side as 0 | 1, this.#compiled.pack(state).slice(), 0))
@@ -236,11 +240,11 @@ class ViewAudit {
     return this.#compiled.fingerprint(state)
   }
 
-  #toldApart(last: Node, asked: Asked, difference: string): StatesToldApart {
+  #unsoundView(last: Node, asked: ModelCall, difference: string): UnsoundView {
     const steps: Array<CompiledStep> = []
     let node = last
     for (; node.from !== undefined; node = node.from.node) steps.push(node.from.step)
-    return new StatesToldApart({
+    return new UnsoundView({
       asked,
       reason: `without the view, the model reaches a state in which ${difference}`,
       trace: this.#compiled.trace(node.state, steps.toReversed()),

@@ -40,7 +40,7 @@ export class PagedFrontier implements Frontier {
 
   readonly #layout: Layout
   readonly #order: "bfs" | "dfs"
-  readonly #room: number
+  readonly #capacity: number
   readonly #pages: Array<Page> = []
   #front = 0
   readonly #spare: Array<Page>
@@ -50,11 +50,11 @@ export class PagedFrontier implements Frontier {
    * @param twin - a frontier with the same page size that drains while this one fills, and vice versa. The two share
    * their spare pages.
    */
-  constructor(layout: Layout, order: "bfs" | "dfs", room = FRONTIER_PAGE, twin?: PagedFrontier) {
+  constructor(layout: Layout, order: "bfs" | "dfs", capacity = FRONTIER_PAGE, twin?: PagedFrontier) {
     this.#spare = twin === undefined ? [] : twin.#spare
     this.#layout = layout
     this.#order = order
-    this.#room = room
+    this.#capacity = capacity
     this.current = this.#page()
     layout.onRelocate((relocate) => {
       for (const { words } of this.#spare.splice(0)) layout.memory.free(words)
@@ -62,7 +62,7 @@ export class PagedFrontier implements Frontier {
       for (let page = this.#front; page < this.#pages.length; page++) this.#move(this.#pages[page] as Page, relocate)
     }, (stride) => {
       const pages = this.#pages.length - this.#front + 1
-      return this.#room * 4 * (pages * (stride - layout.stride) + HEADER + stride)
+      return this.#capacity * 4 * (pages * (stride - layout.stride) + HEADER + stride)
     })
   }
 
@@ -72,7 +72,7 @@ export class PagedFrontier implements Frontier {
 
   push(): Page {
     let page = this.#pages.length > this.#front ? this.#pages.at(-1) as Page : undefined
-    if (page === undefined || page.count === this.#room) {
+    if (page === undefined || page.count === this.#capacity) {
       page = this.#spare.pop() ?? this.#page()
       page.count = 0
       this.#pages.push(page)
@@ -87,7 +87,7 @@ export class PagedFrontier implements Frontier {
     for (let done = 0; done < count;) {
       const page = this.push()
       const first = page.count - 1
-      const taken = Math.min(count - done, this.#room - first)
+      const taken = Math.min(count - done, this.#capacity - first)
       page.words.set(records.subarray(done * stride, (done + taken) * stride), first * stride)
       page.count = first + taken
       this.size += taken - 1
@@ -155,7 +155,7 @@ export class PagedFrontier implements Frontier {
   }
 
   #page(): Page {
-    return { words: this.#layout.memory.words(this.#room * this.stride), count: 0 }
+    return { words: this.#layout.memory.words(this.#capacity * this.stride), count: 0 }
   }
 
   #recycle(page: Page): void {
@@ -164,8 +164,8 @@ export class PagedFrontier implements Frontier {
   }
 
   #move(page: Page, relocate: Relocate): void {
-    const before = page.words.length / this.#room
-    const moved = this.#layout.memory.words(this.#room * this.stride)
+    const before = page.words.length / this.#capacity
+    const moved = this.#layout.memory.words(this.#capacity * this.stride)
     for (let record = 0; record < page.count; record++) {
       const from = record * before
       const to = record * this.stride

@@ -10,9 +10,9 @@
  *
  * @module
  */
-import { type Asked, OrderDependent } from "../../../src/model/errors.ts"
-import { type Instances, knownInstances, plainOf } from "../../../src/model/instance.ts"
-import { locationOf, noteLocation } from "../../../src/model/lasting.ts"
+import { type ModelCall, OrderDependent } from "../../../src/model/errors.ts"
+import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/instance.ts"
+import { cacheLocation, locationOf } from "../../../src/model/lasting.ts"
 import { isPlain } from "../../../src/model/plain.ts"
 import type { Memory } from "../memory.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
@@ -54,7 +54,7 @@ const kindOf = (container: object, { keysChange }: Location): ContainerKind => {
 }
 
 /** Arguments may hold class instances, which cannot be sent. */
-const withoutArguments = ({ kind, name }: Asked): Asked => ({ kind, name, parameters: {} })
+const withoutArguments = ({ kind, name }: ModelCall): ModelCall => ({ kind, name, parameters: {} })
 
 /** The insertion orders of a model and of the models that it refines. */
 export class InsertionOrders {
@@ -73,7 +73,7 @@ export class InsertionOrders {
   readonly #roots = new Map<string, Location>()
   /** The rules with a premise that does not vary yet. */
   readonly #rules = new Map<string, Rule<Location>>()
-  readonly #instances = new Map<string, Instances>()
+  readonly #instances = new Map<string, InstanceConverter>()
   #models = 0
   #ambiguous: Dependence | undefined
 
@@ -93,7 +93,7 @@ export class InsertionOrders {
   }
 
   /** Declares how to convert the class instances of a slot. Its location is created only once it holds an object. */
-  declare(name: string, instances: Instances): void {
+  declare(name: string, instances: InstanceConverter): void {
     if (instances !== knownInstances) this.#instances.set(name, instances)
   }
 
@@ -190,7 +190,7 @@ export class InsertionOrders {
       this.#visitAll(location, value.keys())
       if (value instanceof Map) this.#visitAll(location, value.values())
     } else if (!(value instanceof Date)) this.#visitInstance(location, value)
-    if (this.reordered === undefined) noteLocation(value, location.id)
+    if (this.reordered === undefined) cacheLocation(value, location.id)
   }
 
   #visitAll(location: Location, items: Iterable<unknown>): void {

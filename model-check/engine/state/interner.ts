@@ -8,14 +8,14 @@
  */
 import { encoder } from "../../../src/model/encoding.ts"
 import { UnencodableValue } from "../../../src/model/errors.ts"
-import { Names } from "../../../src/model/names.ts"
+import { HashConser } from "../../../src/model/names.ts"
 import { show } from "../../../src/model/show.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import type { Memory } from "../memory.ts"
 import { snapshot } from "./snapshot.ts"
 
 /** The fixed overhead of an interned value, in bytes. */
-const VALUE = 150
+const VALUE_BYTES = 150
 /** Bytes per character of an encoding: for the encoding, the map key, and the object itself. */
 const PER_CHARACTER = 3
 
@@ -63,7 +63,7 @@ export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: u
 }
 
 /** The interned values of one slot. */
-interface Known {
+interface SlotValues {
   readonly values: Array<unknown>
   /** The numbers of objects, by hash-consing ID, and of primitives, by value. */
   readonly objects: Map<number, number>
@@ -74,59 +74,59 @@ interface Known {
 export class LocalInterner implements Interner {
   readonly #slots: ReadonlyArray<Slot>
   readonly #memory: Memory
-  readonly #names: Names
+  readonly #ids: HashConser
   readonly #encoders: ReadonlyArray<(value: unknown) => string>
-  readonly #known: ReadonlyArray<Known>
+  readonly #known: ReadonlyArray<SlotValues>
 
   constructor(slots: ReadonlyArray<Slot>, memory: Memory) {
     this.#slots = slots
     this.#memory = memory
-    this.#names = new Names(memory)
+    this.#ids = new HashConser(memory)
     const encode = slotEncoder(slots)
     this.#encoders = slots.map((_, slot) => (value) => encode(slot, value))
     this.#known = slots.map(() => ({ values: [], objects: new Map(), primitives: new Map() }))
   }
 
   number(slot: number, value: unknown, onlyKnown = false): number {
-    const { objects, primitives, values } = this.#known[slot] as Known
+    const { objects, primitives, values } = this.#known[slot] as SlotValues
     const isObject = typeof value === "object" && value !== null
     // Like the encoding, a `Map` treats 0 and -0 as equal, and NaN as equal to itself.
-    const name = isObject ? this.#name(slot, value) : 0
+    const name = isObject ? this.#idOf(slot, value) : 0
     const known = isObject ? objects.get(name) : primitives.get(value)
     if (known !== undefined) return known
     if (onlyKnown) return -1
-    const kept = this.#keep(slot, value, name)
+    const copy = this.#snapshot(slot, value, name)
     if (isObject) objects.set(name, values.length)
     else primitives.set(value, values.length)
-    return values.push(kept) - 1
+    return values.push(copy) - 1
   }
 
-  #name(slot: number, value: unknown): number {
-    return this.#names.name(value, this.#encoders[slot] as (value: unknown) => string)
+  #idOf(slot: number, value: unknown): number {
+    return this.#ids.name(value, this.#encoders[slot] as (value: unknown) => string)
   }
 
   value(slot: number, number: number): unknown {
-    return (this.#known[slot] as Known).values[number]
+    return (this.#known[slot] as SlotValues).values[number]
   }
 
   /** Snapshots and validates a new value. The snapshot has the same ID unless the value changes between reads. */
-  #keep(index: number, value: unknown, name: number): unknown {
+  #snapshot(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index] as Slot
     const encode = this.#encoders[index] as (value: unknown) => string
     // A non-object has not been encoded yet. This throws, naming the variable, if it is not data.
     if (name === 0) encode(value)
-    const kept = snapshot(value, slot.instances)
-    if (!slot.contains(kept)) throw new OutsideDomain(slot, kept)
-    if (name > 0 && this.#name(index, kept) !== name) {
+    const copy = snapshot(value, slot.instances)
+    if (!slot.contains(copy)) throw new OutsideDomain(slot, copy)
+    if (name > 0 && this.#idOf(index, copy) !== name) {
       throw new UnencodableValue({
         variable: slot.name,
         value: show(value),
         reason: "changes between reads",
       })
     }
-    const { length } = encode(kept)
-    const { objects, primitives } = this.#known[index] as Known
-    this.#memory.entry(name > 0 ? objects : primitives, VALUE + PER_CHARACTER * length)
-    return kept
+    const { length } = encode(copy)
+    const { objects, primitives } = this.#known[index] as SlotValues
+    this.#memory.entry(name > 0 ? objects : primitives, VALUE_BYTES + PER_CHARACTER * length)
+    return copy
   }
 }

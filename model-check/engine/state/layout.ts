@@ -31,7 +31,7 @@ export { OutsideDomain }
 export type Relocate = (source: Int32Array, sourceBase: number, target: Int32Array, targetBase: number) => void
 
 /** The estimated overhead of a field, in bytes. */
-const FIELD = 600
+const FIELD_BYTES = 600
 
 /** The encoding of the pair of an already encoded element and its count. */
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
@@ -40,7 +40,7 @@ const copiesOf = (element: string, copies: number): string => `a2:${element}${en
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
 /** An owner of stored vectors, which relocates them when the layout changes. */
-interface Holder {
+interface VectorOwner {
   readonly relocate: (relocate: Relocate) => void
   /** An upper bound on the extra bytes needed to relocate to this stride. */
   readonly bytes: (stride: number) => number
@@ -102,15 +102,15 @@ export class Layout {
   readonly #sorted: Array<Array<number>> = []
   /** Per element field: its encoding, and its rank in that order. Ranks are computed lazily. */
   readonly #encodings: Array<string> = []
-  readonly #places: Array<number> = []
-  readonly #isPlaced: Array<boolean> = []
+  readonly #ranks: Array<number> = []
+  readonly #isRanked: Array<boolean> = []
   /** Per field: the bits that it has once the layout has settled. */
   readonly #bits: Array<number> = []
   /** The fields that have no position yet, or have become too narrow. */
   readonly #unsettled = new Set<number>()
   #usedBits = [0]
   #usedKeys = 0
-  readonly #holders: Array<Holder> = []
+  readonly #owners: Array<VectorOwner> = []
   readonly #onElement: Array<(slot: number, field: number, element: unknown) => void> = []
 
   constructor(
@@ -138,7 +138,7 @@ export class Layout {
     slots.forEach((slot, index) => {
       this.elementFields.push([])
       this.#sorted.push([])
-      this.#isPlaced.push(true)
+      this.#isRanked.push(true)
       this.#locations.push(undefined)
       if (slot.kind !== "value") {
         this.valueField.push(-1)
@@ -160,7 +160,7 @@ export class Layout {
    * total is checked before anything moves, so that relocation cannot fail halfway.
    */
   onRelocate(relocate: (relocate: Relocate) => void, bytes: (stride: number) => number = () => 0): void {
-    this.#holders.push({ relocate, bytes })
+    this.#owners.push({ relocate, bytes })
   }
 
   /** Calls `listener` whenever an element of a set or a bag is seen for the first time. */
@@ -375,7 +375,7 @@ export class Layout {
     })
     const before = this.stride
     if (used.length > before || moved.length > 0) {
-      this.memory.ensure(this.#holders.reduce((sum, { bytes }) => sum + bytes(used.length), 0))
+      this.memory.ensure(this.#owners.reduce((sum, { bytes }) => sum + bytes(used.length), 0))
     }
     this.#usedBits = used
     this.stride = used.length
@@ -394,7 +394,7 @@ export class Layout {
         this.set(target, targetBase, field, ((source[sourceBase + word] as number) >>> shift) & mask)
       }
     }
-    for (const holder of this.#holders) holder.relocate(relocate)
+    for (const owner of this.#owners) owner.relocate(relocate)
   }
 
   /** Computes the fingerprint of a vector from scratch, into `out[0]` and `out[1]`. */
@@ -447,12 +447,12 @@ export class Layout {
   /** Sorts element fields by the elements' encodings, so that the order is independent of discovery order. */
   sorted(slot: number, fields: ReadonlyArray<number>): ReadonlyArray<number> {
     if (fields.length < 2) return fields
-    const places = this.#places
-    if (this.#isPlaced[slot] === false) {
+    const places = this.#ranks
+    if (this.#isRanked[slot] === false) {
       this.#sorted[slot]?.forEach((field, place) => {
         places[field] = place
       })
-      this.#isPlaced[slot] = true
+      this.#isRanked[slot] = true
     }
     return fields.toSorted((one, other) => (places[one] as number) - (places[other] as number))
   }
@@ -469,7 +469,7 @@ export class Layout {
     }
     sorted.splice(from, 0, field)
     this.#encodings[field] = encoded
-    this.#isPlaced[slot] = false
+    this.#isRanked[slot] = false
   }
 
   #setKey(field: number, number: number, encoded: string): void {
@@ -480,7 +480,7 @@ export class Layout {
   }
 
   #addField(slot: number, bits: number): number {
-    this.memory.take(FIELD)
+    this.memory.take(FIELD_BYTES)
     const field = this.fieldCount++
     for (const name of ["word", "shift", "mask", "sparse", "keyBase"] as const) {
       this[name] = this.memory.grown(this[name], this.fieldCount)

@@ -7,7 +7,7 @@
  * @module
  */
 import { encoder } from "../../../src/model/encoding.ts"
-import type { Instances } from "../../../src/model/instance.ts"
+import type { InstanceConverter } from "../../../src/model/instance.ts"
 import type { Memory } from "../memory.ts"
 
 /**
@@ -39,7 +39,7 @@ let locations = 0
 /** The context shared by the locations of one slot. */
 export interface Owner {
   readonly memory: Memory
-  readonly instances: Instances
+  readonly instances: InstanceConverter
   readonly encode: (value: unknown) => string
 }
 
@@ -108,7 +108,7 @@ export class Location {
 }
 
 /** The owner of values whose class instances are converted by `instances`. */
-export const ownerOf = (memory: Memory, instances: Instances): Owner => ({
+export const ownerOf = (memory: Memory, instances: InstanceConverter): Owner => ({
   memory,
   instances,
   encode: encoder(instances),

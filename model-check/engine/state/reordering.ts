@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { plainOf, standFor, type Standing } from "../../../src/model/instance.ts"
-import { lastsLike, noteLocation } from "../../../src/model/lasting.ts"
+import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/instance.ts"
+import { cacheLocation, markImmutableCopy } from "../../../src/model/lasting.ts"
 import { isPlain } from "../../../src/model/plain.ts"
 import { ITEM, type Location } from "./location.ts"
 import { put } from "./snapshot.ts"
@@ -78,10 +78,10 @@ const layerOf = (value: object, location: Location): Layer => {
       new Map(permuted(parts.slice(0, size).map((key, at) => [key, parts[size + at]] as const), permutation))
     return { location, size, parts: [...value.keys(), ...value.values()], locate, build }
   }
-  let standing: Standing | undefined
+  let plainForm: PlainForm | undefined
   const build: Layer["build"] = ([plain]) => {
-    const instance = (standing ??= location.owner.instances(value)).revive(plain)
-    standFor(instance, plain)
+    const instance = (plainForm ??= location.owner.instances(value)).revive(plain)
+    registerPlainData(instance, plain)
     return instance
   }
   return { location, size: 0, parts: [plainOf(value)], locate: () => location, build }
@@ -134,8 +134,8 @@ export const reorderable = (value: unknown, at: Location, finder: Finder): Reord
     const built = build(copies, permutation)
     const copy = isSpied ? spyOn(built, () => iterated.add(container)) : built
     // With the original's ID and location, the engine need not iterate a copy that is written back as it is.
-    lastsLike(copy, value)
-    noteLocation(copy, at.id)
+    markImmutableCopy(copy, value)
+    cacheLocation(copy, at.id)
     return copy
   }
 }

@@ -11,16 +11,16 @@
  * @module
  */
 import { encoder } from "../../../src/model/encoding.ts"
-import { type Instances, knownInstances, standFor } from "../../../src/model/instance.ts"
-import { isLasting, lasts } from "../../../src/model/lasting.ts"
+import { type InstanceConverter, knownInstances, registerPlainData } from "../../../src/model/instance.ts"
+import { isImmutable, markImmutable } from "../../../src/model/lasting.ts"
 
 /** Throws on an attempt to mutate a state. */
-export const refuseChange = (): never => {
+export const rejectMutation = (): never => {
   throw new TypeError("Cannot add to, delete from or set a value of the state")
 }
 
 const forbid = (value: object, methods: ReadonlyArray<string>): void => {
-  for (const method of methods) Object.defineProperty(value, method, { value: refuseChange })
+  for (const method of methods) Object.defineProperty(value, method, { value: rejectMutation })
 }
 
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
@@ -41,7 +41,7 @@ export const put = (record: { [key: string]: unknown }, key: string, value: unkn
 
 /** Whether a snapshot is or contains a class instance, and so is mutable. */
 export const holdsInstance = (value: unknown): boolean =>
-  typeof value === "object" && value !== null && !isLasting(value) && unchanged.has(value)
+  typeof value === "object" && value !== null && !isImmutable(value) && unchanged.has(value)
 
 /** Whether a snapshot has not been mutated since it was taken. */
 export const isUnchanged = (value: unknown): boolean =>
@@ -83,15 +83,15 @@ const isPlain = (value: object): boolean => {
  * @param instances - converts class instances to and from plain data.
  * @throws UnencodableValue for an instance that it cannot convert.
  */
-export const snapshot = <A>(value: A, instances: Instances = knownInstances): A => {
+export const snapshot = <A>(value: A, instances: InstanceConverter = knownInstances): A => {
   if (value === 0) return 0 as A
   // Existing snapshots are shared: most values are built from parts of older ones.
-  if (typeof value !== "object" || value === null || isLasting(value) || unchanged.has(value)) return value
+  if (typeof value !== "object" || value === null || isImmutable(value) || unchanged.has(value)) return value
   if (!isPlain(value)) {
     const { plain, revive } = instances(value)
-    const kept = snapshot(plain, instances)
-    const copied = revive(kept)
-    standFor(copied, kept)
+    const frozen = snapshot(plain, instances)
+    const copied = revive(frozen)
+    registerPlainData(copied, frozen)
     const encode = encoder(instances)
     const before = encode(copied)
     unchanged.set(copied, () => {
@@ -105,12 +105,12 @@ export const snapshot = <A>(value: A, instances: Instances = knownInstances): A 
   }
   const parts: Array<object> = []
   const copied = copy(value, (part) => {
-    const kept = snapshot(part, instances)
-    if (holdsInstance(kept)) parts.push(kept as object)
-    return kept
+    const frozen = snapshot(part, instances)
+    if (holdsInstance(frozen)) parts.push(frozen as object)
+    return frozen
   })
   if (parts.length > 0) unchanged.set(copied, () => parts.every(isUnchanged))
-  else lasts(copied)
+  else markImmutable(copied)
   return Object.freeze(copied) as A
 }
 
@@ -118,16 +118,16 @@ export const snapshot = <A>(value: A, instances: Instances = knownInstances): A 
 export const seal = <A extends { readonly [key: string]: unknown }>(record: A): A => {
   for (const key in record) {
     const value = record[key]
-    if (typeof value === "object" && value !== null && !isLasting(value)) return snapshot(record)
+    if (typeof value === "object" && value !== null && !isImmutable(value)) return snapshot(record)
   }
-  lasts(record)
+  markImmutable(record)
   return Object.freeze(record)
 }
 
 /** Whether {@link snapshot} may reuse a value, or an object within it, instead of copying it. */
 export const holdsSnapshot = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null) return false
-  if (isLasting(value) || unchanged.has(value) || !isPlain(value)) return true
+  if (isImmutable(value) || unchanged.has(value) || !isPlain(value)) return true
   const isListed = Array.isArray(value) || value instanceof Set || value instanceof Map
   return (isListed ? [...value] : Object.values(value)).some(holdsSnapshot)
 }

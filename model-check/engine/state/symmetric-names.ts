@@ -8,8 +8,8 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { Asked } from "../../../src/model/errors.ts"
-import { type Instances, knownInstances } from "../../../src/model/instance.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
+import { type InstanceConverter, knownInstances } from "../../../src/model/instance.ts"
 import type { Bipartition, NameEncoding } from "../../../src/model/name-encoding.ts"
 import { SPLIT_LENGTH, SPLIT_TEXTS } from "../thresholds.ts"
 import { define } from "./snapshot.ts"
@@ -140,7 +140,7 @@ export class SymmetricNames {
   }
 
   /** The names that occur in a value, in order of first occurrence. */
-  occurringIn(value: unknown, instances: Instances = knownInstances): ReadonlyArray<number> {
+  occurringIn(value: unknown, instances: InstanceConverter = knownInstances): ReadonlyArray<number> {
     const found: Array<number> = []
     const visit = (part: unknown): void => {
       if (typeof part === "string") {
@@ -163,7 +163,7 @@ export class SymmetricNames {
   }
 
   /** Replaces the names in a value. Lists keep their order. */
-  substitute(value: unknown, substitution: Substitution, instances: Instances = knownInstances): unknown {
+  substitute(value: unknown, substitution: Substitution, instances: InstanceConverter = knownInstances): unknown {
     return this.#substitute(value, undefined, instances, substitution)
   }
 
@@ -180,7 +180,12 @@ export class SymmetricNames {
    *
    * @param listKey - the key under which the value is stored: see {@link areSets}.
    */
-  permuted(value: unknown, permutation: Permutation, listKey: string, instances: Instances = knownInstances): unknown {
+  permuted(
+    value: unknown,
+    permutation: Permutation,
+    listKey: string,
+    instances: InstanceConverter = knownInstances,
+  ): unknown {
     return this.#substitute(value, listKey, instances, (name) => {
       const index = permutation[name] as number
       return this.names[index === UNASSIGNED ? name : index] as string
@@ -188,9 +193,9 @@ export class SymmetricNames {
   }
 
   /** The image of the arguments of an action or property. */
-  permutedArguments(owner: string, given: Asked["parameters"], permutation: Permutation): Asked["parameters"] {
+  permutedArguments(owner: string, args: ModelCall["parameters"], permutation: Permutation): ModelCall["parameters"] {
     return Object.fromEntries(
-      Object.entries(given).map((
+      Object.entries(args).map((
         [name, value],
       ) => [name, this.permuted(value, permutation, this.keyOfParameter(owner, name))]),
     )
@@ -199,7 +204,7 @@ export class SymmetricNames {
   /**
    * The role of a name in a value, as a text that is invariant under permutation: other names show only their group.
    */
-  signature(name: number, value: unknown, listKey: string, instances: Instances = knownInstances): string {
+  signature(name: number, value: unknown, listKey: string, instances: InstanceConverter = knownInstances): string {
     if (typeof value === "string") {
       return encode(
         this.#substituteText(value, (other) => `${other === name ? SELF : OTHER}${this.group[other]?.[0]} `),
@@ -231,8 +236,8 @@ export class SymmetricNames {
    *
    * @throws {@link OrderMatters}
    */
-  noteArguments(owner: string, given: Asked["parameters"]): void {
-    for (const [name, value] of Object.entries(given)) this.noteOrder(value, this.keyOfParameter(owner, name))
+  noteArguments(owner: string, args: ModelCall["parameters"]): void {
+    for (const [name, value] of Object.entries(args)) this.noteOrder(value, this.keyOfParameter(owner, name))
   }
 
   /**
@@ -240,7 +245,7 @@ export class SymmetricNames {
    *
    * @throws {@link OrderMatters}
    */
-  noteOrder(value: unknown, listKey: string, instances: Instances = knownInstances): void {
+  noteOrder(value: unknown, listKey: string, instances: InstanceConverter = knownInstances): void {
     if (typeof value !== "object" || value === null) return
     if (Array.isArray(value) && listKey === BIPARTITION) {
       // Permutations act as a group only on the lists that represent a bipartition.
@@ -265,7 +270,12 @@ export class SymmetricNames {
   }
 
   /** Replaces the names in a value. Without a list key, lists keep their order. */
-  #substitute(value: unknown, listKey: string | undefined, instances: Instances, substitution: Substitution): unknown {
+  #substitute(
+    value: unknown,
+    listKey: string | undefined,
+    instances: InstanceConverter,
+    substitution: Substitution,
+  ): unknown {
     if (typeof value === "string") return this.#substituteText(value, substitution)
     if (typeof value !== "object" || value === null || value instanceof Date) return value
     const part = (part: unknown) => this.#substitute(part, listKey, instances, substitution)

@@ -26,7 +26,7 @@ export class ChunkedTraceStore implements TraceStore {
   #count = 0
   /** The number of spilled chunks, and the function that reads their entries. */
   #spilled = 0
-  #elsewhere: ((state: number) => Step) | undefined
+  #readSpilled: ((state: number) => Step) | undefined
 
   constructor(memory: Memory) {
     this.#memory = memory
@@ -53,7 +53,7 @@ export class ChunkedTraceStore implements TraceStore {
   /** The parent and instance of a state, as passed to {@link push}. */
   step(state: number): Step {
     const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2]
-    if (chunk === undefined) return this.#elsewhere?.(state) as Step
+    if (chunk === undefined) return this.#readSpilled?.(state) as Step
     const at = 2 * (state & ((1 << TRACE_CHUNK_LOG2) - 1))
     return [chunk[at] as number, chunk[at + 1] as number]
   }
@@ -71,10 +71,10 @@ export class ChunkedTraceStore implements TraceStore {
    * If memory is short, frees the entries of the first `states` states, which `readSpilled` then supplies. They can no
    * longer be {@link set}.
    */
-  spill(states: number, elsewhere: (state: number) => Step): void {
+  spill(states: number, readSpilled: (state: number) => Step): void {
     // The visited set must still be able to double.
     if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return
-    this.#elsewhere = elsewhere
+    this.#readSpilled = readSpilled
     for (; this.#spilled < states >> TRACE_CHUNK_LOG2; this.#spilled++) {
       this.#memory.free(this.#chunks[this.#spilled] as Int32Array<ArrayBuffer>)
       this.#chunks[this.#spilled] = undefined

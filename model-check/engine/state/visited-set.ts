@@ -39,16 +39,16 @@ export interface VisitedSet {
 }
 
 /** The tables have at most 2³⁰ slots in total, because state numbers are 32-bit integers. */
-const MOST_LOG2 = 30
+const MAX_LOG2 = 30
 /** The table of an exact set doubles at this load … */
 const LOAD = 0.75
 /** … or, if there is no memory to double it, fills up to this load. */
-const LAST_LOAD = 0.95
+const MAX_LOAD = 0.95
 
 /** The log₂ of the number of segments in a fingerprint set. */
 const SEGMENTS_LOG2 = 6
 /** Segments double at staggered load factors, starting from this one, so that they do not all grow together. */
-const LEAST_LOAD = 0.65
+const MIN_GROWTH_LOAD = 0.65
 const SPREAD = 0.2
 
 /** An independently resized table for the fingerprints with the same top bits. */
@@ -59,7 +59,7 @@ interface Segment {
   log2: number
   count: number
   /** The count at which the table doubles. */
-  room: number
+  capacity: number
 }
 
 /**
@@ -88,7 +88,7 @@ export class FingerprintSet implements VisitedSet {
       numbers: numbered ? memory.words(2 ** log2) : undefined,
       log2,
       count: 0,
-      room: this.#roomAt(index, log2),
+      capacity: this.#capacityAt(index, log2),
     }))
   }
 
@@ -107,8 +107,8 @@ export class FingerprintSet implements VisitedSet {
       const wantedLo = lo[index] as number
       // The entry (0, 0) means "empty", so that one fingerprint is stored as (0, 1).
       const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index] as number
-      const place = wantedHi >>> (32 - SEGMENTS_LOG2)
-      const segment = segments[place] as Segment
+      const segmentIndex = wantedHi >>> (32 - SEGMENTS_LOG2)
+      const segment = segments[segmentIndex] as Segment
       const { numbers, table } = segment
       const mask = table.length - 1
       let at = ((wantedHi << SEGMENTS_LOG2) >>> (32 - segment.log2)) << 1
@@ -120,9 +120,9 @@ export class FingerprintSet implements VisitedSet {
           break
         }
         if (foundLo === 0 && foundHi === 0) {
-          if (segment.count >= segment.room || this.#isFull) {
+          if (segment.count >= segment.capacity || this.#isFull) {
             // Retry in the larger table.
-            if (this.#grow(place)) index--
+            if (this.#grow(segmentIndex)) index--
             else found[index] = FULL
             break
           }
@@ -140,31 +140,33 @@ export class FingerprintSet implements VisitedSet {
   }
 
   /** How many fingerprints a segment has room for before it doubles. */
-  #roomAt(place: number, log2: number): number {
-    return Math.floor((LEAST_LOAD + SPREAD * place / 2 ** SEGMENTS_LOG2) * 2 ** log2)
+  #capacityAt(segmentIndex: number, log2: number): number {
+    return Math.floor((MIN_GROWTH_LOAD + SPREAD * segmentIndex / 2 ** SEGMENTS_LOG2) * 2 ** log2)
   }
 
   /** The number of doublings to apply in one resize: enough for the expected number of states. */
-  #doublings(place: number, log2: number, bytes: number): number {
+  #doublings(segmentIndex: number, log2: number, bytes: number): number {
     if (this.count < PRESIZE_SHARE * this.#expected) return 1
     let last = log2 + 1
-    while (last < MOST_LOG2 - SEGMENTS_LOG2 && this.#roomAt(place, last) * 2 ** SEGMENTS_LOG2 < this.#expected) last++
+    while (
+      last < MAX_LOG2 - SEGMENTS_LOG2 && this.#capacityAt(segmentIndex, last) * 2 ** SEGMENTS_LOG2 < this.#expected
+    ) last++
     return this.#memory.fits(PRESIZE_HEADROOM * 2 ** SEGMENTS_LOG2 * 2 ** (last - log2) * bytes) ? last - log2 : 1
   }
 
   /** Enlarges a segment's table or, if memory is short, raises its load limit. Returns false if the set is full. */
-  #grow(place: number): boolean {
-    const segment = this.#segments[place] as Segment
+  #grow(segmentIndex: number): boolean {
+    const segment = this.#segments[segmentIndex] as Segment
     const { log2, numbers, table } = segment
     if (this.#isFull) return false
     const bytes = table.byteLength + (numbers?.byteLength ?? 0)
-    if (log2 === MOST_LOG2 - SEGMENTS_LOG2 || !this.#memory.fits(2 * bytes)) {
-      const last = Math.floor(LAST_LOAD * 2 ** log2)
-      this.#isFull = segment.room === last
-      segment.room = last
+    if (log2 === MAX_LOG2 - SEGMENTS_LOG2 || !this.#memory.fits(2 * bytes)) {
+      const last = Math.floor(MAX_LOAD * 2 ** log2)
+      this.#isFull = segment.capacity === last
+      segment.capacity = last
       return !this.#isFull
     }
-    const doublings = this.#doublings(place, log2, bytes)
+    const doublings = this.#doublings(segmentIndex, log2, bytes)
     const larger = this.#memory.words(table.length << doublings)
     const largerNumbers = numbers === undefined ? undefined : this.#memory.words(numbers.length << doublings)
     const shift = 32 - log2 - doublings
@@ -182,7 +184,7 @@ export class FingerprintSet implements VisitedSet {
     segment.table = larger
     segment.numbers = largerNumbers
     segment.log2 += doublings
-    segment.room = this.#roomAt(place, segment.log2)
+    segment.capacity = this.#capacityAt(segmentIndex, segment.log2)
     this.#memory.free(table)
     if (numbers !== undefined) this.#memory.free(numbers)
     return true
@@ -217,10 +219,10 @@ export class ExactSet implements VisitedSet {
   insert(batch: Batch, vector: (index: number) => Int32Array): void {
     const { stride } = this.#layout
     while (this.count + batch.count > LOAD * 2 ** this.#log2) {
-      if (this.#log2 === MOST_LOG2 || !this.#memory.fits(2 * this.#table.byteLength)) break
+      if (this.#log2 === MAX_LOG2 || !this.#memory.fits(2 * this.#table.byteLength)) break
       this.#grow()
     }
-    const room = Math.floor(LAST_LOAD * 2 ** this.#log2)
+    const capacity = Math.floor(MAX_LOAD * 2 ** this.#log2)
     const mask = 2 ** this.#log2 - 1
     for (let index = 0; index < batch.count; index++) {
       const words = vector(index)
@@ -229,7 +231,7 @@ export class ExactSet implements VisitedSet {
       for (;;) {
         const number = (this.#table[2 * slot] as number) - 1
         if (number < 0) {
-          batch.found[index] = this.#append(words, room) ? FRESH : FULL
+          batch.found[index] = this.#append(words, capacity) ? FRESH : FULL
           if (batch.found[index] === FRESH) {
             this.#table[2 * slot] = this.count
             this.#table[2 * slot + 1] = lo
@@ -245,9 +247,9 @@ export class ExactSet implements VisitedSet {
     }
   }
 
-  #append(words: Int32Array, room: number): boolean {
+  #append(words: Int32Array, capacity: number): boolean {
     const { stride } = this.#layout
-    if (this.count >= room) return false
+    if (this.count >= capacity) return false
     if (this.count === this.#pages.length * EXACT_PAGE) {
       if (!this.#memory.fits(4 * EXACT_PAGE * stride)) return false
       this.#pages.push(this.#memory.words(EXACT_PAGE * stride))

@@ -8,10 +8,10 @@ import type { DependentParameters, Each, Parameter, Parameters } from "../../../
 import { isEach, isParameter } from "../../../src/model/definition.ts"
 import { enumerate } from "../../../src/model/domain.ts"
 import { encode } from "../../../src/model/encoding.ts"
-import { type Asked, DomainNotEnumerable, InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
-import { standsForValue } from "../../../src/model/sampled.ts"
+import { DomainNotEnumerable, InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
+import { sampledGuardOf } from "../../../src/model/sampled.ts"
 import { show } from "../../../src/model/show.ts"
-import { placeOf } from "../../../src/model/user-code.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
 import { OrderAudit } from "../ask/order-audit.ts"
 import { BindingFailed } from "../ask/question.ts"
 import { matcher } from "../ask/recorder.ts"
@@ -45,7 +45,7 @@ export interface Bindings {
 const NO_MEMBERS: ReadonlyArray<number> = []
 
 /** No action or property has more bindings than this. */
-const MOST_BINDINGS = 1_000_000
+const MAX_BINDINGS = 1_000_000
 
 const pathOf = ({ keys = [], variable }: Each<unknown>): ReadonlyArray<string> => [variable, ...keys.map(String)]
 
@@ -94,15 +94,15 @@ const combinations = (
   }
   for (const [name, parameter] of Object.entries(parameters)) {
     if (!isEach(parameter)) {
-      const what = `parameter ${name} of ${of}`
-      const given = enumerate(parameter as ReadonlyArray<unknown>, what)
-      const values = given.map((value): Argument => ({ value: snapshot(value), field: -1 }))
+      const label = `parameter ${name} of ${of}`
+      const enumerated = enumerate(parameter as ReadonlyArray<unknown>, label)
+      const values = enumerated.map((value): Argument => ({ value: snapshot(value), field: -1 }))
       // Values that differ only in insertion order become one argument.
-      if (Array.isArray(parameter) && given.length < parameter.length) observe(layout, what, parameter)
-      track(layout, what, values)
-      areCopies &&= !given.some(holdsSnapshot)
+      if (Array.isArray(parameter) && enumerated.length < parameter.length) observe(layout, label, parameter)
+      track(layout, label, values)
+      areCopies &&= !enumerated.some(holdsSnapshot)
       domains.push([name, values])
-      const standsFor = standsForValue(parameter)
+      const standsFor = sampledGuardOf(parameter)
       if (standsFor === undefined) continue
       const known = new Set(values.map(({ value }) => encode(value)))
       onSampled(name, (value) => {
@@ -120,11 +120,11 @@ const combinations = (
       const reason = `parameter ${name} of ${of} ranges over ${path.join(".")}, which is neither a set nor a bag`
       throw new InvalidDefinition({ reason })
     }
-    const wrong = layout.slots[slot]?.patternObjection?.(parameter.pattern)
-    if (wrong !== undefined) {
+    const problem = layout.slots[slot]?.patternObjection?.(parameter.pattern)
+    if (problem !== undefined) {
       const reason = `parameter ${name} of ${of} searches ${
         path.join(".")
-      } with a pattern that can never match: ${wrong}`
+      } with a pattern that can never match: ${problem}`
       throw new InvalidDefinition({ reason })
     }
     const matches = matcher(parameter.pattern, (value) => layout.encode(slot, value))
@@ -143,19 +143,19 @@ const combinations = (
     })
   }
   const size = domains.reduce((product, [, values]) => product * values.length, 1)
-  if (size > MOST_BINDINGS) throw new DomainNotEnumerable({ of, reason: `its parameters have ${size} bindings` })
+  if (size > MAX_BINDINGS) throw new DomainNotEnumerable({ of, reason: `its parameters have ${size} bindings` })
   combine()
   return areCopies
 }
 
 /** Wraps the input of a dependent parameter, so that reading an unknown parameter throws instead of going unnoticed. */
-const guarded = (what: string, others: Bound): Bound =>
+const guarded = (label: string, others: Bound): Bound =>
   new Proxy(others, {
     get: (target, name) => {
       if (typeof name === "symbol" || Object.hasOwn(target, name)) return Reflect.get(target, name) as unknown
       const known = Object.keys(target)
       throw new InvalidDefinition({
-        reason: `${what} depends on ${name}, which is not an independent parameter; ${
+        reason: `${label} depends on ${name}, which is not an independent parameter; ${
           known.length === 0
             ? "there are no independent parameters"
             : `the independent parameters are: ${known.join(", ")}`
@@ -165,15 +165,15 @@ const guarded = (what: string, others: Bound): Bound =>
   })
 
 /** Evaluates the domain of a dependent parameter, and converts any exception into an error that names it. */
-const ask = (what: string, domainOf: (others: Bound) => unknown, others: Bound): unknown => {
+const evaluateDomain = (label: string, domainOf: (others: Bound) => unknown, others: Bound): unknown => {
   try {
-    return domainOf(guarded(what, others))
+    return domainOf(guarded(label, others))
   } catch (cause) {
     if (isModelError(cause)) throw cause
-    const place = placeOf(cause)
+    const place = userLocationOf(cause)
     const at = place === undefined ? "" : ` at ${place}`
     throw new InvalidDefinition({
-      reason: `${what} has no domain when the other parameters are ${show(others)}: ${
+      reason: `${label} has no domain when the other parameters are ${show(others)}: ${
         cause instanceof Error ? cause.message : show(cause)
       }${at}`,
     })
@@ -187,11 +187,11 @@ const listedDomain = (
   dependent: (others: Bound) => unknown,
   others: Bound,
 ): Domain => {
-  const what = `the parameter ${name} of ${of}`
+  const label = `the parameter ${name} of ${of}`
   const [once, again] = [0, 1].map(() => {
-    const domain = ask(what, dependent, others)
+    const domain = evaluateDomain(label, dependent, others)
     if (!isParameter(domain)) {
-      const reason = `${what} is ${show(domain)} when the other parameters are ${
+      const reason = `${label} is ${show(domain)} when the other parameters are ${
         show(others)
       }; return a list of values, a finite Schema, or each(…)`
       throw new InvalidDefinition({ reason })
@@ -202,7 +202,7 @@ const listedDomain = (
       : enumerate(domain as ReadonlyArray<unknown>, `parameter ${name} of ${of}`)
   }) as [Domain, Domain]
   if (encode(once) !== encode(again)) {
-    const reason = `${what} returned two different domains for ${
+    const reason = `${label} returned two different domains for ${
       show(others)
     }; it must be a pure function of the other parameters`
     throw new InvalidDefinition({ reason })
@@ -224,7 +224,7 @@ export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
 const auditDomain = (
   layout: Layout,
   audit: OrderAudit,
-  asked: Asked,
+  asked: ModelCall,
   row: Row,
   domainFor: (others: Bound) => Domain,
 ): void => {
@@ -284,8 +284,8 @@ export const bind = (
   let bindings = 0
   const bound = (row: Row): void => {
     // Bindings added later, as sets grow, are limited only by memory.
-    if (++bindings > MOST_BINDINGS && isFirst) {
-      throw new DomainNotEnumerable({ of, reason: `its parameters have more than ${MOST_BINDINGS} bindings` })
+    if (++bindings > MAX_BINDINGS && isFirst) {
+      throw new DomainNotEnumerable({ of, reason: `its parameters have more than ${MAX_BINDINGS} bindings` })
     }
     let members = NO_MEMBERS
     for (const { position } of declared) {
@@ -297,7 +297,7 @@ export const bind = (
   let isFirst = true
   /** The dependent parameters whose domain has been empty for every combination so far. */
   const empty = new Set(dependent)
-  let isAsked = false
+  let wasEvaluated = false
   const audit = new OrderAudit(layout.orders)
   const areIndependentCopies = combinations(
     layout,
@@ -305,13 +305,13 @@ export const bind = (
     Object.fromEntries(independent.map((name) => [name, parameters[name] as Parameter])),
     (row) => {
       if (dependent.length === 0) return bound(row)
-      isAsked = true
+      wasEvaluated = true
       const others = argumentsOf(row)
       const domains = dependent.map((name) => {
         const domainFor = (others: Bound) =>
           listedDomain(of, name, parameters[name] as (others: Bound) => unknown, others)
         const domain = domainFor(others)
-        const asked: Asked = { kind: "declaration", name: `parameter ${name} of ${of}`, parameters: others }
+        const asked: ModelCall = { kind: "declaration", name: `parameter ${name} of ${of}`, parameters: others }
         auditDomain(layout, audit, asked, row, domainFor)
         if (isEach(domain) || domain.length > 0) empty.delete(name)
         return [name, domain] as const
@@ -325,7 +325,7 @@ export const bind = (
   )
   isFirst = false
   const [never] = empty
-  if (isAsked && never !== undefined && !independent.some((name) => isEach(parameters[name]))) {
+  if (wasEvaluated && never !== undefined && !independent.some((name) => isEach(parameters[name]))) {
     const reason = `the parameter ${never} of ${of} has an empty domain for all values of the other parameters`
     throw new InvalidDefinition({ reason })
   }

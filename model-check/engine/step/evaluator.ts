@@ -61,15 +61,15 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
   }
   for (let at = 0; at < log.length; at += 2) {
     const [read, number] = [log[at] as number, log[at + 1] as number]
-    const [what, side] = read < 0 ? [(-1 - read) >> 1, (-1 - read) & 1] : [read >> 1, read & 1]
+    const [index, side] = read < 0 ? [(-1 - read) >> 1, (-1 - read) & 1] : [read >> 1, read & 1]
     if (read < 0) {
-      const { slot } = searches[what] as Recorder["searches"][number]
+      const { slot } = searches[index] as Recorder["searches"][number]
       reads.set(`${side} ${slot}`, { ...of(slot, side), isSearched: true })
       continue
     }
-    const { found, missed, slot } = of(layout.slotOf[what] as number, side)
-    if (slot.kind === "value") found.push(layout.value(what, number))
-    else (number > 0 ? found : missed).push(layout.elementOf(what))
+    const { found, missed, slot } = of(layout.slotOf[index] as number, side)
+    if (slot.kind === "value") found.push(layout.value(index, number))
+    else (number > 0 ? found : missed).push(layout.elementOf(index))
   }
   return [...reads.values()]
 }
@@ -98,7 +98,7 @@ export const reads = (
  *
  * @throws a ModelError if the mapping throws or does not return a state of the abstract model.
  */
-export const seenThrough = (model: Model<any>, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
+export const abstractionOf = (model: Model<any>, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
   const evaluate = evaluator(model)
   const { questions: { layout }, transitions } = viewer(abstract)
   return (state) =>

@@ -11,7 +11,7 @@ import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
 /** Filters out the gates whose instances are all known to be disabled. */
-export interface Openings {
+export interface GateFilter {
   /**
    * The mask of the gates in a vector word that may have enabled instances. Clearing the lowest bit of a field closes
    * its gate for exactly one copy of the element.
@@ -56,7 +56,7 @@ export class Gates {
   }
 
   /** Whether any instance is behind a gate. */
-  get areAny(): boolean {
+  get hasGated(): boolean {
     return this.#behind.length > 0
   }
 
@@ -72,7 +72,7 @@ export class Gates {
    *
    * @returns their count.
    */
-  scan(words: Int32Array, base: number, openings?: Openings): number {
+  scan(words: Int32Array, base: number, filter?: GateFilter): number {
     if (this.#isStale) this.#index()
     const masks = this.#masks
     const fields = this.#fields
@@ -81,7 +81,7 @@ export class Gates {
     for (let word = 0; word < masks.length; word++) {
       const present = (words[base + word] as number) & (masks[word] as number)
       if (present === 0) continue
-      let bits = openings === undefined ? present : present & openings.open(word)
+      let bits = filter === undefined ? present : present & filter.open(word)
       while (bits !== 0) {
         const field = fields[(word << 5) + 31 - Math.clz32(bits)] as number
         const copies = (present >>> (shift[field] as number)) & (mask[field] as number)

@@ -11,7 +11,7 @@
  * @module
  */
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import { BindingFailed, type Question } from "../ask/question.ts"
+import { BindingFailed, type MemoizedCall } from "../ask/question.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
@@ -20,8 +20,8 @@ import { ABORT, type Call, countUnsupported, Part, SharedArguments } from "./sha
 import type { Instance, Transitions } from "./transitions.ts"
 
 /** The bytes of a group besides its tree, and of an instance in a group or a split. */
-const GROUP = 1_200
-const MEMBER = 24
+const GROUP_BYTES = 1_200
+const MEMBER_BYTES = 24
 
 /** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
 class CallFailed extends Error {}
@@ -41,7 +41,7 @@ export interface Group {
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
   /** Returns `2 · outcome`, or `2 · split + 1`. */
-  readonly question: Question
+  readonly question: MemoizedCall
   /** Per split: the part of the arguments, and its members once they are needed. */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /** Set when a call has failed. From then on, a tree miss evaluates the instances individually. */
@@ -51,7 +51,7 @@ export interface Group {
 /** A group's decoded result: the outcome of all its instances, or the members to evaluate instead. */
 export type Decision = number | ReadonlyArray<number>
 
-const isSplit = (answer: number): boolean => answer % 2 === 1
+const isSplit = (result: number): boolean => result % 2 === 1
 
 /** The groups of one model. */
 export class InstanceGroups {
@@ -116,30 +116,30 @@ export class InstanceGroups {
   }
 
   /** Decodes a group's result. */
-  decision(group: Group, answer: number): Decision {
-    if (!isSplit(answer)) return answer >> 1
-    const split = group.splits[answer >> 1] as Group["splits"][number]
+  decision(group: Group, result: number): Decision {
+    if (!isSplit(result)) return result >> 1
+    const split = group.splits[result >> 1] as Group["splits"][number]
     return split.members ??= this.#split(group, split.part)
   }
 
   /** The call whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
-  deciding(instance: number, words: Int32Array, base: number): Question {
+  deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, questions: { trees } } = this.#transitions
     const { action, question } = instances[instance] as Instance
     const contains = (member: number) => member < 0 && this.group(member).instances.includes(instance)
     for (let member = [this.#roots.get(action) ?? 0].find(contains); member !== undefined;) {
       const group = this.group(member)
-      const answer = trees.walk(group.question.tree, words, base)
-      if (answer < 0) break
-      if (!isSplit(answer)) return group.question
-      member = group.splits[answer >> 1]?.members?.find(contains)
+      const result = trees.walk(group.question.tree, words, base)
+      if (result < 0) break
+      if (!isSplit(result)) return group.question
+      member = group.splits[result >> 1]?.members?.find(contains)
     }
     return question
   }
 
   #split({ family, instances, shared }: Group, part: Part): ReadonlyArray<number> {
     if (family.room < instances.length) return instances
-    this.#transitions.layout.memory.take(MEMBER * instances.length)
+    this.#transitions.layout.memory.take(MEMBER_BYTES * instances.length)
     family.room -= instances.length
     return shared.partition(part).flatMap((positions) => {
       const same = positions.map((position) => instances[position] as number)
@@ -160,7 +160,7 @@ export class InstanceGroups {
 
   #add(family: Family, instances: ReadonlyArray<number>): number {
     const transitions = this.#transitions
-    transitions.layout.memory.take(GROUP)
+    transitions.layout.memory.take(GROUP_BYTES)
     const all = instances.map((instance) => this.#argumentsOf(instance))
     const group: Group = {
       family,
@@ -170,8 +170,8 @@ export class InstanceGroups {
         // Any error in a shared call also applies to the first instance.
         asked: (transitions.instances[instances[0] as number] as Instance).question.asked,
         steps: false,
-        answer: () => this.#answer(group),
-        show: (answer) => isSplit(answer) ? "a result that depends on its parameters" : transitions.show(answer >> 1),
+        answer: () => this.#evaluate(group),
+        show: (result) => isSplit(result) ? "a result that depends on its parameters" : transitions.show(result >> 1),
         isPartial: isSplit,
       }),
       splits: [],
@@ -180,7 +180,7 @@ export class InstanceGroups {
     return -this.#groups.push(group)
   }
 
-  #answer({ family: { action }, question, shared, splits }: Group): number {
+  #evaluate({ family: { action }, question, shared, splits }: Group): number {
     const transitions = this.#transitions
     const call: Call = {}
     const unsupported = countUnsupported()
@@ -205,7 +205,7 @@ export class InstanceGroups {
   }
 
   /** Whether the last call may have obtained an object from the state. A direct call may have no log. */
-  #mayHaveReadObject({ direct }: Question): boolean {
+  #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, questions: { recorder: { log } } } = this.#transitions
     if (direct) return true
     for (let at = 0; at < log.length; at += 2) {

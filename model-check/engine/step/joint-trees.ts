@@ -14,9 +14,9 @@
  *
  * @module
  */
-import { Children } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/children.ts"
 import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTHING } from "../abi.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts"
@@ -53,8 +53,8 @@ const valueOnPath = (field: number, last: Branch, value: number): number => {
 }
 
 /** Estimated sizes in bytes: a branch, and each instance in it. */
-const BRANCH = 250
-const INSTANCE = 16
+const BRANCH_BYTES = 250
+const INSTANCE_BYTES = 16
 
 /** The joint trees of one model, identified by number. */
 export class JointTrees {
@@ -74,14 +74,14 @@ export class JointTrees {
   /**
    * The walks left that evaluate instances individually. While decision trees keep changing, rebuilding does not pay.
    */
-  #rest = 0
+  #cooldown = 0
   #pool: Int32Array<ArrayBuffer>
   #used = NOTHING + JOINT_HEADER
   readonly #branches: Array<Branch | undefined> = [undefined]
   /** Per branch: its field. */
   #fields: Int32Array<ArrayBuffer>
   /** The nodes to which branches lead, by the value of the field. */
-  readonly #children: Children
+  readonly #children: ChildTable
   #bytes = 0
   #waiting: Int32Array<ArrayBuffer>
   /** The groups that the last walk must evaluate, in order; how many are done; and the instances found so far. */
@@ -103,11 +103,11 @@ export class JointTrees {
     this.#waiting = memory.words(16)
     this.#fields = memory.words(16)
     this.#pool = memory.words(64)
-    this.#children = new Children(memory)
+    this.#children = new ChildTable(memory)
   }
 
   /** Adds an empty tree, and returns its number. */
-  plant(): number {
+  addTree(): number {
     this.#roots.push(0)
     this.#sizes.push(0)
     return this.#added.push([]) - 1
@@ -160,7 +160,7 @@ export class JointTrees {
     for (; this.#decided < undecided.length; this.#decided++) {
       const group = this.#groups.group(undecided[this.#decided] as number)
       const decision = this.#groups.decide(group, words, base)
-      if (typeof decision !== "number") this.#found = this.#ask(decision, this.#found)
+      if (typeof decision !== "number") this.#found = this.#addUnevaluated(decision, this.#found)
       else if (decision !== DISABLED) {
         for (const instance of group.instances) {
           this.instances[this.#found] = instance
@@ -175,12 +175,12 @@ export class JointTrees {
 
   #walk(tree: number, words: Int32Array, base: number): number {
     if (this.#changes !== this.#transitions.questions.trees.changes) this.#forget()
-    if (this.#rest > 0) {
-      this.#rest--
-      return this.#ask(this.#added[tree] as Array<number>, 0)
+    if (this.#cooldown > 0) {
+      this.#cooldown--
+      return this.#addUnevaluated(this.#added[tree] as Array<number>, 0)
     }
-    const root = this.#roots[tree] === 0 ? this.#begin(tree) : this.#roots[tree] as number
-    if (root === 0) return this.#ask(this.#added[tree] as Array<number>, 0)
+    const root = this.#roots[tree] === 0 ? this.#buildRoot(tree) : this.#roots[tree] as number
+    if (root === 0) return this.#addUnevaluated(this.#added[tree] as Array<number>, 0)
     const { mask, shift, word } = this.#layout
     const { instances, outcomes } = this
     const waiting = this.#waiting
@@ -214,7 +214,7 @@ export class JointTrees {
         if (child === 0) {
           child = this.#join(this.#branches[branch] as Branch, value)
           if (child === 0) {
-            count = this.#ask((this.#branches[branch] as Branch).members, count)
+            count = this.#addUnevaluated((this.#branches[branch] as Branch).members, count)
             continue
           }
           this.#children.set(branch, value, child)
@@ -227,7 +227,7 @@ export class JointTrees {
 
   /** The root node of a tree; 0 if it is not built or is stale. */
   root(tree: number): number {
-    const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#rest === 0
+    const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#cooldown === 0
     return isReady ? this.#roots[tree] as number : 0
   }
 
@@ -263,16 +263,16 @@ export class JointTrees {
   #sortMany(count: number): void {
     const { instances, outcomes } = this
     const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
-    let [least, most] = [sorting.length, 0]
+    let [min, max] = [sorting.length, 0]
     for (let at = 0; at < count; at++) {
       const instance = instances[at] as number
       sorting[instance] = outcomes[at] as number
-      least = Math.min(least, instance)
-      most = Math.max(most, instance)
+      min = Math.min(min, instance)
+      max = Math.max(max, instance)
     }
-    if (most - least > DENSE_RANGE * count) instances.subarray(0, count).sort()
+    if (max - min > DENSE_RANGE * count) instances.subarray(0, count).sort()
     else {
-      for (let instance = least, at = 0; instance <= most; instance++) {
+      for (let instance = min, at = 0; instance <= max; instance++) {
         if (sorting[instance] !== DISABLED) instances[at++] = instance
       }
     }
@@ -282,14 +282,14 @@ export class JointTrees {
     }
   }
 
-  #begin(tree: number): number {
+  #buildRoot(tree: number): number {
     const members = this.#added[tree] as Array<number>
     const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
     return this.#roots[tree] = this.#join(start, 0)
   }
 
   /** Adds members to the output for individual evaluation. */
-  #ask(members: ReadonlyArray<number>, found: number): number {
+  #addUnevaluated(members: ReadonlyArray<number>, found: number): number {
     let count = found
     for (const member of members) {
       if (member < 0) this.#undecided.push(member)
@@ -308,7 +308,7 @@ export class JointTrees {
     const { asked, branches, enabled } = joined
     for (let at = 0; at < from.members.length; at++) {
       const member = from.members[at] as number
-      const { direct, tree } = this.#questionOf(member)
+      const { direct, tree } = this.#callOf(member)
       if (direct) asked.push(member)
       else if (!this.#place(joined, member, trees.next(tree, from.nodes[at] as number, value), from, value)) return 0
     }
@@ -322,7 +322,7 @@ export class JointTrees {
     this.#pool.set([enabled.length / 2, asked.length, branches.size, ...enabled, ...asked], node)
     let at = node + JOINT_HEADER + enabled.length + asked.length
     for (const branch of branches.values()) {
-      const bytes = BRANCH + INSTANCE * branch.members.length
+      const bytes = BRANCH_BYTES + INSTANCE_BYTES * branch.members.length
       memory.take(bytes)
       this.#bytes += bytes
       const number = this.#branches.push(branch) - 1
@@ -333,7 +333,7 @@ export class JointTrees {
     return node
   }
 
-  #questionOf(member: number): Question {
+  #callOf(member: number): MemoizedCall {
     return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member] as Instance).question
   }
 
@@ -362,7 +362,7 @@ export class JointTrees {
   /** Adds a member of a split. Its tree starts with the reads of its group, whose values are known from the path. */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.questions
-    const { direct, tree } = this.#questionOf(member)
+    const { direct, tree } = this.#callOf(member)
     if (direct) {
       joined.asked.push(member)
       return true
@@ -384,7 +384,7 @@ export class JointTrees {
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#used = NOTHING + JOINT_HEADER
-    this.#rest = REST * (this.#branches.length - 1)
+    this.#cooldown = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)
   }

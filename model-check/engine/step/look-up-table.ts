@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Address, Heap, Numbers } from "../heap.ts"
+import type { Address, Heap, HeapArray } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { gathered, type Runs, runsOf } from "./gather.ts"
 
@@ -18,7 +18,7 @@ export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
 }
 
 /** A table with a cell for each combination of the values of some fields. */
-export class LookUpTable<Cells extends Numbers = Int32Array<ArrayBuffer>> {
+export class LookUpTable<Cells extends HeapArray = Int32Array<ArrayBuffer>> {
   readonly fields: ReadonlySet<number>
   /** The cached entries; 0 if unknown. */
   cells: Cells

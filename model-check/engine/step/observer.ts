@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 
 /** Evaluates predicates on every new state. It runs between states, where a call may be paused. */
 export interface Labeller {
   /** The predicates to evaluate. */
-  readonly asked: ReadonlyArray<Question>
+  readonly asked: ReadonlyArray<MemoizedCall>
   /**
    * Labels the new state at `words[base]`.
    *

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { Children } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/children.ts"
 import { DISABLED } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"
@@ -42,7 +42,7 @@ export class OutcomeTables {
   #cells: Int32Array<ArrayBuffer>
   #used = 1
   /** Row offsets, by table and gathered field values. */
-  readonly #rows: Children
+  readonly #rows: ChildTable
   /** Per table: the offset of the current state's row. Instances without a table use table 0 and the first row. */
   #entered = new Int32Array(1)
   #gather: Gather = gatherer([NO_TABLE])
@@ -52,7 +52,7 @@ export class OutcomeTables {
   #tableOf = new Int32Array(0)
   #columnOf = new Int32Array(0)
   /** Per tabulated instance: the columns of all instances in its table that share its gate. */
-  #alike: Array<ReadonlyArray<number> | undefined> = []
+  #gateColumns: Array<ReadonlyArray<number> | undefined> = []
   /** Per word: the bits of the gates that are open in every state, since not all instances behind them are in tables. */
   #alwaysOpen: Int32Array<ArrayBuffer>
   /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
@@ -70,7 +70,7 @@ export class OutcomeTables {
     this.#transitions = transitions
     const { memory } = transitions.layout
     this.#cells = memory.words(1)
-    this.#rows = new Children(memory)
+    this.#rows = new ChildTable(memory)
     this.#alwaysOpen = memory.words(64).fill(-1)
     transitions.questions.trees.onReshape((tree) => {
       const instance = this.#byTree.get(tree)
@@ -81,19 +81,19 @@ export class OutcomeTables {
   /** Makes tables for some instances. */
   build(candidates: ReadonlyArray<number>): void {
     const { instances, layout } = this.#transitions
-    const looking = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
+    const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
-      const refusing = this.#refusing(number)
-      if ((instances[number] as Instance).question.direct || bitsOf(layout, refusing) > OUTCOME_BITS) continue
-      const all = refusing.union(this.#values(number))
-      const fields = bitsOf(layout, all) > OUTCOME_BITS ? refusing : all
+      const guardFields = this.#guardFields(number)
+      if ((instances[number] as Instance).question.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
+      const all = guardFields.union(this.#values(number))
+      const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
       const name = [...fields].toSorted((one, other) => one - other).join()
-      const same = looking.get(name)
-      if (same === undefined) looking.set(name, { fields, instances: [number] })
+      const same = byReadSet.get(name)
+      if (same === undefined) byReadSet.set(name, { fields, instances: [number] })
       else same.instances.push(number)
     }
     const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
-    const wideFirst = [...looking.values()].toSorted((one, other) => other.fields.size - one.fields.size)
+    const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
     for (const { fields, instances } of wideFirst) {
       const wider = tables.find((table) => fields.isSubsetOf(table.fields))
       if (wider !== undefined) { for (const number of instances) wider.instances.push(number) }
@@ -116,13 +116,13 @@ export class OutcomeTables {
     this.#candidates = candidates
     this.#gather = gatherer([NO_TABLE, ...this.#tables.map(({ fields }) => runsOf(layout, fields))])
     this.#stride = layout.stride
-    this.#used = this.#tables.reduce((most, table) => Math.max(most, lengthOf(table)), layout.stride + 1)
+    this.#used = this.#tables.reduce((max, table) => Math.max(max, lengthOf(table)), layout.stride + 1)
     this.#cells = memory.words(2 * this.#used).fill(-1, 0, layout.stride)
     this.#entered = new Int32Array(this.#tables.length + 1)
     this.#tableOf = new Int32Array(instances.length)
     this.#columnOf = new Int32Array(instances.length).fill(layout.stride)
     this.#isWhole = new Uint8Array(instances.length)
-    this.#alike = []
+    this.#gateColumns = []
     this.#byTree.clear()
     this.#changed.clear()
     this.#checked = 0
@@ -136,10 +136,10 @@ export class OutcomeTables {
         const { members: [gate], question } = instances[number] as Instance
         this.#byTree.set(question.tree, number)
         this.#changed.add(number)
-        const alike = columns.get(gate) ?? []
-        columns.set(gate, alike)
-        alike.push(column)
-        this.#alike[number] = alike
+        const gateColumns = columns.get(gate) ?? []
+        columns.set(gate, gateColumns)
+        gateColumns.push(column)
+        this.#gateColumns[number] = gateColumns
       })
     })
     this.#check()
@@ -214,7 +214,7 @@ export class OutcomeTables {
 
   /** Closes an instance's gate in a row, if all instances of the table that share the gate are disabled. */
   #close(instance: number, row: number): void {
-    for (const column of this.#alike[instance] as ReadonlyArray<number>) {
+    for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
       if (this.#cells[row + column] !== DISABLED + 1) return
     }
     const { instances, layout: { shift, word } } = this.#transitions
@@ -270,7 +270,7 @@ export class OutcomeTables {
   }
 
   /** The fields that an instance reads on paths where it is disabled, excluding its gate. */
-  #refusing(number: number): Set<number> {
+  #guardFields(number: number): Set<number> {
     const { members: [gate], question: { tree } } = this.#transitions.instances[number] as Instance
     const fields = new Set([...this.#transitions.questions.trees.readsOfZero(tree)].map((read) => read >> 1))
     if (gate !== undefined) fields.delete(gate)

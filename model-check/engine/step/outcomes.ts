@@ -7,8 +7,8 @@ import { NumberLists } from "../../../src/model/number-lists.ts"
 import type { Memory } from "../memory.ts"
 
 /** Estimated sizes in bytes: an outcome, and each number in it. */
-const OUTCOME = 60
-const WRITTEN = 8
+const OUTCOME_BYTES = 60
+const NUMBER_BYTES = 8
 
 /**
  * The writes of a step: `[field, number, field, number, …]`, sorted by field. A negative number `−n` adds `n` copies of
@@ -32,14 +32,14 @@ export class Writes {
 
   /** The number written to a field, if any. */
   get(field: number): number | undefined {
-    const at = this.#place(field)
+    const at = this.#indexOf(field)
     return at < this.length && this.list[at] === field ? this.list[at + 1] : undefined
   }
 
   /** Writes a number to a field, replacing any earlier write. */
   set(field: number, number: number): void {
     const { list } = this
-    const at = this.#place(field)
+    const at = this.#indexOf(field)
     if (at === this.length || list[at] !== field) {
       for (let to = this.length; to > at; to -= 2) {
         list[to] = list[to - 2] as number
@@ -57,7 +57,7 @@ export class Writes {
   }
 
   /** Binary search for a field's index or insertion point, with a fast path for the usual ascending writes. */
-  #place(field: number): number {
+  #indexOf(field: number): number {
     const { list } = this
     let from = 0
     let to = this.length >> 1
@@ -108,7 +108,7 @@ export class Outcomes {
 
   /** Interns an outcome, and returns its number. */
   number({ length, list }: Writes, isFault: boolean): number {
-    const bytes = OUTCOME + WRITTEN * length
+    const bytes = OUTCOME_BYTES + NUMBER_BYTES * length
     // Reserve the memory first, so that every assigned number has an entry in the lists.
     this.#memory.take(bytes)
     list[length] = Number(isFault)

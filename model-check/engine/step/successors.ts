@@ -21,15 +21,15 @@ import {
   NUMBER,
   VISITS,
 } from "../abi.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch } from "../state/visited-set.ts"
-import { BATCH, FEW_UNGATED, MAX_VISITS, STABLE_LEAST, STABLE_MOST } from "../thresholds.ts"
+import { BATCH, FEW_UNGATED, MAX_VISITS, STABLE_MAX, STABLE_MIN } from "../thresholds.ts"
 import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
-import { type Cluster, IDLE, TransitionTable } from "./transition-table.ts"
+import { type Cluster, STUTTER_WORDS, TransitionTable } from "./transition-table.ts"
 import type { Instance, Transitions } from "./transitions.ts"
 
 /** The step selected from a state, in a search that takes only one. */
@@ -48,7 +48,7 @@ export interface Chosen {
 export type Choice = (open: Int32Array, count: number, words: Int32Array, base: number) => Chosen
 
 /** Options for successor generation. */
-export interface Listing {
+export interface ListingOptions {
   /** The number of successors to list before probing the visited set. */
   readonly batch?: number
   /** If given, selects one step per state instead of listing all. */
@@ -77,11 +77,11 @@ export class Successors implements Batch {
   readonly table: TransitionTable
 
   readonly #layout: Layout
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #transitions: Transitions
   readonly #frontier: Frontier
   readonly #batch: number
-  readonly #notesStutters: boolean
+  readonly #recordsStutters: boolean
   readonly #choice: Choice | undefined
   #scratch: Int32Array
   /** The index of the next successor. `count` advances only once a record is fully listed. */
@@ -98,28 +98,28 @@ export class Successors implements Batch {
   #walked = -1
   #open = -1
   #enabled = 0
-  #rebuildAt = STABLE_LEAST
+  #rebuildAt = STABLE_MIN
 
   constructor(
     transitions: Transitions,
     frontier: Frontier,
-    { batch = BATCH, choice, stutters }: Listing,
+    { batch = BATCH, choice, stutters }: ListingOptions,
   ) {
     this.#batch = batch
     this.#layout = transitions.layout
-    this.#questions = transitions.questions
+    this.#calls = transitions.questions
     this.#transitions = transitions
     this.table = new TransitionTable(transitions, choice === undefined)
     this.#frontier = frontier
-    this.#notesStutters = stutters
+    this.#recordsStutters = stutters
     this.#choice = choice
     this.#scratch = new Int32Array(this.#layout.stride)
-    this.#makeRoom()
+    this.#ensureCapacity()
   }
 
   /** The number of records that the kernel may list before the tables must be updated. */
   get steady(): number {
-    return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#questions.states
+    return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#calls.states
   }
 
   /** Moves the batch to the kernel's heap, and returns its addresses. */
@@ -151,7 +151,7 @@ export class Successors implements Batch {
       this.#listClusters(record, words, at, weight)
     }
     if (gates.ungated > 0) this.#listUngated(record, words, at, weight)
-    if (gates.areAny) this.#listGated(record, words, at, weight)
+    if (gates.hasGated) this.#listGated(record, words, at, weight)
     this.isPaused = false
     this.count = this.#next
     return this.#enabled
@@ -159,13 +159,13 @@ export class Successors implements Batch {
 
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
-    if (this.#questions.states >= this.#rebuildAt) {
-      this.#rebuildAt = this.#questions.states + MAX_VISITS
+    if (this.#calls.states >= this.#rebuildAt) {
+      this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
-    this.#questions.states += weight
-    if (this.table.gates.areAny) this.table.outcomes.enter(words, at + HEADER)
-    if (this.#notesStutters) this.stutters.length = 0
+    this.#calls.states += weight
+    if (this.table.gates.hasGated) this.table.outcomes.enter(words, at + HEADER)
+    if (this.#recordsStutters) this.stutters.length = 0
     this.#next = this.count
     this.#areClustersListed = false
     this.#ungated = this.#enabled = this.kinds = 0
@@ -190,7 +190,7 @@ export class Successors implements Batch {
     const { hi, instances, lo, outcomes, parents } = this
     const parentLo = words[at + LO] as number
     const parentHi = words[at + HI] as number
-    const notesStutters = this.#notesStutters
+    const recordsStutters = this.#recordsStutters
     let next = this.#next
     let enabled = 0
     let kinds = 0
@@ -210,8 +210,8 @@ export class Successors implements Batch {
         hi[next] = parentHi ^ (lists[entry + LISTED_HI] as number)
         parents[next] = record
       }
-      if (!notesStutters) continue
-      const end = entry + IDLE * ((lists[list + ENABLED] as number) - changing)
+      if (!recordsStutters) continue
+      const end = entry + STUTTER_WORDS * ((lists[list + ENABLED] as number) - changing)
       while (entry < end) this.stutters.push(lists[entry++] as number)
     }
     this.#next = next
@@ -225,13 +225,13 @@ export class Successors implements Batch {
     const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
     if (joint.isUndecided) {
-      this.#questions.about(words[at + NUMBER] as number, -1)
+      this.#calls.about(words[at + NUMBER] as number, -1)
       this.#walked = joint.decide(words, at + HEADER)
     }
     for (; this.#ungated < this.#walked; this.#ungated++) {
       const instance = joint.instances[this.#ungated] as number
       const known = joint.outcomes[this.#ungated] as number
-      const outcome = known < 0 ? this.#ask(instance, record) : known
+      const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome === DISABLED) continue
       const listed = this.#next
       this.#listLoose(instance, outcome, record, words, at, weight)
@@ -276,7 +276,7 @@ export class Successors implements Batch {
       const count = copies[this.#gated] as number
       let outcome = outcomes.outcome(instance, count)
       if (outcome < 0) {
-        outcome = this.#ask(instance, record)
+        outcome = this.#evaluate(instance, record)
         outcomes.learn(instance, count, outcome)
       }
       if (outcome !== DISABLED) this.#listLoose(instance, outcome, record, words, at, weight)
@@ -290,9 +290,9 @@ export class Successors implements Batch {
     const at = record * this.#frontier.stride + HEADER
     const { gates } = this.table
     const open = gates.scan(words, at)
-    this.#questions.about(words[at - HEADER + NUMBER] as number, -1)
+    this.#calls.about(words[at - HEADER + NUMBER] as number, -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
-    this.#questions.states++
+    this.#calls.states++
     if (instance >= 0) {
       this.#next = this.count
       this.#listLoose(instance, this.#transitions.outcome(instance, words, at), record, words, at - HEADER, 1)
@@ -311,7 +311,7 @@ export class Successors implements Batch {
     for (let at = 0; at < count; at++) {
       const instance = joint.instances[at] as number
       const known = joint.outcomes[at] as number
-      const outcome = known < 0 ? this.#ask(instance, record) : known
+      const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome !== DISABLED) found.push(instance, outcome)
     }
     return this.table.fill(cluster, place, found, current.words, record * stride + HEADER)
@@ -347,7 +347,7 @@ export class Successors implements Batch {
     const isFair = this.#transitions.areFair[instance] as boolean
     this.kinds |= kindOf(changes, this.#transitions.faults[outcome] as boolean, isFair)
     if (!changes && this.#choice === undefined) {
-      if (this.#notesStutters) this.stutters.push(instance, outcome)
+      if (this.#recordsStutters) this.stutters.push(instance, outcome)
       return
     }
     const count = this.#next++
@@ -359,12 +359,12 @@ export class Successors implements Batch {
   }
 
   /** The outcome of an instance, usually from its decision tree. */
-  #ask(instance: number, record: number): number {
+  #evaluate(instance: number, record: number): number {
     const { current, stride } = this.#frontier
     const at = record * stride
     const { question } = this.#transitions.instances[instance] as Instance
-    this.#questions.about(current.words[at + NUMBER] as number, -1)
-    return this.#questions.answer(question, current.words, at + HEADER)
+    this.#calls.about(current.words[at + NUMBER] as number, -1)
+    return this.#calls.answer(question, current.words, at + HEADER)
   }
 
   /** Filters the batch from index `from`, keeping only the successors of these instances. */
@@ -392,18 +392,18 @@ export class Successors implements Batch {
   }
 
   #revalidate(): void {
-    const { states } = this.#questions
+    const { states } = this.#calls
     this.table.revalidate()
-    const stable = Math.min(STABLE_MOST, Math.max(STABLE_LEAST, states >> 2))
+    const stable = Math.min(STABLE_MAX, Math.max(STABLE_MIN, states >> 2))
     this.#rebuildAt = states + Math.max(stable, this.table.ungated - FEW_UNGATED)
-    this.#makeRoom()
+    this.#ensureCapacity()
   }
 
   /** Grows the batch, so that it can exceed its nominal size by all successors of one state. */
-  #makeRoom(): void {
-    const room = this.#batch + this.#transitions.instances.length
+  #ensureCapacity(): void {
+    const capacity = this.#batch + this.#transitions.instances.length
     for (const name of BATCHED) {
-      this[name] = this.#layout.memory.grown(this[name], room)
+      this[name] = this.#layout.memory.grown(this[name], capacity)
     }
   }
 }

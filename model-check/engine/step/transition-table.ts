@@ -23,7 +23,7 @@ import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
 /** The words per stuttering step (instance and outcome). In a list, these follow the successors. */
-export const IDLE = 2
+export const STUTTER_WORDS = 2
 
 /** Instances that are looked up together. */
 export interface Cluster {
@@ -68,7 +68,7 @@ export class TransitionTable {
 
   readonly #transitions: Transitions
   /** Per loose instance: how often the kernel has found it enabled. */
-  #counted: Int32Array<ArrayBuffer>
+  #kernelCounts: Int32Array<ArrayBuffer>
   #epoch = -1
   #instances = 0
   /** Per instance: 1 if the loose joint tree has a group in its place. */
@@ -84,12 +84,12 @@ export class TransitionTable {
   constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
     this.places = transitions.layout.memory.words(16)
-    this.#counted = transitions.layout.memory.words(0)
+    this.#kernelCounts = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
     // The proof of symmetry compares single instances.
     this.groups = new InstanceGroups(transitions, listsAll && transitions.questions.prover === undefined)
     this.joint = new JointTrees(transitions, this.groups)
-    this.loose = this.#plantLoose()
+    this.loose = this.#createLooseTree()
     this.outcomes = new OutcomeTables(transitions)
     transitions.questions.trees.onReshape((tree) => {
       if (this.#clustered.has(tree)) this.#changed.add(tree)
@@ -110,7 +110,7 @@ export class TransitionTable {
     this.#epoch = this.#transitions.epoch
     this.version++
     const loosen = (number: number): void => this.#loosen(number)
-    this.#counted = layout.memory.grown(this.#counted, instances.length)
+    this.#kernelCounts = layout.memory.grown(this.#kernelCounts, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
       if ((instances[this.#instances] as Instance).members.length === 0) this.ungated++
@@ -146,7 +146,7 @@ export class TransitionTable {
     const gated: Array<number> = []
     this.gates.clear()
     this.joint.clear()
-    this.loose = this.#plantLoose()
+    this.loose = this.#createLooseTree()
     instances.forEach((instance, number) => {
       const { members: [gate], question: { direct, tree } } = instance
       const mayBeClustered = !direct && questions.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
@@ -165,13 +165,13 @@ export class TransitionTable {
         return
       }
       let best: Group | undefined
-      let most = -1
+      let maxShared = -1
       for (const group of groups) {
         const union = denseBits(layout, group.fields.union(fields))
         const shared = denseBits(layout, group.fields.intersection(fields))
-        if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > most) {
+        if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > maxShared) {
           best = group
-          most = shared
+          maxShared = shared
         }
       }
       if (best === undefined) groups.push(best = { fields, instances: [] })
@@ -223,7 +223,7 @@ export class TransitionTable {
       )
     }
     const count = changing.length / LISTED
-    const list = [0, count + stuttering.length / IDLE, count, kinds, ...changing, ...stuttering]
+    const list = [0, count + stuttering.length / STUTTER_WORDS, count, kinds, ...changing, ...stuttering]
     cluster.lists = layout.memory.grown(cluster.lists, cluster.used + list.length)
     const at = cluster.used
     cluster.lists.set(list, at)
@@ -234,7 +234,7 @@ export class TransitionTable {
 
   /** Per instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
-    const enabled = this.enabled.map((times, instance) => times + (this.#counted[instance] ?? 0))
+    const enabled = this.enabled.map((times, instance) => times + (this.#kernelCounts[instance] ?? 0))
     for (const cluster of this.clusters) this.#count(cluster, enabled)
     return enabled
   }
@@ -251,10 +251,10 @@ export class TransitionTable {
     return heap.struct("TransitionTable", {
       clusters: heap.list(clusters),
       joint: gates.ungated > 0 ? joint.image(heap) : NONE,
-      gates: gates.areAny ? gates.image(heap) : NONE,
-      outcomes: gates.areAny ? outcomes.image(heap) : NONE,
-      roots: gates.areAny ? heap.copy(instances.map(({ question }) => trees.root(question.tree))) : NONE,
-      enabled: (this.#counted = heap.house(this.#counted)).byteOffset,
+      gates: gates.hasGated ? gates.image(heap) : NONE,
+      outcomes: gates.hasGated ? outcomes.image(heap) : NONE,
+      roots: gates.hasGated ? heap.copy(instances.map(({ question }) => trees.root(question.tree))) : NONE,
+      enabled: (this.#kernelCounts = heap.house(this.#kernelCounts)).byteOffset,
       steps: (this.#steps = heap.house(this.#steps)).byteOffset,
     })
   }
@@ -266,8 +266,8 @@ export class TransitionTable {
   }
 
   /** Creates the joint tree of the loose instances, and adds the instance groups to it. */
-  #plantLoose(): number {
-    const tree = this.joint.plant()
+  #createLooseTree(): number {
+    const tree = this.joint.addTree()
     const useful = this.groups.useful()
     this.#isGrouped = new Uint8Array(useful.length > 0 ? this.#transitions.instances.length : 0)
     for (const member of useful) {
@@ -303,7 +303,7 @@ export class TransitionTable {
   #cluster(instances: ReadonlyArray<number>, fields: ReadonlySet<number>): Cluster {
     const { layout } = this.#transitions
     const table = new LookUpTable(layout, fields, (size) => layout.memory.words(size))
-    const tree = this.joint.plant()
+    const tree = this.joint.addTree()
     const cluster: Cluster = { instances, tree, table, lists: layout.memory.words(256), used: EMPTY + FIRST }
     for (const instance of instances) {
       this.joint.add(tree, instance)
@@ -339,8 +339,8 @@ export class TransitionTable {
       }
       for (let listed = 0; listed < changing; listed++) add(lists[at + FIRST + LISTED * listed] as number)
       const rest = at + FIRST + LISTED * changing
-      for (let listed = 0; listed < stuttering; listed++) add(lists[rest + IDLE * listed] as number)
-      at = rest + IDLE * stuttering
+      for (let listed = 0; listed < stuttering; listed++) add(lists[rest + STUTTER_WORDS * listed] as number)
+      at = rest + STUTTER_WORDS * stuttering
     }
   }
 }

@@ -8,7 +8,7 @@
  * @module
  */
 import type { Action } from "../../../src/model/action.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import { isFair } from "../../../src/model/fair-group.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/numbers.ts"
@@ -19,8 +19,8 @@ import { type Slot, slots } from "../../../src/model/slot.ts"
 import type { Trace, TraceStep } from "../../../src/model/trace.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/update.ts"
 import { DISABLED } from "../abi.ts"
-import { type Asker, type Question, Questions, type Says } from "../ask/question.ts"
-import type { Address, Heap, KnownByOutcome } from "../heap.ts"
+import { CallCache, type CallContext, type MemoizedCall, type ResultDecoder } from "../ask/question.ts"
+import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { Equivariance } from "../reduce/equivariance.ts"
 import { InsertionOrders } from "../state/insertion-orders.ts"
@@ -34,7 +34,7 @@ import { Updates } from "./updates.ts"
 
 /** An action with its arguments bound. */
 export interface Instance {
-  readonly question: Question
+  readonly question: MemoizedCall
   /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
   readonly members: ReadonlyArray<number>
   /** The fields that its outcomes write, until it is evaluated directly. */
@@ -53,10 +53,10 @@ interface BoundInstance extends Instance {
 const NO_WRITES = new Set<number>()
 
 /** The estimated size of an instance, in bytes. */
-const INSTANCE = 1_200
+const INSTANCE_BYTES = 1_200
 
 /** How to compile a model. */
-export interface CompileOptions extends Asker {
+export interface CompileOptions extends CallContext {
   /** The memory account for all caches and tables. */
   readonly memory?: Memory
   /** The seed of the fingerprints. */
@@ -74,21 +74,21 @@ export interface CompileOptions extends Asker {
  */
 export const compile = (
   model: Viewed,
-  { interner, memory = new Memory(), seed = 0, symmetric, ...asker }: CompileOptions = {},
+  { interner, memory = new Memory(), seed = 0, symmetric, ...context }: CompileOptions = {},
 ): Transitions => {
   requireSupportedRuntime()
   const all = slots(model.variables)
-  const orders = asker.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model))
-  const questions = new Questions(new Layout(all, seed, memory, interner?.(all, memory), orders), asker)
+  const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model))
+  const questions = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
   if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric, model.actions)
   return new Transitions(questions, model)
 }
 
 /** The instances and outcomes of one model. */
-export class Transitions implements KnownByOutcome {
+export class Transitions implements OutcomeImageSource {
   /** Constant, because outcomes are immutable. */
   readonly version = 0
-  readonly questions: Questions
+  readonly questions: CallCache
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
@@ -116,7 +116,7 @@ export class Transitions implements KnownByOutcome {
   readonly #view: Representation | undefined
   readonly #name: string
 
-  constructor(questions: Questions, model: Viewed) {
+  constructor(questions: CallCache, model: Viewed) {
     this.questions = questions
     this.layout = questions.layout
     this.updates = new Updates(questions)
@@ -124,7 +124,7 @@ export class Transitions implements KnownByOutcome {
     this.outcomes = this.#outcomes.lists
     this.faults = this.#outcomes.faults
     const show = (outcome: number): string => this.show(outcome)
-    const says: Says = {
+    const says: ResultDecoder = {
       layout: this.layout,
       kind: (outcome) => outcome === DISABLED ? -1 : Number(this.faults[outcome]),
       writes: (outcome) => this.outcomes[outcome] as Written,
@@ -138,9 +138,9 @@ export class Transitions implements KnownByOutcome {
       this.#samples.set(name, samples)
       const fair = isFair(model, name)
       const onBinding = (args: Bound, members: ReadonlyArray<number>): void => {
-        this.layout.memory.take(INSTANCE)
-        const asked: Asked = { kind: "action", name, parameters: args }
-        const question = questions.add({ asked, steps: false, answer: () => this.#answer(instance), show, says })
+        this.layout.memory.take(INSTANCE_BYTES)
+        const asked: ModelCall = { kind: "action", name, parameters: args }
+        const question = questions.add({ asked, steps: false, answer: () => this.#evaluate(instance), show, says })
         const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, question }
         this.instances.push(instance)
         this.areFair.push(fair)
@@ -213,7 +213,7 @@ export class Transitions implements KnownByOutcome {
   }
 
   /** Whether all writes of an outcome fit their fields. A new bag count may fit only once the layout has settled. */
-  #hasRoom(outcome: number, words: Int32Array): boolean {
+  #fits(outcome: number, words: Int32Array): boolean {
     return (this.outcomes[outcome] as Written).every((field, at, writes) => {
       if (at % 2 === 1) return true
       const written = writes[at + 1] as number
@@ -223,15 +223,15 @@ export class Transitions implements KnownByOutcome {
   }
 
   /** Replays a previously explored sequence of instances from a state, in place. */
-  *#take(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
+  *#replay(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
     for (const number of taken) {
       const instance = this.instances[number] as Instance
       const outcome = this.questions.recall(instance.question, words, 0)
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
-      if (!this.#hasRoom(outcome, words)) return
+      if (!this.#fits(outcome, words)) return
       this.apply(outcome, words, 0)
       const represented = this.represented(words)
-      if (!this.#hasRoom(represented, words)) return
+      if (!this.#fits(represented, words)) return
       this.apply(represented, words, 0)
       yield { ...instance, outcome }
     }
@@ -240,7 +240,7 @@ export class Transitions implements KnownByOutcome {
   /** The state reached by taking these instances from `start`. */
   after(start: Int32Array, taken: ReadonlyArray<number>): Int32Array {
     const words = start.slice()
-    for (const _ of this.#take(words, taken));
+    for (const _ of this.#replay(words, taken));
     return words
   }
 
@@ -248,7 +248,7 @@ export class Transitions implements KnownByOutcome {
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
-    for (const { question: { asked: { name, parameters } } } of this.#take(words, taken)) {
+    for (const { question: { asked: { name, parameters } } } of this.#replay(words, taken)) {
       steps.push({ action: name, parameters, state: this.layout.plain(words, 0) })
     }
     return { steps }
@@ -256,7 +256,7 @@ export class Transitions implements KnownByOutcome {
 
   /** The kind of each fault on the path that takes these instances from `start`. */
   wrong(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
-    return Array.from(this.#take(start.slice(), taken))
+    return Array.from(this.#replay(start.slice(), taken))
       .flatMap(({ action, outcome }) =>
         this.faults[outcome] === true ? [this.#definitions[action]?.fault ?? "alone"] : []
       )
@@ -270,7 +270,7 @@ export class Transitions implements KnownByOutcome {
    */
   initial({ initial, name }: Model<any>, index: number): Int32Array {
     const which = initial.length === 1 ? {} : { number: index + 1 }
-    const asked: Asked = { kind: "initial state", name, parameters: {}, ...which }
+    const asked: ModelCall = { kind: "initial state", name, parameters: {}, ...which }
     const writes = this.#writes.clear()
     try {
       this.updates.initial(asked, initial[index], writes)
@@ -286,7 +286,7 @@ export class Transitions implements KnownByOutcome {
   }
 
   /** Runs an instance on the recorder's view, and numbers its outcome. */
-  #answer(instance: BoundInstance): number {
+  #evaluate(instance: BoundInstance): number {
     const { action, members, question: { asked } } = instance
     for (const field of members) {
       if (this.questions.recorder.read(0, field) === 0) return DISABLED
@@ -305,18 +305,18 @@ export class Transitions implements KnownByOutcome {
     return outcome
   }
 
-  /** Calls an action on the recorder's view. Use it within {@link Questions.run}. */
+  /** Calls an action on the recorder's view. Use it within {@link CallCache.run}. */
   call(action: number, args: Bound): unknown {
     const { run } = this.#definitions[action] as Action<any>
     return (run as (state: object, args: Bound) => unknown)(this.questions.recorder.view(0), args)
   }
 
-  /** Interns the outcome of an action's return value. Use it within the same {@link Questions.run}. */
-  outcomeOfUpdate(action: number, asked: Asked, returned: unknown): number {
+  /** Interns the outcome of an action's return value. Use it within the same {@link CallCache.run}. */
+  outcomeOfUpdate(action: number, asked: ModelCall, returned: unknown): number {
     return this.#number(asked, returned, (this.#definitions[action] as Action<any>).fault !== undefined)
   }
 
-  #number(asked: Asked, returned: unknown, isAlwaysFault: boolean): number {
+  #number(asked: ModelCall, returned: unknown, isAlwaysFault: boolean): number {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
     this.updates.write(asked, returned, writes)

@@ -3,13 +3,19 @@
  *
  * @module
  */
-import { type Asked, LostUpdate, MissingVariable, SpreadSequence, UnknownVariable } from "../../../src/model/errors.ts"
+import {
+  LostUpdate,
+  MissingVariable,
+  type ModelCall,
+  SpreadSequence,
+  UnknownVariable,
+} from "../../../src/model/errors.ts"
 import { isPlain } from "../../../src/model/plain.ts"
 import { appended, isSequence, isSpread, SEQUENCE, type Sequence } from "../../../src/model/sequence.ts"
 import type { Slot } from "../../../src/model/slot.ts"
 import { FAULT, MILESTONES } from "../../../src/model/update.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import type { Questions } from "../ask/question.ts"
+import type { CallCache } from "../ask/question.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
@@ -55,30 +61,30 @@ const NO_ELEMENTS: ReadonlyArray<unknown> = []
 
 /** Writes the updates and the initial states of one model. */
 export class Updates {
-  readonly #questions: Questions
+  readonly #calls: CallCache
   readonly #layout: Layout
   readonly #root: Shape
 
-  constructor(questions: Questions) {
-    this.#questions = questions
-    this.#layout = questions.layout
+  constructor(calls: CallCache) {
+    this.#calls = calls
+    this.#layout = calls.layout
     this.#root = shapeOf(this.#layout.slots)
   }
 
   /** Writes the changes of a step: one update, or a sequence of updates. */
-  write(asked: Asked, returned: unknown, writes: Writes): void {
+  write(asked: ModelCall, returned: unknown, writes: Writes): void {
     if (isSequence(returned)) this.#sequence(asked, returned, writes, new Set())
     else this.#update(asked, this.#root, returned, writes)
   }
 
   /** Writes an initial state, which must define every variable. */
-  initial(asked: Asked, initial: unknown, writes: Writes): void {
+  initial(asked: ModelCall, initial: unknown, writes: Writes): void {
     this.#initial(asked, this.#root, initial, writes)
   }
 
   /** Applies updates in order. `written` holds the slots that earlier updates have written. */
-  #sequence(asked: Asked, sequence: Sequence<unknown>, writes: Writes, written: Set<number>): void {
-    if (isSpread(sequence)) throw new SpreadSequence({ asked, trace: this.#questions.trace() })
+  #sequence(asked: ModelCall, sequence: Sequence<unknown>, writes: Writes, written: Set<number>): void {
+    if (isSpread(sequence)) throw new SpreadSequence({ asked, trace: this.#calls.trace() })
     for (const update of sequence[SEQUENCE]) {
       if (isSequence(update)) this.#sequence(asked, update, writes, written)
       else this.#update(asked, this.#root, update, writes, written)
@@ -86,7 +92,7 @@ export class Updates {
   }
 
   #update(
-    asked: Asked,
+    asked: ModelCall,
     shape: Shape,
     update: unknown,
     writes: Writes,
@@ -95,13 +101,13 @@ export class Updates {
     if (shape.kind === "slot") {
       const slot = shape.slots[0]!
       if (typeof update === "function") {
-        this.#updateSlot(asked, slot, update(this.#questions.recorder.current(slot, writes)), writes)
+        this.#updateSlot(asked, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
-        if (written?.has(slot) && !this.#isChange(slot, update)) {
+        if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked,
             variable: (this.#layout.slots[slot] as Slot).name,
-            trace: this.#questions.trace(),
+            trace: this.#calls.trace(),
           })
         }
         this.#updateSlot(asked, slot, update, writes)
@@ -114,11 +120,11 @@ export class Updates {
       const items = appended(update)
       if (items !== undefined) this.#append(shape.slots, items, writes)
       else if (typeof update === "function") {
-        this.#writeList(shape.slots, update(this.#questions.recorder.currentList(shape.slots, writes)), writes)
+        this.#writeList(shape.slots, update(this.#calls.recorder.currentList(shape.slots, writes)), writes)
       } else {
         if (written?.has(length)) {
           const variable = (this.#layout.slots[length] as Slot).name
-          throw new LostUpdate({ asked, variable, trace: this.#questions.trace() })
+          throw new LostUpdate({ asked, variable, trace: this.#calls.trace() })
         }
         this.#writeList(shape.slots, update, writes)
       }
@@ -133,7 +139,7 @@ export class Updates {
   }
 
   /** Whether an update is an `{ add, remove }` delta, which preserves the other elements. */
-  #isChange(slot: number, update: unknown): boolean {
+  #isDelta(slot: number, update: unknown): boolean {
     return (this.#layout.valueField[slot] as number) < 0 && !isIterable(update)
   }
 
@@ -145,13 +151,13 @@ export class Updates {
   /** Appends to a list. It reads only the length, unless an overflow error must show the whole list. */
   #append(list: ReadonlyArray<number>, items: ReadonlyArray<unknown>, writes: Writes): void {
     const [length, ...places] = list as [number, ...ReadonlyArray<number>]
-    const { recorder } = this.#questions
+    const { recorder } = this.#calls
     const end = recorder.lengthOf(length, writes)
     const before = end + items.length > places.length ? recorder.currentList(list, writes) : Array<unknown>(end)
     this.#writeList([length, ...places.slice(end)], [...before, ...items], writes)
   }
 
-  #updateSlot(asked: Asked, slot: number, update: unknown, writes: Writes): void {
+  #updateSlot(asked: ModelCall, slot: number, update: unknown, writes: Writes): void {
     const field = this.#layout.valueField[slot] as number
     if (field >= 0) {
       writes.set(field, this.#layout.number(field, update))
@@ -162,7 +168,7 @@ export class Updates {
       const after = this.copies(slot, update)
       // Reading the whole set makes it enough to clear its current members: elements discovered later are absent in
       // every state to which this outcome applies.
-      for (const element of [...this.#questions.recorder.readAll(0, slot), ...writes.fields()]) {
+      for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
       for (const [element, count] of after) writes.set(element, count)
@@ -208,7 +214,7 @@ export class Updates {
         ? written - more
         : this.#layout.count(element, written + more)
     }
-    return this.#layout.count(element, Math.max(0, this.#questions.recorder.readAfter(element, writes) - less) + more)
+    return this.#layout.count(element, Math.max(0, this.#calls.recorder.readAfter(element, writes) - less) + more)
   }
 
   /**
@@ -232,7 +238,7 @@ export class Updates {
   }
 
   #initial(
-    asked: Asked,
+    asked: ModelCall,
     shape: Shape,
     initial: unknown,
     writes: Writes,
@@ -267,7 +273,7 @@ export class Updates {
 
   /** Validates the value for a record: a plain object with no symbol keys, except the step's markers at the root. */
   #object(
-    asked: Asked,
+    asked: ModelCall,
     { parts, path }: Shape,
     value: unknown,
   ): { readonly [key: string]: unknown } {
@@ -283,13 +289,13 @@ export class Updates {
     throw new OutsideDomain({ name: path.join("."), expected }, value)
   }
 
-  #part(asked: Asked, { parts, path }: Shape, key: string): Shape {
+  #part(asked: ModelCall, { parts, path }: Shape, key: string): Shape {
     const part = parts.get(key)
     if (part === undefined) throw this.#unknown(asked, [...path, key].join("."), [...parts.keys()])
     return part
   }
 
-  #unknown(asked: Asked, variable: string, known: ReadonlyArray<string>): UnknownVariable {
-    return new UnknownVariable({ asked, variable, known, trace: this.#questions.trace() })
+  #unknown(asked: ModelCall, variable: string, known: ReadonlyArray<string>): UnknownVariable {
+    return new UnknownVariable({ asked, variable, known, trace: this.#calls.trace() })
   }
 }

@@ -11,7 +11,7 @@
  * @module
  */
 import type { DecisionTrees } from "../ask/decision-tree.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import { after, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { DIAGRAM_WORK, MAX_COMPLETIONS, PROJECTION_SHARE } from "../thresholds.ts"
@@ -150,7 +150,7 @@ export class CaseAnalysis {
    *
    * @throws a ModelError.
    */
-  call<A>(writes: Written | undefined, ask: (before: Int32Array, after: Int32Array) => A): A {
+  call<A>(writes: Written | undefined, evaluate: (before: Int32Array, after: Int32Array) => A): A {
     const sets = this.#sets
     const { layout, questions: { recorder } } = this.#transitions
     const pattern = this.#pattern()
@@ -169,14 +169,14 @@ export class CaseAnalysis {
       recorder.load(1, next, 0)
     }
     try {
-      return ask(...vectors(writes === undefined ? pattern : pattern.map((value) => Math.max(value, 0))))
+      return evaluate(...vectors(writes === undefined ? pattern : pattern.map((value) => Math.max(value, 0))))
     } finally {
       recorder.beforeRead = undefined
     }
   }
 
   /** Adds to a memoised call's tree one path that extends the current case. */
-  learn(question: Question, writes?: Written): void {
+  learn(question: MemoizedCall, writes?: Written): void {
     const { questions } = this.#transitions
     this.call(
       writes,

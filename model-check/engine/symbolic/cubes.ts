@@ -6,7 +6,7 @@
  * @module
  */
 import { DISABLED } from "../abi.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import { after } from "../step/outcomes.ts"
 import { kindOf } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -41,7 +41,7 @@ interface Converted {
 export class Cubes {
   readonly #transitions: Transitions
   readonly #sets: StateSets
-  readonly #converted = new Map<Question, Converted>()
+  readonly #converted = new Map<MemoizedCall, Converted>()
 
   constructor(transitions: Transitions, sets: StateSets) {
     this.#transitions = transitions
@@ -55,7 +55,7 @@ export class Cubes {
   }
 
   /** The learned paths of a memoised function of one state. */
-  paths(question: Question): ReadonlyArray<Path> {
+  paths(question: MemoizedCall): ReadonlyArray<Path> {
     return this.#convert(question).paths
   }
 
@@ -107,12 +107,12 @@ export class Cubes {
     return [...literals.values()]
   }
 
-  #versionOf({ tree }: Question): number {
+  #versionOf({ tree }: MemoizedCall): number {
     const { trees } = this.#transitions.questions
     return trees.paths(tree) + trees.reads(tree).size
   }
 
-  #convert(question: Question): Converted {
+  #convert(question: MemoizedCall): Converted {
     const known = this.#converted.get(question)
     const version = this.#versionOf(question)
     if (known?.version === version) return known

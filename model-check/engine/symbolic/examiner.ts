@@ -9,7 +9,7 @@
 import { ImpureFunction, InputMutated, isModelError, NeverEqual, OrderDependent } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { ALLOWED, DISABLED } from "../abi.ts"
-import type { Question } from "../ask/question.ts"
+import type { MemoizedCall } from "../ask/question.ts"
 import { type EndPredicate, type Predicate, Predicates } from "../check/predicates.ts"
 import { Refinement } from "../check/refinement.ts"
 import type { Written } from "../step/outcomes.ts"
@@ -32,7 +32,7 @@ export interface Finding extends Place {
 
 /** The tree of an action or of the constraint became too large to keep, so the transition relation cannot be built. */
 export class TreeAbandoned extends Error {
-  constructor({ asked }: Question) {
+  constructor({ asked }: MemoizedCall) {
     super(`the ${asked.kind} ${asked.name} reads too much of the state for symbolic search`)
   }
 }
@@ -66,7 +66,7 @@ export class Examiner {
   readonly #cases: CaseAnalysis
   readonly #refinements: ReadonlyArray<Refinement>
   /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
-  readonly #checks = new Map<Question, Check>()
+  readonly #checks = new Map<MemoizedCall, Check>()
   /** Per property: the paths learned so far, and the cases of the current analysis. */
   readonly #calls = new Map<string, number>()
   readonly #caseCounts = new Map<string, number>()
@@ -128,7 +128,7 @@ export class Examiner {
   /** Checks an initial state against the constraint and the refinements. */
   initial(state: State, index: number): void {
     this.#initial = state
-    this.predicates.refuseOutside(this.#sets.settled(state), index)
+    this.predicates.validateInitial(this.#sets.settled(state), index)
     for (const refinement of this.#refinements) {
       if (!this.isOpen(refinement.property) || refinement.initial(this.#sets.settled(state))) continue
       this.findings.set(refinement.property, { state, instance: -1 })
@@ -137,7 +137,7 @@ export class Examiner {
   }
 
   /** Completes the tree of the constraint for a set. */
-  *constraint(set: number, constraint: Question): Task {
+  *constraint(set: number, constraint: MemoizedCall): Task {
     yield* this.#run(set, [this.#complete(constraint)])
   }
 
@@ -255,7 +255,7 @@ export class Examiner {
   }
 
   /** A check that depends on the trees of these memoised calls, on behalf of a property if one is given. */
-  #check(questions: ReadonlyArray<Question>, property: string | undefined, run: () => void, instance = -1): Check {
+  #check(questions: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.questions
     const fields = new Set<number>()
     const check: Check = {
@@ -273,7 +273,7 @@ export class Examiner {
     return check
   }
 
-  #persistent(question: Question, property: string | undefined, run: () => void): Check {
+  #persistent(question: MemoizedCall, property: string | undefined, run: () => void): Check {
     let check = this.#checks.get(question)
     if (check === undefined) {
       this.#checks.set(question, check = { ...this.#check([question], property, run), passed: EMPTY })
@@ -286,7 +286,7 @@ export class Examiner {
    *
    * @throws {@link TreeAbandoned} if the function belongs to no property.
    */
-  #answer(question: Question, property?: string): number {
+  #evaluate(question: MemoizedCall, property?: string): number {
     for (;;) {
       if (question.direct) {
         if (property === undefined) throw new TreeAbandoned(question)
@@ -300,20 +300,20 @@ export class Examiner {
     }
   }
 
-  #complete(question: Question, property?: string): Check {
-    return this.#persistent(question, property, () => void this.#answer(question, property))
+  #complete(question: MemoizedCall, property?: string): Check {
+    return this.#persistent(question, property, () => void this.#evaluate(question, property))
   }
 
   #stateCheck(predicate: Predicate): Check {
     const { decisive, property, question } = predicate
     return this.#persistent(question, property, () => {
-      if (this.#answer(question, property) !== decisive) return
+      if (this.#evaluate(question, property) !== decisive) return
       this.findings.set(property, { state: this.#cases.state(), instance: -1, predicate })
     })
   }
 
   /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
-  #answerStep({ property, question }: Predicate, writes: Written, mayLearn: () => boolean): number {
+  #evaluateStep({ property, question }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
       if (question.direct) {
         this.#abandon(property)
@@ -331,7 +331,7 @@ export class Examiner {
     const { decisive, property, question } = predicate
     const check = this.#check([question], property, () => {
       try {
-        const answer = this.#answerStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
+        const answer = this.#evaluateStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
         if (answer < 0 || answer === decisive) rejecting.add(predicate)
       } catch (error) {
         if (!isRepeatable(error)) throw error
@@ -363,10 +363,10 @@ export class Examiner {
     const { instances, outcomes } = this.#transitions
     const { question } = instances[instance]
     return this.#check([question, predicate.question], predicate.property, () => {
-      const outcome = this.#answer(question)
+      const outcome = this.#evaluate(question)
       if (outcome === DISABLED) return
       const changes = (): boolean => this.#cases.changes(outcomes[outcome])
-      if (this.#answerStep(predicate, outcomes[outcome], changes) !== predicate.decisive || !changes()) return
+      if (this.#evaluateStep(predicate, outcomes[outcome], changes) !== predicate.decisive || !changes()) return
       this.findings.set(predicate.property, { state: this.#cases.state(), instance, predicate })
     }, instance)
   }
@@ -377,7 +377,7 @@ export class Examiner {
     const { mappings, property, stepTrees } = refinement
     const visited = new Set<number>()
     const check = this.#check([question], property, () => {
-      const outcome = this.#answer(question)
+      const outcome = this.#evaluate(question)
       if (outcome === DISABLED) return
       while (this.isOpen(property)) {
         if (mappings.some(({ direct }) => direct)) return this.#abandon(property)

@@ -243,7 +243,7 @@ export class Reachability {
   *#examineSteps(set: number): Task {
     yield* this.examiner.steps(set)
     for (const predicate of this.examiner.ends) {
-      yield* this.examiner.end(yield* this.#without(set, predicate.waysOut), predicate)
+      yield* this.examiner.end(yield* this.#without(set, predicate.progressKinds), predicate)
     }
   }
 

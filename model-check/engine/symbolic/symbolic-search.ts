@@ -10,7 +10,7 @@ import { InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { exercised, remarksOn } from "../explore/findings.ts"
 import type { Sample } from "../explore/levels.ts"
-import { type Faults, NONE } from "../explore/minimal-faults.ts"
+import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
@@ -158,7 +158,7 @@ export class SymbolicSearch implements Search {
   }
 
   faults(property: string): Faults {
-    return this.#reachability.evidence.get(property)?.faults ?? NONE
+    return this.#reachability.evidence.get(property)?.faults ?? NO_FAULTS
   }
 
   /** There is nothing to release but memory. */

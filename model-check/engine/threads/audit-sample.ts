@@ -10,7 +10,7 @@ import { NUMBER } from "../abi.ts"
 import { AUDITED } from "../thresholds.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { Stored } from "./checkpoint.ts"
-import { FAR } from "./far-traces.ts"
+import { REMOTE_BASE } from "./far-traces.ts"
 import type { Counts } from "./partial-report.ts"
 import { nameOf } from "./portable-trace.ts"
 
@@ -68,22 +68,22 @@ export class Sampler {
 
   #idOf(state: number): number {
     if (state < 0) return -1
-    if (state < FAR) return this.#runner * FAR + state
+    if (state < REMOTE_BASE) return this.#runner * REMOTE_BASE + state
     const { origins } = this.search.traces
-    return origins[2 * (state - FAR)]! * FAR + origins[2 * (state - FAR) + 1]!
+    return origins[2 * (state - REMOTE_BASE)]! * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]!
   }
 
   /** The number by which this search refers to the state with an id. */
   numberOf(id: number): number {
-    const runner = Math.floor(id / FAR)
-    return runner === this.#runner ? id % FAR : this.search.traces.far(runner, id % FAR)
+    const runner = Math.floor(id / REMOTE_BASE)
+    return runner === this.#runner ? id % REMOTE_BASE : this.search.traces.addRemote(runner, id % REMOTE_BASE)
   }
 
   /** Adds a state and its ancestors, as far as this runner has found them. */
   add(id: number): void {
     while (id >= 0 && !this.#states.has(id)) {
-      if (Math.floor(id / FAR) !== this.#runner) return void this.#foreign.push(id)
-      const record = this.writer.record(id % FAR)
+      if (Math.floor(id / REMOTE_BASE) !== this.#runner) return void this.#foreign.push(id)
+      const record = this.writer.record(id % REMOTE_BASE)
       const [parent, instance] = [this.#idOf(record[Stored.parent]!), record[Stored.instance]!]
       const step = parent < 0 ? "" : this.#names[instance] ??= nameOf(this.search.exploration, instance)
       this.#states.set(id, [record[Stored.lo]!, record[Stored.hi]!, parent, step])
@@ -103,7 +103,7 @@ export class Sampler {
     for (const { count, words } of [...waiting, ...coming]) {
       for (let record = 0; record < count; record++) {
         const id = this.#idOf(words[record * stride + NUMBER]!)
-        if (samples[Math.floor(id / FAR)]!.states.has(id)) ids.push(id)
+        if (samples[Math.floor(id / REMOTE_BASE)]!.states.has(id)) ids.push(id)
       }
     }
     return ids

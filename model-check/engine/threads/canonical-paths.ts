@@ -44,7 +44,7 @@ const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 /** A visited set to which only the states on some paths are new, and the `initial` ones that are looked up first. */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
-  let asked = 0
+  let lookUps = 0
   return {
     get count() {
       return seen.size
@@ -52,7 +52,7 @@ export const confinedTo = (paths: ReadonlySet<string>, initial: number): Visited
     insert: ({ count, found, hi, lo }) => {
       for (let index = 0; index < count; index++) {
         const key = keyOf(lo[index] as number, hi[index] as number)
-        const isNew = (asked++ < initial || paths.has(key)) && !seen.has(key)
+        const isNew = (lookUps++ < initial || paths.has(key)) && !seen.has(key)
         if (isNew) seen.add(key)
         found[index] = isNew ? FRESH : KNOWN
       }
@@ -77,9 +77,9 @@ class Distance {
   }
 
   /** The distance, or any number above `limit` if it is greater. */
-  between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, most: number): number {
+  between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, limit: number): number {
     let distance = 0
-    for (let at = 0; at < this.#top.length && distance <= most; at++) {
+    for (let at = 0; at < this.#top.length && distance <= limit; at++) {
       const differing = (one[oneBase + at] as number) ^ (other[otherBase + at] as number)
       const rest = this.#rest[at] as number
       // The addition carries into the top bit of each field that differs in another bit.
@@ -261,12 +261,12 @@ export class CanonicalPaths {
   }
 
   /** The first state in a range of a thread that is within a distance of the target. */
-  #nextCandidate(thread: number, from: number, to: number, most: number): Ranked | undefined {
+  #nextCandidate(thread: number, from: number, to: number, limit: number): Ranked | undefined {
     const [store, metric, target] = [this.#vectors[thread] as VectorStore, this.#metric, this.#scratch.chunk(TARGET)]
     const base = this.#scratch.base(TARGET)
     for (let state = from; state < to; state++) {
-      const distance = metric.between(store.chunk(state), store.base(state), target, base, most)
-      if (distance <= most) return this.#ranked({ thread, state }, distance, store, state)
+      const distance = metric.between(store.chunk(state), store.base(state), target, base, limit)
+      if (distance <= limit) return this.#ranked({ thread, state }, distance, store, state)
     }
     return undefined
   }

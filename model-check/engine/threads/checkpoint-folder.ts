@@ -9,19 +9,19 @@ import { CheckpointFailed } from "./checkpoint-failed.ts"
 import {
   damaged,
   hadCheckpoint,
-  lastOf,
+  latestCheckpoint,
   node,
   type Part,
-  type Place,
   PRIVATE_FILE,
   PRIVATE_FOLDER,
-  removeOthers,
+  removeOtherRuns,
   replaceFile,
+  type RunFolder,
   runsIn,
   syncFolder,
-  working,
+  withFileErrors,
 } from "./checkpoint.ts"
-import { difference, fromFormat2, type Searched } from "./identity.ts"
+import { difference, fromFormat2, type SearchIdentity } from "./identity.ts"
 
 /**
  * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
@@ -42,24 +42,24 @@ const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 
 /** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
 export interface OpenFolder {
-  readonly place: Place
+  readonly place: RunFolder
   readonly parts: ReadonlyArray<Part> | undefined
   /** See {@link takeFolder}. */
   readonly upgrade: () => void
 }
 
 /** The search identity stored in a folder; `undefined` if it has no `search.json`. */
-export const searchedIn = (folder: string): Searched | undefined => descriptionIn(folder)?.search
+export const readIdentity = (folder: string): SearchIdentity | undefined => descriptionIn(folder)?.search
 
-const descriptionIn = (folder: string): { readonly format: number; readonly search: Searched } | undefined =>
-  working({ folder }, () => {
+const descriptionIn = (folder: string): { readonly format: number; readonly search: SearchIdentity } | undefined =>
+  withFileErrors({ folder }, () => {
     const { fs, join } = node()
     const path = join(folder, "search.json")
     if (!fs.existsSync(path)) return undefined
     const { format, search } = parsed(fs.readFileSync(path, "utf8"))
     const isKnown = format === OLDEST_FORMAT || format === FORMAT || format === LIVENESS_FORMAT
     const isIdentity = isRecord(search) && Object.values(search).every((text) => typeof text === "string")
-    if (isKnown && isIdentity) return { format, search: search as Searched }
+    if (isKnown && isIdentity) return { format, search: search as SearchIdentity }
     const reason = format === undefined || isKnown
       ? "has an unrecognised search.json"
       : `has format ${String(format)}, but this version reads ${OLDEST_FORMAT} to ${LIVENESS_FORMAT}`
@@ -109,8 +109,8 @@ export const release = (folder: string): void => {
   }
 }
 
-const writeDescription = (folder: string, search: Searched, format: number): void =>
-  working({ folder }, () => {
+const writeDescription = (folder: string, search: SearchIdentity, format: number): void =>
+  withFileErrors({ folder }, () => {
     const { join } = node()
     const bytes = new TextEncoder().encode(`${JSON.stringify({ format, search }, undefined, 2)}\n`)
     replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
@@ -124,7 +124,7 @@ const writeDescription = (folder: string, search: Searched, format: number): voi
  * @throws CheckpointFailed if the folder is unwritable, is in use, or belongs to another search; the error then names
  * the difference.
  */
-export const takeFolder = (folder: string, search: Searched, format = FORMAT): () => void => {
+export const takeFolder = (folder: string, search: SearchIdentity, format = FORMAT): () => void => {
   const stored = descriptionIn(folder)
   let isOld = stored?.format === OLDEST_FORMAT
   const different = stored && difference(isOld ? fromFormat2(stored.search, search) : stored.search, search)
@@ -134,7 +134,7 @@ export const takeFolder = (folder: string, search: Searched, format = FORMAT): (
       `belongs to a different search: ${different}; use a different folder, or delete this one to start over`,
     )
   }
-  working({ folder }, () => {
+  withFileErrors({ folder }, () => {
     const { dirname, fs } = node()
     if (!fs.existsSync(folder)) {
       fs.mkdirSync(dirname(folder), { recursive: true })
@@ -160,30 +160,33 @@ export const takeFolder = (folder: string, search: Searched, format = FORMAT): (
 
 /** Whether a folder has had a complete checkpoint. If none can be read, starting over would destroy the evidence. */
 export const hadAnyCheckpoint = (folder: string): boolean =>
-  working({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
+  withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
 
 /**
  * Creates the `run-N` folder of this process.
  *
  * @param from - the checkpoint from which it resumes. All other runs are deleted.
  */
-export const placeIn = (folder: string, from: Part | undefined): Place =>
-  working({ folder }, () => {
+export const createRunFolder = (folder: string, from: Part | undefined): RunFolder =>
+  withFileErrors({ folder }, () => {
     const { fs, join } = node()
     const place = { folder, run: `run-${1 + Number(runsIn(folder)[0]?.slice(4) ?? 0)}` }
-    removeOthers(folder, from?.place.run)
+    removeOtherRuns(folder, from?.place.run)
     fs.mkdirSync(join(folder, place.run), PRIVATE_FOLDER)
     syncFolder(folder)
     return place
   })
 
 /** Locks a folder and opens its latest checkpoint; see {@link takeFolder}. */
-export const openFolder = (folder: string, search: Searched, format = FORMAT): OpenFolder => {
+export const openFolder = (folder: string, search: SearchIdentity, format = FORMAT): OpenFolder => {
   const upgrade = takeFolder(folder, search, format)
-  const parts = working({ folder }, () => runsIn(folder).values().map((run) => lastOf({ folder, run })).find(Boolean))
+  const parts = withFileErrors(
+    { folder },
+    () => runsIn(folder).values().map((run) => latestCheckpoint({ folder, run })).find(Boolean),
+  )
   if (parts === undefined && hadAnyCheckpoint(folder)) {
     release(folder)
     throw damaged(folder)
   }
-  return { place: placeIn(folder, parts?.[0]), parts, upgrade }
+  return { place: createRunFolder(folder, parts?.[0]), parts, upgrade }
 }

@@ -11,12 +11,12 @@ import type { Exploration } from "../explore/exploration.ts"
 import type { Batch } from "../state/visited-set.ts"
 import { JOURNAL_BATCH, TRANSFER_PAGES } from "../thresholds.ts"
 import { CheckpointFailed } from "./checkpoint-failed.ts"
-import { Journal, type PartHeader, type Place, RECORD, Stored } from "./checkpoint.ts"
-import type { FarTraces } from "./far-traces.ts"
+import { Journal, type PartHeader, RECORD, type RunFolder, Stored } from "./checkpoint.ts"
+import type { PartitionedTraceStore } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
 import type { Counts } from "./partial-report.ts"
 import { nameOf } from "./portable-trace.ts"
-import { knownIn, NotPortable, portable } from "./portable.ts"
+import { instanceCodecOf, NotPortable, portable } from "./portable.ts"
 import { pack, type StateTransfer } from "./state-transfer.ts"
 
 /** The error text for a class without a Schema, whose instances could not be reconstructed. */
@@ -26,7 +26,7 @@ const WITHOUT_SCHEMA = "cannot store class instances that are not described by a
 export interface CheckpointedSearch {
   readonly exploration: Exploration
   readonly frontier: LevelFrontier
-  readonly traces: FarTraces
+  readonly traces: PartitionedTraceStore
   readonly counts: () => Counts
 }
 
@@ -43,27 +43,27 @@ export class CheckpointWriter {
   readonly #journal: Journal
   /** The buffered fingerprints. They belong to the `#buffered` states that follow the first `#written`. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
-  #noted = 0
+  #buffered = 0
   #written = 0
 
-  constructor(place: Place, thread: number) {
+  constructor(place: RunFolder, thread: number) {
     this.#thread = thread
     this.folder = place.folder
     this.#journal = new Journal(place, thread)
   }
 
   /** Buffers the new states of a batch that was looked up. */
-  note(batch: Batch): void {
+  buffer(batch: Batch): void {
     const { count, found, hi, lo } = batch
-    if (2 * (this.#noted + count) > this.#lanes.length) {
+    if (2 * (this.#buffered + count) > this.#lanes.length) {
       const longer = new Int32Array(2 * this.#lanes.length + 2 * count)
       longer.set(this.#lanes)
       this.#lanes = longer
     }
     for (let index = 0; index < count; index++) {
       if (found[index] !== FRESH) continue
-      this.#lanes[2 * this.#noted] = lo[index] as number
-      this.#lanes[2 * this.#noted++ + 1] = hi[index] as number
+      this.#lanes[2 * this.#buffered] = lo[index] as number
+      this.#lanes[2 * this.#buffered++ + 1] = hi[index] as number
     }
   }
 
@@ -72,8 +72,8 @@ export class CheckpointWriter {
    *
    * @throws CheckpointFailed
    */
-  flushIfFull(traces: FarTraces): void {
-    if (this.#noted >= JOURNAL_BATCH) this.flush(traces)
+  flushIfFull(traces: PartitionedTraceStore): void {
+    if (this.#buffered >= JOURNAL_BATCH) this.flush(traces)
   }
 
   /**
@@ -91,17 +91,17 @@ export class CheckpointWriter {
   }
 
   /** Appends the buffered states to the journal. */
-  flush(traces: FarTraces): void {
-    const records = new Int32Array(RECORD * this.#noted)
-    for (let index = 0; index < this.#noted; index++) {
+  flush(traces: PartitionedTraceStore): void {
+    const records = new Int32Array(RECORD * this.#buffered)
+    for (let index = 0; index < this.#buffered; index++) {
       const at = RECORD * index
       records[at + Stored.lo] = this.#lanes[2 * index] as number
       records[at + Stored.hi] = this.#lanes[2 * index + 1] as number
       ;[records[at + Stored.parent], records[at + Stored.instance]] = traces.step(this.#written + index)
     }
     this.#journal.add(records)
-    this.#written += this.#noted
-    this.#noted = 0
+    this.#written += this.#buffered
+    this.#buffered = 0
     traces.spill(this.#written, (state) => {
       const [, , parent = -1, instance = 0] = this.record(state)
       return [parent, instance]
@@ -119,7 +119,7 @@ export class CheckpointWriter {
     attachments: Iterable<Int32Array>,
   ): void {
     const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
-    const known = knownIn(layout.slots)
+    const known = instanceCodecOf(layout.slots)
     const { elementFields } = layout
     const elements = elementFields.flatMap((fields, slot) =>
       fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot] as Slot)] as const)

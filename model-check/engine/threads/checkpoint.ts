@@ -19,12 +19,12 @@ export const RECORD = 4
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
 /** The error for a checkpoint whose model turns out to differ. */
-export const ofAnotherSearch = (folder: string, reason: string): CheckpointFailed =>
+export const differentSearch = (folder: string, reason: string): CheckpointFailed =>
   new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
 /** The error for a checkpoint whose model has the same identity but behaves differently. */
 export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>
-  ofAnotherSearch(folder, `the model behaves differently now (${how})`)
+  differentSearch(folder, `the model behaves differently now (${how})`)
 
 /** The error for corrupt checkpoint files. */
 export const damaged = (folder: string): CheckpointFailed =>
@@ -69,7 +69,7 @@ export interface PartHeader {
 }
 
 /** The checkpoint folder, and the `run-N` subfolder to which one process writes. */
-export interface Place {
+export interface RunFolder {
   readonly folder: string
   readonly run: string
 }
@@ -89,7 +89,7 @@ export const node = () => {
 }
 
 /** Runs file operations, and turns system errors, such as "no space left on device", into {@link CheckpointFailed}. */
-export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A => {
+export const withFileErrors = <A>({ folder }: Pick<RunFolder, "folder">, work: () => A): A => {
   try {
     return work()
   } catch (error) {
@@ -100,10 +100,10 @@ export const working = <A>({ folder }: Pick<Place, "folder">, work: () => A): A 
 }
 
 /** The sizes in bytes of one read, of a checksum, and of a value's length prefix. */
-const [CHUNK, SUM, LENGTH] = [2 ** 22, 4, 8]
+const [CHUNK, CHECKSUM_BYTES, LENGTH_BYTES] = [2 ** 22, 4, 8]
 
 /** The CRC-32 residue: the checksum of any data followed by its own checksum. */
-const WHOLE = 0x2144_df1c
+const CRC_RESIDUE = 0x2144_df1c
 
 /** States may contain sensitive data, so only the owner can read the files and folders. */
 export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
@@ -127,9 +127,9 @@ export const syncFolder = (folder: string): void => {
 }
 
 /** Replaces a file atomically and durably, by way of another file in its folder. */
-export const replaceFile = (path: string, unfinished: string, write: (file: Written) => void): void => {
+export const replaceFile = (path: string, unfinished: string, write: (file: FileWriter) => void): void => {
   const { dirname, fs } = node()
-  const file = new Written(unfinished)
+  const file = new FileWriter(unfinished)
   try {
     write(file)
     file.sync()
@@ -152,7 +152,7 @@ const bytesAt = (descriptor: number, from: number, length: number): Uint8Array<A
 }
 
 /** Writes a new file sequentially, and keeps a running checksum. */
-class Written {
+class FileWriter {
   readonly #descriptor: number
   sum = 0
 
@@ -189,27 +189,27 @@ class Written {
 
 /** Writes the checkpoint files of one thread. */
 export class Journal {
-  readonly #place: Place
+  readonly #place: RunFolder
   readonly #thread: number
-  #states: Written | undefined
+  #states: FileWriter | undefined
 
-  constructor(place: Place, thread: number) {
+  constructor(place: RunFolder, thread: number) {
     this.#place = place
     this.#thread = thread
   }
 
   /** Adds states, each as {@link RECORD} numbers. */
   add(states: Int32Array): void {
-    working(this.#place, () => {
-      this.#states ??= new Written(pathOf(this.#place, this.#thread, "states"))
+    withFileErrors(this.#place, () => {
+      this.#states ??= new FileWriter(pathOf(this.#place, this.#thread, "states"))
       this.#states.write(new Uint8Array(states.buffer, states.byteOffset, states.byteLength))
     })
   }
 
   /** Reads a journalled state. This also works after the journal is closed. */
   record(state: number): Int32Array {
-    return working(this.#place, () => {
-      const file = this.#states ?? new Opened(pathOf(this.#place, this.#thread, "states"))
+    return withFileErrors(this.#place, () => {
+      const file = this.#states ?? new InputFile(pathOf(this.#place, this.#thread, "states"))
       try {
         return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
       } finally {
@@ -221,9 +221,9 @@ export class Journal {
   /** Fsyncs the journal, then atomically writes the header, the attachments and the frontier. */
   checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>, attachments: Iterable<Int32Array> = []): void {
     this.add(new Int32Array(0))
-    working(this.#place, () => {
+    withFileErrors(this.#place, () => {
       this.#states?.sync()
-      const path = (what: number | string) => pathOf(this.#place, this.#thread, what)
+      const path = (suffix: number | string) => pathOf(this.#place, this.#thread, suffix)
       replaceFile(path(header.number % 2), path("unfinished"), (file) => {
         file.value(header)
         file.value(this.#states?.sum)
@@ -233,7 +233,7 @@ export class Journal {
       })
     })
     // All threads have now written this run's first checkpoint, so earlier runs are obsolete.
-    if (this.#thread === 0 && header.number === 2) removeOthers(this.#place.folder, this.#place.run)
+    if (this.#thread === 0 && header.number === 2) removeOtherRuns(this.#place.folder, this.#place.run)
   }
 
   close(): void {
@@ -242,11 +242,11 @@ export class Journal {
   }
 }
 
-const pathOf = ({ folder, run }: Place, thread: number, what: number | string): string =>
-  node().join(folder, run, `${thread}.${what}`)
+const pathOf = ({ folder, run }: RunFolder, thread: number, suffix: number | string): string =>
+  node().join(folder, run, `${thread}.${suffix}`)
 
 /** Reads a file through one descriptor, so that a concurrent rename over its path has no effect. */
-class Opened {
+class InputFile {
   readonly #descriptor: number
   readonly size: number
 
@@ -268,10 +268,10 @@ class Opened {
 
   /** The length-prefixed values, in order. */
   *values(): Generator<unknown> {
-    for (let at = 0; at < this.size - SUM;) {
-      const [length = 0] = new Float64Array(this.at(at, LENGTH).buffer)
-      yield node().v8.deserialize(this.at(at + LENGTH, length))
-      at += LENGTH + length
+    for (let at = 0; at < this.size - CHECKSUM_BYTES;) {
+      const [length = 0] = new Float64Array(this.at(at, LENGTH_BYTES).buffer)
+      yield node().v8.deserialize(this.at(at + LENGTH_BYTES, length))
+      at += LENGTH_BYTES + length
     }
   }
 
@@ -284,29 +284,29 @@ class Opened {
 export class Part {
   readonly thread: number
   readonly header: PartHeader
-  readonly place: Place
-  readonly #rest: Opened
-  readonly #states: Opened
+  readonly place: RunFolder
+  readonly #rest: InputFile
+  readonly #states: InputFile
 
-  private constructor(place: Place, thread: number, rest: Opened) {
+  private constructor(place: RunFolder, thread: number, rest: InputFile) {
     this.place = place
     this.thread = thread
     this.#rest = rest
-    this.#states = new Opened(pathOf(place, thread, "states"))
+    this.#states = new InputFile(pathOf(place, thread, "states"))
     const [header] = rest.values()
     this.header = header as PartHeader
   }
 
   /** Opens a part; `undefined` if it is missing or its checksum is wrong. */
-  static read(place: Place, thread: number, parity: number): Part | undefined {
+  static read(place: RunFolder, thread: number, parity: number): Part | undefined {
     const { crc32, fs } = node()
     const path = pathOf(place, thread, parity)
     // A crash during the deletion of a checkpoint may leave only some of its files.
     if (![path, pathOf(place, thread, "states")].every((path) => fs.existsSync(path))) return undefined
-    const file = new Opened(path)
+    const file = new InputFile(path)
     let sum = 0
     for (const bytes of file.bytes(file.size)) sum = crc32(bytes, sum)
-    if (sum === WHOLE) return new Part(place, thread, file)
+    if (sum === CRC_RESIDUE) return new Part(place, thread, file)
     file.close()
     return undefined
   }
@@ -343,17 +343,17 @@ export class Part {
 }
 
 /** The latest checkpoint of a run for which every thread has written its part, if any. */
-export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
+export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefined => {
   const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
     .toSorted((one, other) => other.header.number - one.header.number)
-  const whole = firsts.map((first) => {
+  const candidates = firsts.map((first) => {
     const { helpers, number } = first.header
     const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
     const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]
     return { parts, isWhole: parts.length > others.length && parts.every(({ header }) => header.number === number) }
   })
-  const last = whole.find(({ isWhole }) => isWhole)
-  for (const one of whole) if (one !== last) { for (const part of one.parts) part.close() }
+  const last = candidates.find(({ isWhole }) => isWhole)
+  for (const one of candidates) if (one !== last) { for (const part of one.parts) part.close() }
   return last?.parts
 }
 
@@ -361,7 +361,7 @@ export const lastOf = (place: Place): ReadonlyArray<Part> | undefined => {
  * Whether a process has completed a checkpoint, readable or not. Parts are renamed into place, so a crash tears none;
  * it can only leave the first checkpoint without the parts of other threads.
  */
-export const hadCheckpoint = (place: Place): boolean => {
+export const hadCheckpoint = (place: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))
   if (hasEven || !hasOdd) return hasEven === true
   const only = Part.read(place, 0, 1)
@@ -377,7 +377,7 @@ export const runsIn = (folder: string): ReadonlyArray<string> =>
     .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
 
 /** Deletes all `run-N` folders except `kept`. */
-export const removeOthers = (folder: string, kept: string | undefined): void => {
+export const removeOtherRuns = (folder: string, kept: string | undefined): void => {
   const { fs, join } = node()
   for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })
 }

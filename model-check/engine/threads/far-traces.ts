@@ -6,7 +6,7 @@
 import { ChunkedTraceStore } from "../state/trace-store.ts"
 
 /** State numbers from this value upwards refer to states that other threads found. */
-export const FAR = 2 ** 30
+export const REMOTE_BASE = 2 ** 30
 
 /** A path to a state: the instances that are taken, from an initial state or from one that another thread knows. */
 export interface TraceSegment {
@@ -15,21 +15,21 @@ export interface TraceSegment {
 }
 
 /** The parent pointers of one thread's states. */
-export class FarTraces extends ChunkedTraceStore {
+export class PartitionedTraceStore extends ChunkedTraceStore {
   /** For each state received from another thread: that thread, and the state's number in it. */
   readonly origins: Array<number> = []
 
   /** Allocates a local number for a state of another thread. */
-  far(thread: number, state: number): number {
-    return FAR + this.origins.push(thread, state) / 2 - 1
+  addRemote(thread: number, state: number): number {
+    return REMOTE_BASE + this.origins.push(thread, state) / 2 - 1
   }
 
   /** The path to a state, as far as this thread knows it. */
   segment(state: number): TraceSegment {
     const instances: Array<number> = []
     for (let at = state;;) {
-      if (at >= FAR) {
-        const place = 2 * (at - FAR)
+      if (at >= REMOTE_BASE) {
+        const place = 2 * (at - REMOTE_BASE)
         const start = { thread: this.origins[place] as number, state: this.origins[place + 1] as number }
         return { start, instances: instances.toReversed() }
       }
@@ -41,7 +41,7 @@ export class FarTraces extends ChunkedTraceStore {
   }
 
   /** Appends a complete path from an initial state, and returns the number of its last state. */
-  enter(initial: number, instances: ReadonlyArray<number>): number {
+  addPath(initial: number, instances: ReadonlyArray<number>): number {
     this.push(-1, initial)
     for (const instance of instances) this.push(this.count - 1, instance)
     return this.count - 1

@@ -60,7 +60,7 @@ export class FirstCounterexamples {
   }
 
   /** The threads' report, with their counterexamples replaced by the deterministic ones. */
-  enteredIn(report: Report): Report {
+  appliedTo(report: Report): Report {
     if (!this.#isDone) {
       const remark =
         "the counterexample was found by a parallel search, so the next run may show a different one of the same length"

@@ -17,7 +17,7 @@ import { builtInAmong } from "./built-in.ts"
 import { livenessFunctions, livenessTexts } from "./liveness-identity.ts"
 
 /** The inputs of a search by name, as strings that can be compared. A string that starts with `#` is a digest. */
-export type Searched = { readonly [name: string]: string }
+export type SearchIdentity = { readonly [name: string]: string }
 const DIGEST = "#"
 
 /** The phrases that describe a difference between two identities. */
@@ -28,7 +28,7 @@ export interface Wording {
   readonly both: (before: string, after: string) => string
 }
 
-const IN_TIME: Wording = {
+const SINCE_CHECKPOINT: Wording = {
   added: "is new",
   removed: "was removed",
   changed: "has changed",
@@ -36,11 +36,11 @@ const IN_TIME: Wording = {
 }
 
 /** Describes the first difference between two identities; `undefined` if they are equal. */
-export const difference = (then: Searched, now: Searched, words = IN_TIME): string | undefined => {
+export const difference = (then: SearchIdentity, now: SearchIdentity, words = SINCE_CHECKPOINT): string | undefined => {
   const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
   if (name === undefined) {
     // Stored and transferred states refer to variables by position.
-    const order = (search: Searched) => Object.keys(search).filter((name) => name.startsWith(VARIABLE)).join()
+    const order = (search: SearchIdentity) => Object.keys(search).filter((name) => name.startsWith(VARIABLE)).join()
     return order(then) === order(now) ? undefined : `the order of the variables ${words.changed}`
   }
   const [before, after] = [then[name], now[name]]
@@ -103,7 +103,7 @@ const NOT_GIVEN = "not given"
 const [KEEP_GOING, SEED, SYMMETRY] = ["the option keepGoing", "the seed", "the option symmetry"] as const
 
 /** Recovers the options of a search from its identity. */
-export const optionsIn = (search: Searched): Pick<SearchOptions, "keepGoing" | "seed" | "symmetry"> => ({
+export const optionsIn = (search: SearchIdentity): Pick<SearchOptions, "keepGoing" | "seed" | "symmetry"> => ({
   keepGoing: search[KEEP_GOING] === "true",
   seed: Number(search[SEED]),
   ...(search[SYMMETRY] !== NOT_GIVEN && { symmetry: search[SYMMETRY] === "true" }),
@@ -117,9 +117,9 @@ export const PROPERTY = "the property "
 const identity = (
   model: Model<any>,
   { keepGoing = false, seed = 0, symmetry }: SearchOptions,
-  given: Searched,
+  given: SearchIdentity,
   builtIn: ReadonlySet<unknown>,
-): Searched => {
+): SearchIdentity => {
   const all = slots(model.variables)
   const encode = slotEncoder(all)
   const digests = (prefix: string, parts: { readonly [name: string]: Action<any> | Property }) =>
@@ -150,13 +150,17 @@ const identity = (
  *
  * @param given - further inputs of the search.
  */
-export const identityOf = (model: Model<any>, options: SearchOptions, given: Searched = {}): Searched => ({
+export const identityOf = (model: Model<any>, options: SearchOptions, given: SearchIdentity = {}): SearchIdentity => ({
   [VERSION]: version(),
   ...identity(model, options, given, new Set()),
 })
 
 /** The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so it survives upgrades. */
-export const storedIdentityOf = (model: Model<any>, options: SearchOptions, given: Searched = {}): Searched => {
+export const storedIdentityOf = (
+  model: Model<any>,
+  options: SearchOptions,
+  given: SearchIdentity = {},
+): SearchIdentity => {
   const parts = [...Object.values<Action<any>>(model.actions), ...Object.values(model.properties)]
   const functions = [...parts.flatMap(Object.values), model.constraint, ...innerFunctions(model).map(([, one]) => one)]
   return identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
@@ -166,7 +170,7 @@ export const storedIdentityOf = (model: Model<any>, options: SearchOptions, give
  * Migrates an identity of format 2. That has the version and the digests of built-in functions, which no longer count,
  * and lacks the inner functions, which only the audit can check then.
  */
-export const fromFormat2 = (stored: Searched, now: Searched): Searched => ({
+export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
   ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
   ...Object.fromEntries(
     Object.entries(now).filter(([name, text]) =>

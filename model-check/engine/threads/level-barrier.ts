@@ -13,32 +13,32 @@ import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-m
 import { type Suspension, SUSPENSIONS } from "./suspension.ts"
 
 /** The status of a thread. A positive value means idle in that level. A thread that has not arrived counts as busy. */
-const [BUSY, CLAIMED, FED, WAITS] = [0, -1, -2, -3] as const
+const [BUSY, CLAIMED, FED, JOINING] = [0, -1, -2, -3] as const
 
 /** Milliseconds after which a blocked thread wakes to check for limits and cancellation. */
-const LOOK_EVERY = 20
+const POLL_INTERVAL = 20
 
 /** One thread's handle on the barrier. */
 export class LevelBarrier {
   readonly #words: Int32Array<SharedArrayBuffer>
-  readonly #alone: number
+  readonly #sequentialStates: number
   /**
    * The minimum level width for admitting workers. A narrower level has no work to share, and would only add waiting.
    */
-  readonly #narrow: number
+  readonly #minWidth: number
   readonly #hasCheckpoints: boolean
   /** The index of this thread's status word. */
-  readonly #own: number
+  readonly #statusWord: number
   #level = 1
-  #isResting = false
+  #isIdle = false
 
   /** @param thread - the thread's number; the main thread is 0. */
   constructor({ place, sizes: { alone, gift, page }, words }: SharedMemory, thread: number) {
     this.#hasCheckpoints = place !== undefined
     this.#words = words
-    this.#alone = alone
-    this.#narrow = gift * page
-    this.#own = Word.threads + thread
+    this.#sequentialStates = alone
+    this.#minWidth = gift * page
+    this.#statusWord = Word.threads + thread
   }
 
   /** Why the search is over, for all threads; empty if it is not. */
@@ -67,29 +67,31 @@ export class LevelBarrier {
    * Blocks a new worker until it is admitted at the end of a level, or the search ends. Returns whether it was
    * admitted.
    */
-  come(): boolean {
-    Atomics.store(this.#words, this.#own, WAITS)
-    Atomics.notify(this.#words, this.#own)
-    while (Atomics.load(this.#words, this.#own) === WAITS && this.ending === "") {
-      Atomics.wait(this.#words, this.#own, WAITS, LOOK_EVERY)
+  join(): boolean {
+    Atomics.store(this.#words, this.#statusWord, JOINING)
+    Atomics.notify(this.#words, this.#statusWord)
+    while (Atomics.load(this.#words, this.#statusWord) === JOINING && this.ending === "") {
+      Atomics.wait(this.#words, this.#statusWord, JOINING, POLL_INTERVAL)
     }
     this.#level = Atomics.load(this.#words, Word.level)
-    return Atomics.load(this.#words, this.#own) === BUSY
+    return Atomics.load(this.#words, this.#statusWord) === BUSY
   }
 
   /** Whether this thread has yet to see its wake-up. The others may already be in the next level. */
-  get isResting(): boolean {
-    return this.#isResting
+  get isIdle(): boolean {
+    return this.#isIdle
   }
 
   /** Whether a worker was admitted. */
-  hasHelped(thread: number): boolean {
+  hasJoined(thread: number): boolean {
     return (Atomics.load(this.#words, Word.helpers) & (1 << thread)) !== 0
   }
 
   /** The number of workers that are waiting for admission. */
   get waiting(): number {
-    return this.#words.subarray(Word.threads).filter((_, at) => Atomics.load(this.#words, Word.threads + at) === WAITS)
+    return this.#words.subarray(Word.threads).filter((_, at) =>
+      Atomics.load(this.#words, Word.threads + at) === JOINING
+    )
       .length
   }
 
@@ -124,31 +126,31 @@ export class LevelBarrier {
    * @returns `fed` if it has received states, `next` if the next level has started, or `over`.
    * @throws Paused periodically. The thread stays idle, and must call this again.
    */
-  rest(isViolated: boolean): "fed" | "next" | "over" {
+  idle(isViolated: boolean): "fed" | "next" | "over" {
     const words = this.#words
-    if (!this.#isResting) {
+    if (!this.#isIdle) {
       // Publish the violation before going idle, so that the thread that ends the level sees it.
       if (isViolated) Atomics.store(words, Word.violated, 1)
-      Atomics.store(words, this.#own, this.#level)
-      this.#isResting = true
-      if (Atomics.add(words, Word.resting, 1) + 1 === Atomics.load(words, Word.members)) this.#conclude()
+      Atomics.store(words, this.#statusWord, this.#level)
+      this.#isIdle = true
+      if (Atomics.add(words, Word.resting, 1) + 1 === Atomics.load(words, Word.members)) this.#endLevel()
     }
     for (;;) {
-      const stands = Atomics.load(words, this.#own)
-      if (stands === BUSY || stands === FED) {
-        this.#isResting = false
-        Atomics.store(words, this.#own, BUSY)
+      const status = Atomics.load(words, this.#statusWord)
+      if (status === BUSY || status === FED) {
+        this.#isIdle = false
+        Atomics.store(words, this.#statusWord, BUSY)
         this.#level = Atomics.load(words, Word.level)
-        return stands === FED ? "fed" : this.ending === "" ? "next" : "over"
+        return status === FED ? "fed" : this.ending === "" ? "next" : "over"
       }
       // Any thread may end the search at any time.
       if (this.ending !== "") return "over"
-      if (Atomics.wait(words, this.#own, stands, LOOK_EVERY) === "timed-out") throw new Paused()
+      if (Atomics.wait(words, this.#statusWord, status, POLL_INTERVAL) === "timed-out") throw new Paused()
     }
   }
 
   /** Run by the last thread to go idle: decides whether the search continues, and wakes the others. */
-  #conclude(): void {
+  #endLevel(): void {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
     const width = distinct - Atomics.load(words, Word.before)
@@ -160,20 +162,20 @@ export class LevelBarrier {
       Atomics.add(words, Word.checkpoint, 1)
     }
     // Admit no worker once the search has ended, because it may already have stopped waiting.
-    const letsIn = distinct >= this.#alone && width >= this.#narrow && this.ending === ""
+    const admits = distinct >= this.#sequentialStates && width >= this.#minWidth && this.ending === ""
     Atomics.store(words, Word.before, distinct)
     Atomics.store(words, Word.resting, 0)
     Atomics.add(words, Word.level, 1)
     for (let at = Word.threads; at < words.length; at++) {
-      const stands = Atomics.load(words, at)
-      if (stands === WAITS && !letsIn) continue
-      if (stands === WAITS) {
+      const status = Atomics.load(words, at)
+      if (status === JOINING && !admits) continue
+      if (status === JOINING) {
         Atomics.add(words, Word.members, 1)
         Atomics.or(words, Word.helpers, 1 << (at - Word.threads))
       }
-      if (stands !== WAITS && stands !== this.#level) continue
+      if (status !== JOINING && status !== this.#level) continue
       Atomics.store(words, at, BUSY)
-      if (at !== this.#own) Atomics.notify(words, at)
+      if (at !== this.#statusWord) Atomics.notify(words, at)
     }
   }
 }

@@ -7,19 +7,19 @@
 import { DEPTH } from "../abi.ts"
 import { type Frontier, type Page, PagedFrontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import { type Numbered, type See, type StateTransfer, unpack } from "./state-transfer.ts"
+import { type StateNumbering, type StateTransfer, type StateVisitor, unpack } from "./state-transfer.ts"
 
 /** The states of the current level and of the next one. A subclass's `take` decides when a level ends. */
 export abstract class LevelFrontier implements Frontier {
   protected readonly layout: Layout
   protected now: PagedFrontier
   protected next: PagedFrontier
-  readonly #see: See
+  readonly #onReceived: StateVisitor
 
   /** @param room - the number of states per page. */
-  constructor(layout: Layout, room: number, see: See) {
+  constructor(layout: Layout, room: number, see: StateVisitor) {
     this.layout = layout
-    this.#see = see
+    this.#onReceived = see
     this.now = new PagedFrontier(layout, "bfs", room)
     this.next = new PagedFrontier(layout, "bfs", room, this.now)
   }
@@ -76,11 +76,11 @@ export abstract class LevelFrontier implements Frontier {
   }
 
   /** Adds transferred states to a level, under their local numbers. */
-  refill(transfer: StateTransfer, numbered: Numbered, level: "now" | "next" = "next"): void {
+  refill(transfer: StateTransfer, numbered: StateNumbering, level: "now" | "next" = "next"): void {
     this.unpack(transfer, this[level], numbered)
   }
 
-  protected unpack(transfer: StateTransfer, to: PagedFrontier, numbered: Numbered): void {
-    unpack(this.layout, transfer, to, numbered, this.#see)
+  protected unpack(transfer: StateTransfer, to: PagedFrontier, numbered: StateNumbering): void {
+    unpack(this.layout, transfer, to, numbered, this.#onReceived)
   }
 }

@@ -12,7 +12,7 @@ const FRAMES = 30
 const EFFECT = /[/\\]node_modules[/\\]effect[/\\]/
 
 /** The location in user code of the current read. Effect's own reads, for spans and hash codes, are ignored. */
-const userPlace = (): string | undefined => {
+const userLocation = (): string | undefined => {
   const { getCallSites } = globalThis.process.getBuiltinModule("node:util")
   const frames = getCallSites(FRAMES).filter(({ scriptName }) => scriptName !== "" && scriptName !== import.meta.url)
   const isInternal = (script: string) => script.startsWith("node:") || isBuiltInScript(script)
@@ -33,8 +33,8 @@ export const watchNondeterminism = (): () => string | undefined => {
   let first: string | undefined
   let isWatching = true
   const notice = (source: string): void => {
-    const place = isWatching && first === undefined ? userPlace() : undefined
-    if (place !== undefined) first = `calls ${source}() in ${place}`
+    const location = isWatching && first === undefined ? userLocation() : undefined
+    if (location !== undefined) first = `calls ${source}() in ${location}`
   }
   const sources: ReadonlyArray<readonly [prefix: string, owner: any, names: ReadonlyArray<string>]> = [
     ["Math.", Math, ["random"]],

@@ -22,33 +22,40 @@ import { CheckpointFailed } from "./checkpoint-failed.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { FirstCounterexamples } from "./first-counterexamples.ts"
 import { identityOf } from "./identity.ts"
-import { enter, enterFound, interim, type PartialReport, withArguments } from "./partial-report.ts"
+import { interimReport, mergeCounts, mergeFindings, type PartialReport, withArguments } from "./partial-report.ts"
 import type { PortableTrace } from "./portable-trace.ts"
 import { revived } from "./portable.ts"
 import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
 import { NO_TREE } from "./search-tree.ts"
-import { type Figure, share, type SharedMemory, type Sizes, tableBytes, told } from "./shared-memory.ts"
+import {
+  createSharedMemory,
+  type Figure,
+  publishedTotal,
+  type SharedMemory,
+  type Sizes,
+  tableBytes,
+} from "./shared-memory.ts"
 import { isSuspension } from "./suspension.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
 
 /** Why a search cannot be split across threads, runners or checkpointed runs; `undefined` if it can. */
-export const onlyAlone = (
+export const parallelismObstacle = (
   model: Model<any>,
   { exact = false, search = "bfs" }: { readonly exact?: boolean; readonly search?: string },
 ): string | undefined => {
   if (exact) return "the exact option stores whole states"
   if (search !== "bfs") return `search is "${search}", not "bfs"`
-  const [endless] =
+  const [graphProperty] =
     Object.entries(model.properties).find(([, property]) =>
       property.about === "graph" || property.about === "cycles" ||
       (property.about === "behaviours" && property.liveness === true)
     ) ?? []
-  return endless === undefined ? undefined : `${endless} needs the whole state graph`
+  return graphProperty === undefined ? undefined : `${graphProperty} needs the whole state graph`
 }
 
 /** The worker threads and the checkpoint folder of a search. */
-export interface Help {
+export interface ParallelOptions {
   /** The pool is empty for a single-threaded search. */
   readonly threads: Threads
   /** How many threads may run now, including this one. Default: all. */
@@ -59,70 +66,70 @@ export interface Help {
 }
 
 /** Milliseconds for which an abandoned search waits for its threads to finish their pages. */
-const LAST_PAGES = 5_000
+const SUSPEND_TIMEOUT = 5_000
 
 /** One search of a model, by several threads. */
 export class ParallelSearch implements Search {
   readonly #model: Model<any>
   readonly #options: SearchOptions
-  readonly #help: Help
+  readonly #parallel: ParallelOptions
   readonly #shared: SharedMemory
   readonly #main: SearchThread
   /** The workers' task, created when the first one is recruited, and the number recruited so far. */
   #task: Task | undefined
-  #asked = 0
+  #recruited = 0
   /** The workers' results, by thread, once the search has ended. */
   readonly #partials = new Map<number, PartialReport | undefined>()
   /** After an error in any thread, this repeats the search on one thread, so that the error is deterministic. */
-  #alone: ExplicitSearch | undefined
+  #sequential: ExplicitSearch | undefined
   /** Replaces the threads' counterexamples with deterministic ones. */
   #first: FirstCounterexamples | undefined
   /** A checkpoint error, which is thrown only after the results have been merged. */
   #failed: CheckpointFailed | undefined
   /** The error that prevented the workers from joining, if any. */
-  #refusal: string | undefined
+  #joinFailure: string | undefined
   /** The peak memory of the search for canonical paths, in bytes. */
   #pathBytes = 0
   #isOver = false
   #seconds = 0
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, help: Help) {
+  constructor(model: Model<any>, options: SearchOptions, parallel: ParallelOptions) {
     this.#model = model
     this.#options = options
-    this.#help = help
+    this.#parallel = parallel
     const { maxStates, ...own } = options
-    this.#shared = share(
-      help.threads.count + 1,
-      help.sizes ?? THREAD_SIZES,
+    this.#shared = createSharedMemory(
+      parallel.threads.count + 1,
+      parallel.sizes ?? THREAD_SIZES,
       maxStates,
       options.memory,
-      help.folder?.place,
+      parallel.folder?.place,
     )
     // With checkpoints, the time limit suspends the search: see `#limitTime`.
-    const limits = help.folder && { maxSeconds: Infinity }
+    const limits = parallel.folder && { maxSeconds: Infinity }
     validate(options)
-    this.#main = new SearchThread(model, { ...own, ...limits }, this.#shared, 0, help.folder)
+    this.#main = new SearchThread(model, { ...own, ...limits }, this.#shared, 0, parallel.folder)
   }
 
   /** As {@link Search.run}. */
   run(milliseconds: number): boolean {
-    const began = performance.now()
+    const startedAt = performance.now()
     try {
       if (this.#first !== undefined) {
         if (this.#seconds >= (this.#options.maxSeconds ?? Infinity)) this.#first.stop("max-seconds")
         return this.#first.run(milliseconds)
       }
-      this.#isOver ||= this.#alone?.run(milliseconds) ?? this.#run(this.#limitTime(milliseconds))
+      this.#isOver ||= this.#sequential?.run(milliseconds) ?? this.#run(this.#limitTime(milliseconds))
       return this.#isOver && this.#first === undefined
     } finally {
-      this.#seconds += (performance.now() - began) / 1000
+      this.#seconds += (performance.now() - startedAt) / 1000
     }
   }
 
   /** Suspends the search if its time is up, and shortens a slice. Loading does not count, so every run makes progress. */
   #limitTime(milliseconds: number): number {
-    if (this.#help.folder === undefined) return milliseconds
+    if (this.#parallel.folder === undefined) return milliseconds
     const { maxSeconds = Infinity } = this.#options
     const left = 1000 * (maxSeconds - this.#seconds + this.#main.loading)
     if (left > 0) return Math.min(milliseconds, left)
@@ -132,15 +139,15 @@ export class ParallelSearch implements Search {
 
   #run(milliseconds: number): boolean {
     const { barrier, search } = this.#main
-    const { threads } = this.#help
+    const { threads } = this.#parallel
     const { distinct } = search.progress()
     const { alone } = this.#shared.sizes
-    if (this.#asked < threads.count && this.#isDue) this.#ask()
+    if (this.#recruited < threads.count && this.#isDue) this.#recruit()
     this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
     try {
       if (!search.run(milliseconds)) {
-        if (this.#helpers.some((thread) => threads.isLost(thread))) barrier.end("memory")
+        if (this.#workers.some((thread) => threads.isLost(thread))) barrier.end("memory")
         return false
       }
     } catch (error) {
@@ -151,11 +158,11 @@ export class ParallelSearch implements Search {
         barrier.end("error")
         // One thread stops checking a violated property, and so may not reach the error.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
-        if (this.#helpers.length === 0 && !hasViolators) throw error
+        if (this.#workers.length === 0 && !hasViolators) throw error
       }
     }
     if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
-    for (const thread of this.#helpers) {
+    for (const thread of this.#workers) {
       if (this.#partials.has(thread) || threads.isLost(thread)) continue
       const result = threads.result(thread)
       if (result === undefined) return this.#wait()
@@ -180,9 +187,9 @@ export class ParallelSearch implements Search {
   }
 
   /** Sends the task to as many further workers as are available. */
-  #ask(): void {
-    const { available = () => Infinity, source, threads } = this.#help
-    const wanted = threads.numbers.slice(this.#asked, available() - 1)
+  #recruit(): void {
+    const { available = () => Infinity, source, threads } = this.#parallel
+    const wanted = threads.numbers.slice(this.#recruited, available() - 1)
     if (wanted.length === 0) return
     // They load the engine while this thread probes the model.
     threads.start(wanted)
@@ -195,12 +202,12 @@ export class ParallelSearch implements Search {
       this.#task = { source, identity, options, shared: this.#shared }
     }
     threads.help(this.#task, wanted)
-    this.#asked += wanted.length
+    this.#recruited += wanted.length
   }
 
   /** The workers that have joined the search. */
-  get #helpers(): ReadonlyArray<number> {
-    return this.#help.threads.numbers.filter((thread) => this.#main.barrier.hasHelped(thread))
+  get #workers(): ReadonlyArray<number> {
+    return this.#parallel.threads.numbers.filter((thread) => this.#main.barrier.hasJoined(thread))
   }
 
   #wait(): false {
@@ -212,34 +219,35 @@ export class ParallelSearch implements Search {
   #conclude(): boolean {
     const { barrier, search } = this.#main
     const { stopped } = this
-    const isWhole = stopped === undefined || stopped === "violation" || stopped === "max-depth"
+    const isComplete = stopped === undefined || stopped === "violation" || stopped === "max-depth"
     // If one thread's results are missing, the merged verdict could wrongly be `holds`.
-    const isLacking = barrier.ending === "error" || (isWhole && this.#others.length < this.#helpers.length)
+    const isLacking = barrier.ending === "error" || (isComplete && this.#others.length < this.#workers.length)
     const found = isLacking ? undefined : this.#found()
     if (found === undefined) {
-      this.#alone = new ExplicitSearch(this.#model, this.#left)
+      this.#sequential = new ExplicitSearch(this.#model, this.#remainingOptions)
       return false
     }
-    if (this.#helpers.length === 0) {
-      const { threads } = this.#help
-      this.#refusal = threads.numbers.slice(0, this.#asked).map((thread) => threads.result(thread)?.reason).find(
-        Boolean,
-      )
+    if (this.#workers.length === 0) {
+      const { threads } = this.#parallel
+      this.#joinFailure = threads.numbers.slice(0, this.#recruited).map((thread) => threads.result(thread)?.reason)
+        .find(
+          Boolean,
+        )
     }
     if (stopped !== undefined) search.stop(stopped)
     const { exploration } = search
     const decidedAlone = new Set(search.found.keys().take(this.#main.decidedAlone))
-    enterFound(exploration, this.#main.traces, found)
-    for (const partial of this.#others) enter(exploration, partial)
+    mergeFindings(exploration, this.#main.traces, found)
+    for (const partial of this.#others) mergeCounts(exploration, partial)
     const violated = [...search.found.keys()].filter((name) =>
       this.#model.properties[name]?.sought === "counterexample"
     )
-    const byChance = violated.filter((name) => this.#helpers.length > 0 && !decidedAlone.has(name))
-    if (isWhole && violated.length > 0 && exploration.checks.violators !== undefined) {
+    const nondeterministic = violated.filter((name) => this.#workers.length > 0 && !decidedAlone.has(name))
+    if (isComplete && violated.length > 0 && exploration.checks.violators !== undefined) {
       this.#first = new FirstCounterexamples(violated, this.#alongCanonicalPaths(violated))
-    } else if (byChance.length > 0) {
-      const isWorthIt = isWhole && exploration.counts.distinct <= this.#shared.sizes.again
-      this.#first = new FirstCounterexamples(byChance, this.#again(isWorthIt))
+    } else if (nondeterministic.length > 0) {
+      const isWorthIt = isComplete && exploration.counts.distinct <= this.#shared.sizes.again
+      this.#first = new FirstCounterexamples(nondeterministic, this.#rerun(isWorthIt))
     }
     return true
   }
@@ -247,15 +255,15 @@ export class ParallelSearch implements Search {
   /** Prepares a search that is confined to the canonical paths to the violations of some properties. */
   *#alongCanonicalPaths(violated: ReadonlyArray<string>): Generator<undefined, ExplicitSearch | undefined> {
     const { exploration } = this.#main.search
-    const { threads } = this.#help
+    const { threads } = this.#parallel
     const memory = new Memory()
-    memory.limit = this.#left.memory ?? Infinity
+    memory.limit = this.#remainingOptions.memory ?? Infinity
     // The copies of the search trees.
     memory.take(8 * exploration.counts.distinct)
     const trees = [this.#main.tree()]
     for (const thread of threads.numbers) {
       yield
-      const tree = this.#helpers.includes(thread) ? threads.tree(thread) : NO_TREE
+      const tree = this.#workers.includes(thread) ? threads.tree(thread) : NO_TREE
       if (tree === undefined) return undefined
       trees.push(tree)
     }
@@ -263,26 +271,26 @@ export class ParallelSearch implements Search {
     this.#pathBytes = memory.peak
     const properties = Object.entries(this.#model.properties).filter(([name]) => violated.includes(name))
     const visited = () => confinedTo(paths, this.#model.initial.length)
-    return new ExplicitSearch({ ...this.#model, properties: Object.fromEntries(properties) }, this.#left, {
+    return new ExplicitSearch({ ...this.#model, properties: Object.fromEntries(properties) }, this.#remainingOptions, {
       stores: { ...inMemory, visited },
     })
   }
 
   /** Prepares a repetition of the whole search on one thread. */
-  *#again(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
+  *#rerun(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
     yield
     // With the number of states, its table need not grow step by step.
     const { distinct: expectedStates } = this.#main.search.exploration.counts
-    return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#left, expectedStates }) : undefined
+    return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#remainingOptions, expectedStates }) : undefined
   }
 
   /** The options for a follow-up search, with the remaining time and memory. */
-  get #left(): SearchOptions {
+  get #remainingOptions(): SearchOptions {
     const { maxSeconds = Infinity, memory = Infinity } = this.#options
     return {
       ...this.#options,
       maxSeconds: Math.max(0, maxSeconds - this.#seconds),
-      memory: Math.max(1, memory - told(this.#shared, "memoryBytes")),
+      memory: Math.max(1, memory - publishedTotal(this.#shared, "memoryBytes")),
     }
   }
 
@@ -294,43 +302,43 @@ export class ParallelSearch implements Search {
   #found(): PartialReport["found"] | undefined {
     this.#main.search.exploration.memory.lift()
     const all = []
-    for (const far of [this.#main.partialReport(), ...this.#others].flatMap(({ found }) => found)) {
-      const path = this.#whole(far.path)
+    for (const finding of [this.#main.partialReport(), ...this.#others].flatMap(({ found }) => found)) {
+      const path = this.#completePath(finding.path)
       if (path === undefined) return undefined
-      all.push({ ...far, path })
+      all.push({ ...finding, path })
     }
     return all
   }
 
   /** Extends a path back to an initial state, by requesting each segment from the thread that holds it. */
-  #whole({ start, steps }: PortableTrace): PortableTrace | undefined {
+  #completePath({ start, steps }: PortableTrace): PortableTrace | undefined {
     if ("initial" in start) return { start, steps }
     const { state, thread } = start
-    const before = thread === 0 ? this.#main.path(state) : this.#help.threads.path(thread, state)
-    return before && this.#whole({ start: before.start, steps: [...before.steps, ...steps] })
+    const before = thread === 0 ? this.#main.path(state) : this.#parallel.threads.path(thread, state)
+    return before && this.#completePath({ start: before.start, steps: [...before.steps, ...steps] })
   }
 
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
     const { barrier } = this.#main
     // Once all threads are suspended, this one must still run to write its part.
-    const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver && !this.#alone)
+    const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver && !this.#sequential)
     if (isSuspending && isSuspension(why)) barrier.suspend(why)
-    else (this.#first ?? this.#alone ?? this.#main.search).stop(why)
+    else (this.#first ?? this.#sequential ?? this.#main.search).stop(why)
   }
 
   /** Whether a checkpoint could be written now. */
   get #canSuspend(): boolean {
-    const { barrier, hasBegun, search } = this.#main
-    return this.#help.folder !== undefined && hasBegun && barrier.ending === "" && search.stopped === undefined
+    const { barrier, hasStarted, search } = this.#main
+    return this.#parallel.folder !== undefined && hasStarted && barrier.ending === "" && search.stopped === undefined
   }
 
   /** The caller's fiber was interrupted: writes a checkpoint, if the threads soon finish their pages. */
   #suspendNow(): void {
     this.stop("interrupted")
-    const deadline = performance.now() + LAST_PAGES
+    const deadline = performance.now() + SUSPEND_TIMEOUT
     try {
-      while (this.#alone === undefined && performance.now() < deadline && !this.#run(LAST_PAGES / 50));
+      while (this.#sequential === undefined && performance.now() < deadline && !this.#run(SUSPEND_TIMEOUT / 50));
     } catch {
       // There is no caller to report to, and the previous checkpoint is intact.
     }
@@ -341,13 +349,13 @@ export class ParallelSearch implements Search {
     if (this.#canSuspend) this.#suspendNow()
     this.#main.barrier.end("stopped")
     this.#main.close()
-    if (this.#help.folder !== undefined) release(this.#help.folder.place.folder)
-    void this.#help.threads.end()
+    if (this.#parallel.folder !== undefined) release(this.#parallel.folder.place.folder)
+    void this.#parallel.threads.end()
   }
 
   /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
-    if (this.#alone !== undefined) return this.#alone.stopped
+    if (this.#sequential !== undefined) return this.#sequential.stopped
     const { barrier: { ending, suspension }, search: { stopped } } = this.#main
     if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
     if (ending === "suspended") return suspension
@@ -362,14 +370,14 @@ export class ParallelSearch implements Search {
 
   /** The number of threads that took part; 1 if the search was repeated on one thread. */
   get threads(): number {
-    return this.#alone === undefined ? 1 + this.#helpers.length : 1
+    return this.#sequential === undefined ? 1 + this.#workers.length : 1
   }
 
   /** As {@link Search.progress}. */
   progress(): Progress {
-    if (this.#alone !== undefined) return { ...this.#alone.progress(), seconds: this.#seconds }
+    if (this.#sequential !== undefined) return { ...this.#sequential.progress(), seconds: this.#seconds }
     const own = this.#main.progress()
-    const of = (figure: keyof typeof Figure) => own[figure] + told(this.#shared, figure, 0)
+    const of = (figure: keyof typeof Figure) => own[figure] + publishedTotal(this.#shared, figure, 0)
     return {
       distinct: this.#isOver ? own.distinct : of("distinct"),
       generated: this.#isOver ? own.generated : of("generated"),
@@ -377,18 +385,18 @@ export class ParallelSearch implements Search {
       queue: of("queue"),
       userCalls: of("userCalls"),
       memoryBytes: of("memoryBytes"),
-      seconds: this.#seconds + this.#main.before,
+      seconds: this.#seconds + this.#main.earlierSeconds,
     }
   }
 
   /** As {@link Search.report}. Until the search ends, a finding whose trace crosses threads is omitted. */
   report(): Report {
-    if (this.#alone !== undefined) return { ...this.#alone.report(), seconds: this.#seconds }
+    if (this.#sequential !== undefined) return { ...this.#sequential.report(), seconds: this.#seconds }
     const { search, traces } = this.#main
-    if (!this.#isOver) return { ...interim(search, traces), ...this.progress() }
-    const report = this.#first?.enteredIn(search.report()) ?? search.report()
+    if (!this.#isOver) return { ...interimReport(search, traces), ...this.progress() }
+    const report = this.#first?.appliedTo(search.report()) ?? search.report()
     const { stopped } = this
-    const remarks = this.#refusal === undefined ? [] : [`the search ran on a single thread: ${this.#refusal}`]
+    const remarks = this.#joinFailure === undefined ? [] : [`the search ran on a single thread: ${this.#joinFailure}`]
     return {
       ...report,
       ...this.progress(),
@@ -403,11 +411,11 @@ export class ParallelSearch implements Search {
 
   /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
-    return (this.#alone ?? this.#main.search).samples()
+    return (this.#sequential ?? this.#main.search).samples()
   }
 
   /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
-    return this.#first?.faults(property) ?? (this.#alone ?? this.#main.search).faults(property)
+    return this.#first?.faults(property) ?? (this.#sequential ?? this.#main.search).faults(property)
   }
 }

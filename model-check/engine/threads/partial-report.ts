@@ -8,9 +8,9 @@ import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import type { PortableOrders } from "../state/insertion-orders.ts"
-import type { FarTraces } from "./far-traces.ts"
+import type { PartitionedTraceStore } from "./far-traces.ts"
 import { nameOf, type PortableTrace, portableTraceTo, retrace } from "./portable-trace.ts"
-import { knownIn, type portable } from "./portable.ts"
+import { instanceCodecOf, type portable } from "./portable.ts"
 
 /** The counts and the coverage of a search. */
 export interface Counts
@@ -27,7 +27,7 @@ export interface Counts
 }
 
 /** A counterexample or witness, independent of any thread's numbering. */
-export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
+export interface PortableFinding extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
   readonly path: PortableTrace
   /** The step from the last state, if a step decides the property. */
@@ -38,7 +38,7 @@ export interface FarFound extends Pick<Found, "parameters" | "renaming"> {
 export interface PartialReport extends Counts {
   readonly peakMemoryBytes: number
   readonly stopped: Stopped | undefined
-  readonly found: ReadonlyArray<FarFound>
+  readonly found: ReadonlyArray<PortableFinding>
 }
 
 /** Collects the counts and the coverage of a search. */
@@ -51,7 +51,11 @@ export const countsOf = (exploration: Exploration, progress: Progress): Counts =
 }
 
 /** Collects the results of a search in portable form. */
-export const partialReportOf = (exploration: Exploration, traces: FarTraces, progress: Progress): PartialReport => ({
+export const partialReportOf = (
+  exploration: Exploration,
+  traces: PartitionedTraceStore,
+  progress: Progress,
+): PartialReport => ({
   ...countsOf(exploration, progress),
   peakMemoryBytes: exploration.memory.peak,
   stopped: exploration.counts.stopped,
@@ -73,15 +77,22 @@ export const withArguments = (
   partial: PartialReport,
   convert: typeof portable,
 ): PartialReport => {
-  const known = knownIn(transitions.layout.slots)
-  const converted = (one: FarFound) => ({ ...one, parameters: convert(one.parameters, known) as Found["parameters"] })
+  const known = instanceCodecOf(transitions.layout.slots)
+  const converted = (one: PortableFinding) => ({
+    ...one,
+    parameters: convert(one.parameters, known) as Found["parameters"],
+  })
   return { ...partial, found: partial.found.map(converted) }
 }
 
 /** Records the shortest finding for each property. All paths must start at an initial state. */
-export const enterFound = (exploration: Exploration, traces: FarTraces, found: ReadonlyArray<FarFound>): void => {
-  const shortest = new Map<string, FarFound>()
-  const lengthOf = ({ step, path }: FarFound): number => path.steps.length + (step === undefined ? 0 : 1)
+export const mergeFindings = (
+  exploration: Exploration,
+  traces: PartitionedTraceStore,
+  found: ReadonlyArray<PortableFinding>,
+): void => {
+  const shortest = new Map<string, PortableFinding>()
+  const lengthOf = ({ step, path }: PortableFinding): number => path.steps.length + (step === undefined ? 0 : 1)
   for (const one of found) {
     const known = shortest.get(one.property)
     if (known === undefined || lengthOf(one) < lengthOf(known)) shortest.set(one.property, one)
@@ -89,7 +100,7 @@ export const enterFound = (exploration: Exploration, traces: FarTraces, found: R
   for (const { property, step, path: { start, steps }, ...deciding } of shortest.values()) {
     const initial = "initial" in start ? start.initial : 0
     const instances = retrace(exploration, initial, step === undefined ? steps : [...steps, step])
-    const state = traces.enter(initial, instances.slice(0, steps.length))
+    const state = traces.addPath(initial, instances.slice(0, steps.length))
     exploration.checks.found.set(property, { ...deciding, state, instance: instances[steps.length] ?? -1 })
   }
 }
@@ -97,7 +108,7 @@ export const enterFound = (exploration: Exploration, traces: FarTraces, found: R
 /**
  * The report of one search while others are still running. It includes only findings whose paths are entirely local.
  */
-export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
+export const interimReport = (search: ExplicitSearch, traces: PartitionedTraceStore): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()
   const isKnown = (name: string): boolean => {
     const found = search.found.get(name)
@@ -111,7 +122,7 @@ export const interim = (search: ExplicitSearch, traces: FarTraces): Report => {
 }
 
 /** Adds another search's counts and coverage to an exploration. */
-export const enter = (
+export const mergeCounts = (
   exploration: Exploration,
   { coverage, depth, milestones, orders, premises, tested, ...counts }: Counts,
 ): void => {
@@ -119,7 +130,7 @@ export const enter = (
     exploration.counts[count] += counts[count]
   }
   exploration.counts.depth = Math.max(exploration.counts.depth, depth)
-  exploration.covered.enter(coverage)
+  exploration.covered.merge(coverage)
   const { checks: { predicates }, transitions } = exploration
   for (const milestone of milestones) transitions.milestones.add(milestone)
   for (const property of tested) predicates.tested.add(property)

@@ -6,7 +6,7 @@
  */
 import { encode } from "../../../src/model/encoding.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import type { FarTraces, TraceSegment } from "./far-traces.ts"
+import type { PartitionedTraceStore, TraceSegment } from "./far-traces.ts"
 
 /** A path to a state: each step is an action and its arguments, encoded. */
 export interface PortableTrace {
@@ -21,7 +21,11 @@ export const nameOf = ({ transitions }: Exploration, instance: number): string =
 }
 
 /** The path to a state, as far as one search knows it. */
-export const portableTraceTo = (exploration: Exploration, traces: FarTraces, state: number): PortableTrace => {
+export const portableTraceTo = (
+  exploration: Exploration,
+  traces: PartitionedTraceStore,
+  state: number,
+): PortableTrace => {
   const { instances, start } = traces.segment(state)
   return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
 }
@@ -33,7 +37,7 @@ export class NoSuchStep extends Error {}
  * The state at the end of a path from an initial state. Replay stops at a value for which the layout has no room, so
  * this settles the layout and retries until the whole path fits.
  */
-export const leadsTo = (
+export const stateAfterPath = (
   { initial, transitions }: Exploration,
   from: number,
   taken: ReadonlyArray<number>,
@@ -64,7 +68,7 @@ export const retrace = (
       throw new NoSuchStep("internal error: a thread took a step that does not exist")
     }
     taken.push(instance)
-    leadsTo(exploration, initial, taken)
+    stateAfterPath(exploration, initial, taken)
   }
   return taken
 }

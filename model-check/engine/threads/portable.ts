@@ -12,10 +12,10 @@ import { define } from "../state/snapshot.ts"
 export class NotPortable extends Error {}
 
 /** Encodes and decodes the class instances in a slot. */
-type Known = Pick<Slot, "instances" | "revival">
+type InstanceCodec = Pick<Slot, "instances" | "revival">
 
 /** The codec for instances outside any slot, such as property arguments. It uses the first slot that accepts each. */
-export const knownIn = (slots: ReadonlyArray<Known>): Known => ({
+export const instanceCodecOf = (slots: ReadonlyArray<InstanceCodec>): InstanceCodec => ({
   instances: (instance) => {
     for (const [at, slot] of slots.entries()) {
       try {
@@ -40,7 +40,7 @@ const nameOf = (value: unknown): string | undefined =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object String]" ? String(value) : undefined
 
 /** Maps the children of plain data. Returns primitives and dates unchanged, and `undefined` for a class instance. */
-const withParts = (value: unknown, part: (value: unknown) => unknown): unknown => {
+const mapChildren = (value: unknown, part: (value: unknown) => unknown): unknown => {
   if (typeof value !== "object" || value === null || value instanceof Date) return value
   if (Array.isArray(value)) return Array.from(value, part)
   if (value instanceof Set) return new Set(Array.from(value, part))
@@ -56,18 +56,18 @@ const withParts = (value: unknown, part: (value: unknown) => unknown): unknown =
  *
  * @throws NotPortable
  */
-export const portable = (value: unknown, known: Known): unknown => {
-  const part = (value: unknown) => portable(value, known)
-  const copied = withParts(value, part)
+export const portable = (value: unknown, codec: InstanceCodec): unknown => {
+  const part = (value: unknown) => portable(value, codec)
+  const copied = mapChildren(value, part)
   if (copied !== undefined || value === undefined) return copied
-  const { of, plain } = known.instances(value as object)
-  if (known.revival(of) === undefined) throw new NotPortable()
+  const { of, plain } = codec.instances(value as object)
+  if (codec.revival(of) === undefined) throw new NotPortable()
   return [Object(of), part(plain)]
 }
 
 /** The inverse of {@link portable}. */
-export const revived = (value: unknown, known: Known): unknown => {
-  const part = (value: unknown) => revived(value, known)
+export const revived = (value: unknown, codec: InstanceCodec): unknown => {
+  const part = (value: unknown) => revived(value, codec)
   const of = Array.isArray(value) ? nameOf(value[0]) : undefined
-  return of === undefined ? withParts(value, part) : known.revival(of)?.(part((value as ReadonlyArray<unknown>)[1]))
+  return of === undefined ? mapChildren(value, part) : codec.revival(of)?.(part((value as ReadonlyArray<unknown>)[1]))
 }

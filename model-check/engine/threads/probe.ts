@@ -16,7 +16,7 @@ import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { PROBE_BEAM, PROBE_CALLS, PROBE_STATES } from "../thresholds.ts"
-import { digest, type Searched } from "./identity.ts"
+import { digest, type SearchIdentity } from "./identity.ts"
 
 /** An order-sensitive hash of integers. */
 class Hash {
@@ -34,26 +34,26 @@ class Hash {
 }
 
 /** Probes a model. An error of the model ends the probe, and is part of its digest. */
-export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PROBE_STATES): Searched => {
+export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PROBE_STATES): SearchIdentity => {
   const [initial, behaviour] = [new Hash(), new Hash()]
   const kept = new Set<string>()
-  let [asked, calls] = [0, 0]
+  let [lookUps, calls] = [0, 0]
   const visited: VisitedSet = {
     get count() {
       return kept.size
     },
     insert: ({ count, found, hi, lo }) => {
       const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - kept.size)
-      const most = Math.min(states, kept.size + room)
+      const limit = Math.min(states, kept.size + room)
       // In the order of their fingerprints, so that the beam does not favour the first actions.
       const order = Array.from({ length: count }, (_, index) => index)
         .toSorted((one, other) => (lo[one] as number) - (lo[other] as number))
       for (const index of order) {
-        const hash = asked++ < model.initial.length ? initial : behaviour
+        const hash = lookUps++ < model.initial.length ? initial : behaviour
         hash.add(lo[index] as number)
         hash.add(hi[index] as number)
         const { size } = kept
-        if (size < most) kept.add(`${lo[index]} ${hi[index]}`)
+        if (size < limit) kept.add(`${lo[index]} ${hi[index]}`)
         found[index] = kept.size > size ? FRESH : KNOWN
       }
     },
@@ -61,10 +61,10 @@ export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PRO
   let search: ExplicitSearch | undefined
   const observed: SearchOptions["onCall"] = (called) => {
     calls++
-    const over: unknown = onCall?.(called)
+    const onReturn: unknown = onCall?.(called)
     return () => {
       for (const read of search?.exploration.questions.recorder.log ?? []) behaviour.add(read)
-      if (typeof over === "function") over()
+      if (typeof onReturn === "function") onReturn()
     }
   }
   let failure = ""

@@ -26,12 +26,12 @@ import { audit } from "./audit.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
-import { FarTraces } from "./far-traces.ts"
+import { PartitionedTraceStore } from "./far-traces.ts"
 import { LevelFrontier } from "./level-frontier.ts"
 import { countsOf } from "./partial-report.ts"
-import { leadsTo } from "./portable-trace.ts"
+import { stateAfterPath } from "./portable-trace.ts"
 import { resume, samplesOf, verifyPath } from "./resume.ts"
-import type { See } from "./state-transfer.ts"
+import type { StateVisitor } from "./state-transfer.ts"
 import { restoreLabels, storedLabels } from "./stored-labels.ts"
 import { isNearlyFull, isSuspension, type Suspension } from "./suspension.ts"
 
@@ -49,7 +49,7 @@ export interface ResumableSizes {
 const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
 
 /** The milliseconds that an abandoned search has to finish its page. */
-const LAST_PAGE = 5_000
+const SUSPEND_TIMEOUT = 5_000
 
 /** A frontier that asks before each page whether the search continues. */
 class GuardedFrontier extends LevelFrontier {
@@ -57,7 +57,7 @@ class GuardedFrontier extends LevelFrontier {
   isHeldBack = false
   readonly #mayTake: () => boolean
 
-  constructor(layout: Layout, room: number, see: See, mayTake: () => boolean) {
+  constructor(layout: Layout, room: number, see: StateVisitor, mayTake: () => boolean) {
     super(layout, room, see)
     this.#mayTake = mayTake
   }
@@ -88,17 +88,17 @@ export class ResumableSearch implements LivenessSearch {
   readonly #sizes: ResumableSizes
   readonly #search: ExplicitSearch
   readonly #writer: CheckpointWriter
-  readonly #traces: FarTraces
+  readonly #traces: PartitionedTraceStore
   readonly #visited: FingerprintSet
   #frontier: GuardedFrontier | undefined
   /** Whether it has found the initial states, and started to load its checkpoint if it has one. */
-  #hasBegun = false
+  #hasStarted = false
   #suspension: Suspension | undefined
   /** The number of the last checkpoint, and the time from which the next one may be written. */
   #checkpoint = 0
   #due: number
   /** The seconds of the earlier processes. */
-  #before = 0
+  #earlierSeconds = 0
   /** How many decided properties have had their paths replayed. */
   #replayed = 0
 
@@ -111,10 +111,10 @@ export class ResumableSearch implements LivenessSearch {
     this.#sizes = sizes
     this.#due = performance.now() + 1000 * sizes.rest
     const memory = new Memory()
-    const traces = this.#traces = new FarTraces(memory)
+    const traces = this.#traces = new PartitionedTraceStore(memory)
     const visited = this.#visited = new FingerprintSet(memory, true, options.expectedStates)
     const writer = this.#writer = new CheckpointWriter(folder.place, 0)
-    const see: See = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
+    const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
     // These limits would drop states or end in mid-page. They suspend the search between two pages instead.
     const { maxDepth: _, maxSeconds: __, maxStates: ___, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
@@ -131,7 +131,7 @@ export class ResumableSearch implements LivenessSearch {
           },
           insert: (batch) => {
             visited.insert(batch)
-            writer.note(batch)
+            writer.buffer(batch)
           },
         }),
       },
@@ -171,7 +171,7 @@ export class ResumableSearch implements LivenessSearch {
 
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
-    if (this.#hasBegun && this.#isExploring && isSuspension(why)) this.#suspension ??= why
+    if (this.#hasStarted && this.#isExploring && isSuspension(why)) this.#suspension ??= why
     else this.#search.stop(why)
   }
 
@@ -184,8 +184,8 @@ export class ResumableSearch implements LivenessSearch {
     if (!this.#isExploring) return true
     const { checks, counts, memory, questions: { slice } } = this.#search.exploration
     const frontier = this.#frontier as GuardedFrontier
-    if (!this.#hasBegun) {
-      this.#hasBegun = true
+    if (!this.#hasStarted) {
+      this.#hasStarted = true
       const { parts = [] } = this.#folder
       for (const part of parts) slice.whole(() => this.#load(part))
     }
@@ -212,7 +212,7 @@ export class ResumableSearch implements LivenessSearch {
     const { exploration } = this.#search
     // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
     if (exploration.checks.stopDepth < Infinity) return
-    const [frontier, began] = [this.#frontier as GuardedFrontier, performance.now()]
+    const [frontier, startedAt] = [this.#frontier as GuardedFrontier, performance.now()]
     const { attachments, liveness } = storedLabels(exploration, this.safety)
     frontier.isHeldBack = isBeforeCheck
     try {
@@ -222,13 +222,13 @@ export class ResumableSearch implements LivenessSearch {
       frontier.isHeldBack = false
     }
     const now = performance.now()
-    this.#due = now + this.#sizes.rest * Math.max(1000, now - began)
+    this.#due = now + this.#sizes.rest * Math.max(1000, now - startedAt)
     // The search was to stop at the next page, and this checkpoint serves as well.
     if (isBeforeCheck && !exploration.isExplored) exploration.counts.stopped = this.#suspension
   }
 
   #load(part: Part): void {
-    const [search, writer, began] = [this.#checkpointed, this.#writer, performance.now()]
+    const [search, writer, startedAt] = [this.#checkpointed, this.#writer, performance.now()]
     const lookUp = <A>(batches: Generator<Batch, A>): A => {
       for (let next = batches.next();; next = batches.next()) {
         if (next.done === true) return next.value
@@ -249,8 +249,8 @@ export class ResumableSearch implements LivenessSearch {
     // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
     if (search.frontier.size === 0) search.exploration.questions.states = part.header.states
     this.safety = part.header.liveness?.safety
-    this.#before = part.header.counts.seconds
-    this.loading = (performance.now() - began) / 1000
+    this.#earlierSeconds = part.header.counts.seconds
+    this.loading = (performance.now() - startedAt) / 1000
   }
 
   /** Makes room in the layout for the values on the paths to findings, which an earlier process may have explored. */
@@ -261,21 +261,21 @@ export class ResumableSearch implements LivenessSearch {
     this.#replayed = found.size
     for (const { instance, state } of found.values()) {
       const { initial, instances } = this.#traces.path(state)
-      leadsTo(exploration, initial, instance < 0 ? instances : [...instances, instance])
+      stateAfterPath(exploration, initial, instance < 0 ? instances : [...instances, instance])
     }
     findings.forgetTraces()
   }
 
   /** Writes a checkpoint if the search was abandoned, and releases the folder. */
   end(): void {
-    const deadline = performance.now() + LAST_PAGE
+    const deadline = performance.now() + SUSPEND_TIMEOUT
     try {
-      if (this.#hasBegun && this.#isExploring) this.stop("interrupted")
-      while (this.#hasBegun && this.#isExploring && performance.now() < deadline) this.#search.run(0)
+      if (this.#hasStarted && this.#isExploring) this.stop("interrupted")
+      while (this.#hasStarted && this.#isExploring && performance.now() < deadline) this.#search.run(0)
     } catch {
       // There is no caller to report to, and the previous checkpoint is intact.
     }
-    if (!this.#hasBegun) { for (const part of this.#folder.parts ?? []) part.close() }
+    if (!this.#hasStarted) { for (const part of this.#folder.parts ?? []) part.close() }
     this.#writer.close()
     release(this.#folder.place.folder)
   }
@@ -283,7 +283,7 @@ export class ResumableSearch implements LivenessSearch {
   /** As {@link Search.progress}. */
   progress(): Progress {
     const progress = this.#search.progress()
-    return { ...progress, seconds: progress.seconds + this.#before }
+    return { ...progress, seconds: progress.seconds + this.#earlierSeconds }
   }
 
   /** As {@link Search.report}. */

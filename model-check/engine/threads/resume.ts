@@ -15,27 +15,27 @@ import { OutsideDomain } from "../state/layout.ts"
 import { type Batch, FULL } from "../state/visited-set.ts"
 import { AUDITED_PAGES, RESUME_BATCH } from "../thresholds.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
-import { behavesDifferently, ofAnotherSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
-import { FAR } from "./far-traces.ts"
+import { behavesDifferently, differentSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
+import { REMOTE_BASE } from "./far-traces.ts"
 import type { LevelFrontier } from "./level-frontier.ts"
-import { enter } from "./partial-report.ts"
-import { leadsTo, nameOf } from "./portable-trace.ts"
-import { knownIn, revived } from "./portable.ts"
-import type { Numbered } from "./state-transfer.ts"
+import { mergeCounts } from "./partial-report.ts"
+import { nameOf, stateAfterPath } from "./portable-trace.ts"
+import { instanceCodecOf, revived } from "./portable.ts"
+import type { StateNumbering } from "./state-transfer.ts"
 
 /** Numbers the states of all parts consecutively, thread by thread. */
-const numbering = (parts: ReadonlyArray<Part>): Numbered => {
+const numbering = (parts: ReadonlyArray<Part>): StateNumbering => {
   const first = new Map<number, number>()
   let count = 0
   for (const { header, thread } of parts) {
     first.set(thread, count)
     count += header.states
   }
-  const far = new Map(parts.map(({ header, thread }) => [thread, header.far]))
+  const originsByThread = new Map(parts.map(({ header, thread }) => [thread, header.far]))
   return (thread, state) => {
-    while (state >= FAR) {
-      const origins = far.get(thread) as ReadonlyArray<number>
-      const at = 2 * (state - FAR)
+    while (state >= REMOTE_BASE) {
+      const origins = originsByThread.get(thread) as ReadonlyArray<number>
+      const at = 2 * (state - REMOTE_BASE)
       ;[thread, state] = [origins[at] as number, origins[at + 1] as number]
     }
     return (first.get(thread) as number) + state
@@ -49,9 +49,14 @@ class Resumption {
   readonly #search: CheckpointedSearch
   readonly #writer: CheckpointWriter
   readonly #parts: ReadonlyArray<Part>
-  readonly #numbered: Numbered
+  readonly #numbered: StateNumbering
 
-  constructor(parts: ReadonlyArray<Part>, search: CheckpointedSearch, writer: CheckpointWriter, numbered: Numbered) {
+  constructor(
+    parts: ReadonlyArray<Part>,
+    search: CheckpointedSearch,
+    writer: CheckpointWriter,
+    numbered: StateNumbering,
+  ) {
     this.#parts = parts
     this.#search = search
     this.#writer = writer
@@ -68,9 +73,9 @@ class Resumption {
       }
     }
     layout.settle()
-    const known = knownIn(layout.slots)
+    const known = instanceCodecOf(layout.slots)
     const instances = this.#parts.map((part) => this.#instancesOf(part))
-    for (const [at, part] of this.#parts.entries()) yield* this.#enterStates(part, instances[at] as Int32Array)
+    for (const [at, part] of this.#parts.entries()) yield* this.#loadStates(part, instances[at] as Int32Array)
     frontier.clear()
     for (const part of this.#parts) {
       let { unfinished = 0 } = part.header
@@ -85,10 +90,10 @@ class Resumption {
       const coverage = exploration.transitions.actions.map((action) =>
         header.counts.coverage.find(({ name }) => name === action) ?? { name: action, enabled: 0, fresh: 0 }
       )
-      enter(exploration, { ...header.counts, coverage })
+      mergeCounts(exploration, { ...header.counts, coverage })
       questions.userCalls += header.counts.userCalls
       for (const [property, { instance, parameters, state, ...same }] of header.found) {
-        this.#enterFound(property, {
+        this.#addFinding(property, {
           ...same,
           parameters: revived(parameters, known) as Found["parameters"],
           state: this.#numbered(thread, state),
@@ -104,12 +109,12 @@ class Resumption {
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
     return Int32Array.from(
       header.instances,
-      ([name, action]) => numbers.get(name) ?? this.#refuse(`the action ${action} has different arguments`),
+      ([name, action]) => numbers.get(name) ?? this.#reject(`the action ${action} has different arguments`),
     )
   }
 
   /** Loads the states of a part. Exactly the initial states must already be in the visited set. */
-  *#enterStates(part: Part, instances: Int32Array): Generator<Batch> {
+  *#loadStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
     const batch = {
@@ -118,7 +123,7 @@ class Resumption {
       hi: new Int32Array(RESUME_BATCH),
       found: new Int32Array(RESUME_BATCH),
     }
-    if (part.header.states < initial) this.#refuse("the initial states have changed")
+    if (part.header.states < initial) this.#reject("the initial states have changed")
     let state = 0
     for (const records of part.states()) {
       for (let from = 0; from < records.length; from += RECORD * RESUME_BATCH) {
@@ -128,13 +133,13 @@ class Resumption {
           batch.hi[index] = records[from + RECORD * index + Stored.hi] as number
         }
         yield batch
-        this.#writer.note(batch)
+        this.#writer.buffer(batch)
         for (let index = 0; index < batch.count; index++, state++) {
           if (batch.found[index] === FULL) throw new LimitReached()
           const parent = records[from + RECORD * index + Stored.parent] as number
           const isInitial = state < initial
           if ((batch.found[index] === FRESH) === isInitial || parent < 0 !== isInitial) {
-            this.#refuse("the initial states have changed")
+            this.#reject("the initial states have changed")
           }
           if (isInitial) continue
           const instance = instances[records[from + RECORD * index + Stored.instance] as number] as number
@@ -147,15 +152,15 @@ class Resumption {
   }
 
   /** Records a finding, unless the property already has one that is as short. */
-  #enterFound(property: string, one: Found): void {
+  #addFinding(property: string, one: Found): void {
     const { exploration: { checks: { found } }, traces } = this.#search
     const lengthOf = ({ instance, state }: Found) => traces.path(state).instances.length + (instance < 0 ? 0 : 1)
     const known = found.get(property)
     if (known === undefined || lengthOf(one) < lengthOf(known)) found.set(property, one)
   }
 
-  #refuse(reason: string): never {
-    throw ofAnotherSearch(this.#writer.folder, reason)
+  #reject(reason: string): never {
+    throw differentSearch(this.#writer.folder, reason)
   }
 }
 
@@ -178,20 +183,20 @@ export function* resume(
     return Object.values(resumption.firstUses)
   } catch (error) {
     throw error instanceof OutsideDomain
-      ? ofAnotherSearch(writer.folder, `${error.slot.name}: ${error.message}`)
+      ? differentSearch(writer.folder, `${error.slot.name}: ${error.message}`)
       : error
   }
 }
 
 /** A frontier state, and the lanes of its fingerprint. */
-export interface Waiting {
+export interface FrontierState {
   readonly state: number
   readonly lo: number
   readonly hi: number
 }
 
 /** A sample of a frontier: the first, middle and last states of evenly spaced pages. */
-export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyArray<Waiting> => {
+export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyArray<FrontierState> => {
   const pages = [...waiting, ...coming]
   return pages.filter((_, page) => page % Math.ceil(pages.length / AUDITED_PAGES) === 0).flatMap(({ count, words }) =>
     [0, count >> 1, count - 1].map((record) => {
@@ -210,12 +215,16 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 export const verifyPath = (
   exploration: Exploration,
   writer: CheckpointWriter,
-  { hi, lo }: Waiting,
+  { hi, lo }: FrontierState,
   path: { readonly initial: number; readonly instances: ReadonlyArray<number> } | undefined,
 ): void => {
   const fingerprint = new Int32Array(2)
   if (path !== undefined) {
-    exploration.transitions.layout.fingerprint(leadsTo(exploration, path.initial, path.instances), 0, fingerprint)
+    exploration.transitions.layout.fingerprint(
+      stateAfterPath(exploration, path.initial, path.instances),
+      0,
+      fingerprint,
+    )
   }
   if (path === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
     throw behavesDifferently(writer.folder, "a stored path leads elsewhere")

@@ -15,7 +15,7 @@ import { audit } from "./audit.ts"
 import type { OpenFolder } from "./checkpoint-folder.ts"
 import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
-import { FarTraces } from "./far-traces.ts"
+import { PartitionedTraceStore } from "./far-traces.ts"
 import { LevelBarrier } from "./level-barrier.ts"
 import { countsOf, type PartialReport, partialReportOf } from "./partial-report.ts"
 import { type PortableTrace, portableTraceTo } from "./portable-trace.ts"
@@ -23,19 +23,19 @@ import { resume, samplesOf, verifyPath } from "./resume.ts"
 import { type SearchTree, searchTreeOf } from "./search-tree.ts"
 import { SharedDecisions } from "./shared-decisions.ts"
 import { SharedFrontier } from "./shared-frontier.ts"
-import { clock, type SharedMemory, tableBytes, tell, told, Word } from "./shared-memory.ts"
+import { clock, publish, publishedTotal, type SharedMemory, tableBytes, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
 import type { StateTransfer } from "./state-transfer.ts"
 import { isNearlyFull } from "./suspension.ts"
 
 /** A worker found a new initial state, so it must have loaded a different model. */
-class AnotherModel extends Error {}
+class ModelMismatch extends Error {}
 
 /** One of the threads that search a model together. */
 export class SearchThread {
   readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
-  readonly traces: FarTraces
+  readonly traces: PartitionedTraceStore
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #shared: SharedMemory
@@ -44,7 +44,7 @@ export class SearchThread {
   readonly #set: SharedSet
   /** Whether its counterexamples can be made canonical: see `canonical-paths.ts`. */
   readonly #isCanonical: boolean
-  #hasBegun = false
+  #hasStarted = false
   /** The memory usage that it last published, in bytes. */
   #held = -1
   /** The number of the last checkpoint that it wrote. */
@@ -55,7 +55,7 @@ export class SearchThread {
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
   /** The seconds that earlier runs had searched when the loaded checkpoint was written. */
-  before = 0
+  earlierSeconds = 0
   /** The seconds that it took to load and audit that checkpoint. */
   loading = 0
   /** How many properties were decided before any worker joined. */
@@ -81,7 +81,7 @@ export class SearchThread {
     this.#initial = model.initial.length
     const barrier = this.barrier = new LevelBarrier(shared, thread)
     const memory = new Memory()
-    const traces = this.traces = new FarTraces(memory)
+    const traces = this.traces = new PartitionedTraceStore(memory)
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
     const writer = this.#writer = shared.place && new CheckpointWriter(shared.place, thread)
     this.#folder = folder
@@ -98,7 +98,7 @@ export class SearchThread {
             },
             insert: (batch) => {
               set.insert(batch)
-              writer.note(batch)
+              writer.buffer(batch)
             },
           },
         frontier: (layout) =>
@@ -106,12 +106,12 @@ export class SearchThread {
             thread,
             barrier,
             traces,
-            look: () => this.#look(),
+            beforePage: () => this.#beforePage(),
             finish: () => this.#finish(),
             isViolated: () => this.search.exploration.checks.stopDepth < Infinity,
-            leave: (other, transfer) => leave(shared, other, transfer),
+            send: (other, transfer) => send(shared, other, transfer),
             receive: () => receive(shared, thread),
-            see: (words, base, state) => {
+            onReceived: (words, base, state) => {
               const { checks, questions } = this.search.exploration
               questions.slice.whole(() => checks.see(words, base, state))
             },
@@ -129,24 +129,24 @@ export class SearchThread {
   }
 
   /** Whether it has visited the initial states, and loaded its checkpoint if it has one. */
-  get hasBegun(): boolean {
-    return this.#hasBegun
+  get hasStarted(): boolean {
+    return this.#hasStarted
   }
 
   /** This thread's progress. Only the main thread counts the shared table and the initial states. */
   progress(): Progress {
     const own = this.search.progress()
-    const progress = { ...own, seconds: own.seconds + this.before }
+    const progress = { ...own, seconds: own.seconds + this.earlierSeconds }
     return this.#thread === 0
       ? { ...progress, memoryBytes: progress.memoryBytes + tableBytes(this.#shared) }
       : { ...progress, generated: progress.generated - this.#initial }
   }
 
   /** Runs before each page: publishes this thread's progress, and updates its share of the memory limit. */
-  #look(): void {
+  #beforePage(): void {
     const { counts: { distinct }, memory } = this.search.exploration
-    if (!this.#hasBegun && this.#thread > 0 && distinct > 0) throw new AnotherModel()
-    this.#hasBegun = true
+    if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
+    this.#hasStarted = true
     if (this.#writer !== undefined) this.#betweenPages(this.#writer)
     // From the first level that others could join, whether they do or not: that depends on timing.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
@@ -157,8 +157,8 @@ export class SearchThread {
     // In narrow levels, publishing costs more than searching. Until a worker joins, only the memory usage matters.
     if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
-    tell(this.#shared, this.#thread, this.progress())
-    memory.limit = this.#shared.memory - told(this.#shared, "memoryBytes") + memory.held
+    publish(this.#shared, this.#thread, this.progress())
+    memory.limit = this.#shared.memory - publishedTotal(this.#shared, "memoryBytes") + memory.held
   }
 
   get #checkpointed(): CheckpointedSearch {
@@ -184,11 +184,11 @@ export class SearchThread {
     // This changes only at the end of a level, so all threads read the same number before they expand the next one.
     const number = Atomics.load(words, Word.checkpoint)
     // An idle thread waits until it is woken: the thread that ends the level may still be admitting workers.
-    if (number === this.#checkpoint || this.barrier.isResting) return
+    if (number === this.#checkpoint || this.barrier.isIdle) return
     this.#checkpoint = number
-    const began = clock()
+    const startedAt = clock()
     this.#write(writer, number, false)
-    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - began))
+    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - startedAt))
   }
 
   #write(writer: CheckpointWriter, number: number, isMidLevel: boolean): void {
@@ -197,7 +197,7 @@ export class SearchThread {
   }
 
   #load(parts: ReadonlyArray<Part>, writer: CheckpointWriter): void {
-    const [model, search, began] = [this.#model, this.#checkpointed, performance.now()]
+    const [model, search, startedAt] = [this.#model, this.#checkpointed, performance.now()]
     const lookUp = <A>(batches: Generator<Batch, A>): A => {
       for (let next = batches.next();; next = batches.next()) {
         if (next.done === true) return next.value
@@ -213,8 +213,8 @@ export class SearchThread {
     } finally {
       for (const part of parts) part.close()
     }
-    this.before = parts[0]?.header.counts.seconds ?? 0
-    this.loading = (performance.now() - began) / 1000
+    this.earlierSeconds = parts[0]?.header.counts.seconds ?? 0
+    this.loading = (performance.now() - startedAt) / 1000
   }
 
   /** Writes the checkpoint of a suspended search. All threads are between two pages, and none will take another. */
@@ -250,23 +250,23 @@ export class SearchThread {
 const v8 = () => globalThis.process.getBuiltinModule("node:v8")
 
 /** The size of a transfer's length prefix, in bytes. */
-const LENGTH = 8
+const LENGTH_BYTES = 8
 
 /** Writes a transfer to a thread's buffer. If it is absent or too large, empties the buffer and returns false. */
-const leave = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
-  const place = transfers[thread] as Uint8Array<SharedArrayBuffer>
-  const length = new Float64Array(place.buffer, 0, 1)
+const send = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
+  const buffer = transfers[thread] as Uint8Array<SharedArrayBuffer>
+  const length = new Float64Array(buffer.buffer, 0, 1)
   length[0] = 0
   if (transfer === undefined) return false
   const written = v8().serialize(transfer)
-  if (written.length > place.length - LENGTH) return false
-  place.set(written, LENGTH)
+  if (written.length > buffer.length - LENGTH_BYTES) return false
+  buffer.set(written, LENGTH_BYTES)
   length[0] = written.length
   return true
 }
 
 const receive = ({ transfers }: SharedMemory, thread: number): StateTransfer | undefined => {
-  const place = transfers[thread] as Uint8Array<SharedArrayBuffer>
-  const [length = 0] = new Float64Array(place.buffer, 0, 1)
-  return length === 0 ? undefined : v8().deserialize(place.slice(LENGTH, LENGTH + length)) as StateTransfer
+  const buffer = transfers[thread] as Uint8Array<SharedArrayBuffer>
+  const [length = 0] = new Float64Array(buffer.buffer, 0, 1)
+  return length === 0 ? undefined : v8().deserialize(buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length)) as StateTransfer
 }

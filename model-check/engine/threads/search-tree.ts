@@ -4,7 +4,7 @@
  * @module
  */
 import type { Exploration } from "../explore/exploration.ts"
-import { FAR, type FarTraces } from "./far-traces.ts"
+import { type PartitionedTraceStore, REMOTE_BASE } from "./far-traces.ts"
 import { nameOf } from "./portable-trace.ts"
 
 /** The states of one thread, in the order in which it found them, and so by level. */
@@ -26,7 +26,7 @@ export interface StateId {
 }
 
 /** The tree of a thread that has found `count` states. */
-export const searchTreeOf = (exploration: Exploration, traces: FarTraces, count: number): SearchTree => ({
+export const searchTreeOf = (exploration: Exploration, traces: PartitionedTraceStore, count: number): SearchTree => ({
   steps: traces.steps(count),
   origins: Int32Array.from(traces.origins),
   names: exploration.transitions.instances.map((_, instance) => nameOf(exploration, instance)),
@@ -35,10 +35,10 @@ export const searchTreeOf = (exploration: Exploration, traces: FarTraces, count:
 
 /** Resolves a thread's state number to the thread that found the state, following any transfers. */
 export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
-  while (state >= FAR) {
+  while (state >= REMOTE_BASE) {
     const { origins } = trees[thread] as SearchTree
-    thread = origins[2 * (state - FAR)] as number
-    state = origins[2 * (state - FAR) + 1] as number
+    thread = origins[2 * (state - REMOTE_BASE)] as number
+    state = origins[2 * (state - REMOTE_BASE) + 1] as number
   }
   return { thread, state }
 }

@@ -10,9 +10,9 @@
 import { key } from "../state/fingerprint.ts"
 
 /** Two threads made conflicting decisions concurrently, or the table is full. A single-threaded search avoids both. */
-export class Undecidable extends Error {}
+export class DecisionConflict extends Error {}
 
-const hashOf = (under: string): number => (key(0, [], under)[0] | 2) & ~1
+const hashOf = (name: string): number => (key(0, [], name)[0] | 2) & ~1
 
 /** One thread's cache of the shared decisions. Iteration yields only those that this thread has used. */
 export class SharedDecisions extends Map<string, boolean> {
@@ -23,25 +23,25 @@ export class SharedDecisions extends Map<string, boolean> {
     this.#words = words
   }
 
-  override get(under: string): boolean | undefined {
-    if (!this.has(under)) {
-      const hash = hashOf(under)
+  override get(name: string): boolean | undefined {
+    if (!this.has(name)) {
+      const hash = hashOf(name)
       for (let at = 0, word = 1; word !== 0 && at < this.#words.length; at++) {
         word = Atomics.load(this.#words, at)
-        if ((word & ~1) === hash) super.set(under, (word & 1) === 1)
+        if ((word & ~1) === hash) super.set(name, (word & 1) === 1)
       }
     }
-    return super.get(under)
+    return super.get(name)
   }
 
-  override set(under: string, areSets: boolean): this {
-    if (super.get(under) === areSets) return this
-    const own = hashOf(under) | Number(areSets)
+  override set(name: string, areSets: boolean): this {
+    if (super.get(name) === areSets) return this
+    const own = hashOf(name) | Number(areSets)
     for (let at = 0; at < this.#words.length; at++) {
-      const there = Atomics.compareExchange(this.#words, at, 0, own)
-      if (there === 0 || there === own) return super.set(under, areSets)
-      if (there === (own ^ 1)) break
+      const existing = Atomics.compareExchange(this.#words, at, 0, own)
+      if (existing === 0 || existing === own) return super.set(name, areSets)
+      if (existing === (own ^ 1)) break
     }
-    throw new Undecidable()
+    throw new DecisionConflict()
   }
 }

@@ -6,41 +6,41 @@
  */
 import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import type { FarTraces } from "./far-traces.ts"
+import type { PartitionedTraceStore } from "./far-traces.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
 import { LevelFrontier } from "./level-frontier.ts"
 import { NotPortable } from "./portable.ts"
 import type { Sizes } from "./shared-memory.ts"
-import { pack, type See, type StateTransfer } from "./state-transfer.ts"
+import { pack, type StateTransfer, type StateVisitor } from "./state-transfer.ts"
 
 /** The services that a frontier needs from its thread. */
 export interface Host {
   readonly thread: number
   readonly barrier: LevelBarrier
-  readonly traces: FarTraces
+  readonly traces: PartitionedTraceStore
   /** Called before each page. */
-  readonly look: () => void
+  readonly beforePage: () => void
   /** Called when the search is over. */
   readonly finish: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
   /** Writes a transfer to another thread's buffer; returns false if it is absent or too large. */
-  readonly leave: (thread: number, transfer: StateTransfer | undefined) => boolean
+  readonly send: (thread: number, transfer: StateTransfer | undefined) => boolean
   /** Reads the transfer in this thread's buffer, if any. */
   readonly receive: () => StateTransfer | undefined
-  readonly see: See
+  readonly onReceived: StateVisitor
 }
 
 /** The unexpanded states of one thread. */
 export class SharedFrontier extends LevelFrontier {
   readonly #host: Host
-  readonly #gift: number
+  readonly #minTransferPages: number
   readonly #transfer: number
   #canSend = true
 
   constructor(layout: Layout, host: Host, { gift, page, transfer }: Sizes) {
-    super(layout, page, host.see)
-    this.#gift = gift
+    super(layout, page, host.onReceived)
+    this.#minTransferPages = gift
     this.#transfer = transfer
     this.#host = host
   }
@@ -53,15 +53,15 @@ export class SharedFrontier extends LevelFrontier {
   }
 
   #take(): boolean {
-    const { barrier, isViolated, look } = this.#host
+    const { barrier, isViolated, beforePage } = this.#host
     for (;;) {
-      look()
+      beforePage()
       if (barrier.ending !== "") return false
       if (barrier.suspension === undefined && this.now.take()) {
         this.#share()
         return true
       }
-      switch (barrier.rest(isViolated())) {
+      switch (barrier.idle(isViolated())) {
         case "over":
           return false
         case "fed":
@@ -75,15 +75,15 @@ export class SharedFrontier extends LevelFrontier {
 
   /** Work sharing: gives half of the remaining pages to each idle thread in turn. */
   #share(): void {
-    const { barrier, leave } = this.#host
+    const { barrier, send } = this.#host
     while (this.#canSend) {
       const { half } = this.now
-      if (half.length < this.#gift) return
+      if (half.length < this.#minTransferPages) return
       const other = barrier.claim()
       if (other < 0) return
       // Half of the transfer buffer is reserved for the values.
       const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
-      const sent = [fitting, half.slice(-1)].find((pages) => leave(other, this.#packed(pages))) ?? []
+      const sent = [fitting, half.slice(-1)].find((pages) => send(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
       barrier.feed(other)
     }
@@ -103,6 +103,6 @@ export class SharedFrontier extends LevelFrontier {
   #receive(): void {
     const { receive, traces } = this.#host
     const transfer = receive()
-    if (transfer !== undefined) this.unpack(transfer, this.now, (thread, state) => traces.far(thread, state))
+    if (transfer !== undefined) this.unpack(transfer, this.now, (thread, state) => traces.addRemote(thread, state))
   }
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Place } from "./checkpoint.ts"
+import type { RunFolder } from "./checkpoint.ts"
 
 /** The indices of the shared control words. */
 export const Word = {
@@ -54,13 +54,13 @@ export const Figure = { distinct: 0, generated: 1, queue: 2, userCalls: 3, memor
 const FIGURES = 5
 
 /** The maximum number of threads, since each has one bit in a word. */
-export const MOST_THREADS = 32
+export const MAX_THREADS = 32
 
 /** The maximum number of keys that hold lists of symmetric names. */
-const DECISIONS = 2 ** 12
+const MAX_DECISIONS = 2 ** 12
 
 /** Extra cells after the end of the table, so that linear probing need not wrap around. */
-export const BEHIND = 2 ** 12
+export const OVERFLOW_CELLS = 2 ** 12
 
 /** The shared buffers and settings of a search. The object can be posted to other threads. */
 export interface SharedMemory {
@@ -82,7 +82,7 @@ export interface SharedMemory {
   readonly maxStates: number
   readonly memory: number
   /** The folder for checkpoints, if they are enabled. */
-  readonly place: Place | undefined
+  readonly place: RunFolder | undefined
 }
 
 /** The time in seconds, truncated to 32 bits. Only differences are meaningful. */
@@ -91,7 +91,7 @@ export const clock = (): number => Math.floor(Date.now() / 1000) | 0
 /** Reserves address space, which uses no physical memory until it is written. Halves the size if that fails. */
 const reserve = (log2: number): SharedArrayBuffer => {
   try {
-    return new SharedArrayBuffer(8 * (2 ** log2 + BEHIND))
+    return new SharedArrayBuffer(8 * (2 ** log2 + OVERFLOW_CELLS))
   } catch (error) {
     if (!(error instanceof RangeError) || log2 <= 16) throw error
     return reserve(log2 - 1)
@@ -136,12 +136,12 @@ export interface Sizes {
  *
  * @param threads - the maximum number of threads.
  */
-export const share = (
+export const createSharedMemory = (
   threads: number,
   sizes: Sizes,
   maxStates = Infinity,
   memory = Infinity,
-  place: Place | undefined = undefined,
+  place: RunFolder | undefined = undefined,
 ): SharedMemory => {
   const { log2, most, transfer } = sizes
   const words = new Int32Array(new SharedArrayBuffer(4 * (Word.threads + threads)))
@@ -152,7 +152,7 @@ export const share = (
     words,
     figures: new Float64Array(new SharedArrayBuffer(8 * FIGURES * threads)),
     room: new Float64Array(new SharedArrayBuffer(8)).fill(Infinity),
-    decisions: new Int32Array(new SharedArrayBuffer(4 * DECISIONS)),
+    decisions: new Int32Array(new SharedArrayBuffer(4 * MAX_DECISIONS)),
     transfers: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(transfer))),
     table: reserve(Math.max(log2, Math.min(most, Math.floor(Math.log2(memory / 8))))),
     sizes,
@@ -166,7 +166,7 @@ export const share = (
 export const tableBytes = ({ words }: SharedMemory): number => 8 * 2 ** (words[Word.log2] as number)
 
 /** Publishes a thread's counters. */
-export const tell = (
+export const publish = (
   { figures }: SharedMemory,
   thread: number,
   progress: { readonly [figure in keyof typeof Figure]: number },
@@ -177,8 +177,8 @@ export const tell = (
 }
 
 /** The sum of a published counter over all threads, optionally excluding one. */
-export const told = ({ figures }: SharedMemory, figure: keyof typeof Figure, but = -1): number =>
+export const publishedTotal = ({ figures }: SharedMemory, figure: keyof typeof Figure, except = -1): number =>
   figures.reduce(
-    (sum, value, at) => at % FIGURES === Figure[figure] && Math.floor(at / FIGURES) !== but ? sum + value : sum,
+    (sum, value, at) => at % FIGURES === Figure[figure] && Math.floor(at / FIGURES) !== except ? sum + value : sum,
     0,
   )

@@ -11,17 +11,17 @@ import { FRESH } from "../abi.ts"
 import { type Batch, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { PRESIZE_HEADROOM, PRESIZE_SHARE, QUADRUPLE_LOG2 } from "../thresholds.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
-import { BEHIND, type SharedMemory, told, Word } from "./shared-memory.ts"
+import { OVERFLOW_CELLS, publishedTotal, type SharedMemory, Word } from "./shared-memory.ts"
 
 /** The load factor at which the table grows. */
 const LOAD = 0.75
 /** The maximum load factor of a table that cannot grow. */
-const LAST_LOAD = 0.95
+const MAX_LOAD = 0.95
 /** A search with checkpoints is suspended before that. */
 const NEARLY_FULL = 0.92
 
 /** Milliseconds after which a blocked thread checks its condition again. */
-const LOOK_EVERY = 10
+const POLL_INTERVAL = 10
 
 /** One thread's handle on the shared visited set. */
 export class SharedSet implements VisitedSet {
@@ -49,7 +49,7 @@ export class SharedSet implements VisitedSet {
     const { maxStates, place, words } = this.#shared
     const table = this.#table
     const shift = 32 - (words[Word.log2] as number)
-    const end = 2 * (2 ** (words[Word.log2] as number) + BEHIND)
+    const end = 2 * (2 ** (words[Word.log2] as number) + OVERFLOW_CELLS)
     let touched = 0
     for (let index = 0; index < count; index++) touched ^= table[((hi[index] as number) >>> shift) << 1] as number
     // The loop above prefetches the cells. This harmless store keeps it from being optimised away.
@@ -60,15 +60,15 @@ export class SharedSet implements VisitedSet {
       const second = (hi[index] as number) || 1
       let at = (second >>> shift) << 1
       for (;;) {
-        let there = table[at] as number
-        if (there === 0) there = Atomics.compareExchange(table, at, 0, first)
-        if (there === 0) {
+        let existing = table[at] as number
+        if (existing === 0) existing = Atomics.compareExchange(table, at, 0, first)
+        if (existing === 0) {
           table[at + 1] = second
           found[index] = FRESH
           fresh++
           break
         }
-        if (there === first) {
+        if (existing === first) {
           let other = table[at + 1] as number
           while (other === 0) other = Atomics.load(table, at + 1)
           if (other === second) {
@@ -116,16 +116,16 @@ export class SharedSet implements VisitedSet {
       Atomics.add(words, Word.inside, 1)
       if (Atomics.load(words, Word.growing) === 0) {
         const taken = Atomics.add(words, Word.taken, count) + count
-        const places = 2 ** (words[Word.log2] as number)
-        if (taken <= LOAD * places) return true
+        const capacity = 2 ** (words[Word.log2] as number)
+        if (taken <= LOAD * capacity) return true
         const canGrow = this.#canGrow(1)
-        if (!canGrow && taken <= LAST_LOAD * places) return true
+        if (!canGrow && taken <= MAX_LOAD * capacity) return true
         this.#leave(count)
         if (!canGrow) return false
-        this.#grow(places)
+        this.#grow(capacity)
       } else {
         this.#leave(0)
-        Atomics.wait(words, Word.growing, 1, LOOK_EVERY)
+        Atomics.wait(words, Word.growing, 1, POLL_INTERVAL)
       }
     }
   }
@@ -140,33 +140,34 @@ export class SharedSet implements VisitedSet {
   /** How many times to double the table. More than once only with ample headroom, since states need memory too. */
   #doublings(log2: number): number {
     const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
-    const isBelieved = LOAD * 2 ** log2 >= PRESIZE_SHARE * this.#expected
-    if (needed > 0 && isBelieved && this.#canGrow(needed + Math.log2(PRESIZE_HEADROOM))) return needed
+    const isPlausible = LOAD * 2 ** log2 >= PRESIZE_SHARE * this.#expected
+    if (needed > 0 && isPlausible && this.#canGrow(needed + Math.log2(PRESIZE_HEADROOM))) return needed
     return log2 + 2 <= QUADRUPLE_LOG2 && this.#canGrow(4) ? 2 : 1
   }
 
   /** Whether there is room to double the table this many times. */
   #canGrow(times: number): boolean {
     const { memory, room, words } = this.#shared
-    const places = 2 ** (words[Word.log2] as number)
-    const more = places * (2 ** times - 1)
+    const capacity = 2 ** (words[Word.log2] as number)
+    const more = capacity * (2 ** times - 1)
     if (8 * more > (room[0] as number)) return false
     // The table grows in place, and the published memory usage already includes its current size.
-    return 2 * (places + more + BEHIND) <= this.#table.length && 8 * more + told(this.#shared, "memoryBytes") <= memory
+    return 2 * (capacity + more + OVERFLOW_CELLS) <= this.#table.length &&
+      8 * more + publishedTotal(this.#shared, "memoryBytes") <= memory
   }
 
   /** Grows the table, unless another thread is growing it or already has. */
-  #grow(places: number): void {
+  #grow(capacity: number): void {
     const { words } = this.#shared
     if (Atomics.compareExchange(words, Word.growing, 0, 1) !== 0) return
     for (let inside = 1; inside > 0;) {
       inside = Atomics.load(words, Word.inside)
-      if (inside > 0) Atomics.wait(words, Word.inside, inside, LOOK_EVERY)
+      if (inside > 0) Atomics.wait(words, Word.inside, inside, POLL_INTERVAL)
     }
     const log2 = words[Word.log2] as number
-    if (2 ** log2 === places) {
+    if (2 ** log2 === capacity) {
       const larger = log2 + this.#doublings(log2)
-      spread(this.#table, log2, larger)
+      rehashInPlace(this.#table, log2, larger)
       words[Word.log2] = larger
     }
     Atomics.store(words, Word.growing, 0)
@@ -179,7 +180,7 @@ export class SharedSet implements VisitedSet {
  * inserts only into the region that is already rehashed. The few entries near the start that do not move forward are
  * inserted last.
  */
-const spread = (table: Int32Array, log2: number, larger: number): void => {
+const rehashInPlace = (table: Int32Array, log2: number, larger: number): void => {
   const shift = 32 - larger
   const waiting: Array<number> = []
   const put = (first: number, second: number): void => {
@@ -188,7 +189,7 @@ const spread = (table: Int32Array, log2: number, larger: number): void => {
     table[at] = first
     table[at + 1] = second
   }
-  for (let at = 2 * (2 ** log2 + BEHIND) - 2; at >= 0; at -= 2) {
+  for (let at = 2 * (2 ** log2 + OVERFLOW_CELLS) - 2; at >= 0; at -= 2) {
     const first = table[at] as number
     if (first === 0) continue
     const second = table[at + 1] as number

@@ -41,12 +41,12 @@ const numbersIn = (
   stride: number,
   { mask, shift, word }: Pick<SentField, "word" | "shift" | "mask">,
 ): ReadonlyArray<number> => {
-  const isThere = new Uint8Array(mask + 1)
+  const isPresent = new Uint8Array(mask + 1)
   for (let at = HEADER + word; at < records.length; at += stride) {
-    isThere[((records[at] as number) >>> shift) & mask] = 1
+    isPresent[((records[at] as number) >>> shift) & mask] = 1
   }
   const numbers: Array<number> = []
-  isThere.forEach((is, number) => {
+  isPresent.forEach((is, number) => {
     if (is === 1) numbers.push(number)
   })
   return numbers
@@ -101,13 +101,13 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
 }
 
 /** A callback for each state that is received from another search. */
-export type See = (words: Int32Array, base: number, state: number) => void
+export type StateVisitor = (words: Int32Array, base: number, state: number) => void
 
 /** Maps another thread's state number to a local one. */
-export type Numbered = (thread: number, state: number) => number
+export type StateNumbering = (thread: number, state: number) => number
 
 /** Offsets in an entry of `moves`, and its size. */
-const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_TURN, MOVE] = [0, 1, 2, 3, 4]
+const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_ROTATION, MOVE] = [0, 1, 2, 3, 4]
 
 /** How the vectors of a transfer become vectors of a layout. */
 interface Translation {
@@ -139,9 +139,9 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
   for (const { field, numbers, sent: { mask, shift, word } } of known) {
     const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
     if (numbers.every(([there, here]) => there === here)) {
-      const turn = (ownShift - shift) & 31
-      const path = [word, to, turn].join()
-      moves.set(path, [word, (moves.get(path)?.[1] ?? 0) | (mask << shift), to, turn])
+      const rotation = (ownShift - shift) & 31
+      const path = [word, to, rotation].join()
+      moves.set(path, [word, (moves.get(path)?.[1] ?? 0) | (mask << shift), to, rotation])
     } else {
       const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
       for (const [there, here] of numbers) bits[there] = here << ownShift
@@ -156,8 +156,8 @@ export const unpack = (
   layout: Layout,
   transfer: StateTransfer,
   frontier: Frontier,
-  numbered: Numbered,
-  see: See,
+  numbered: StateNumbering,
+  visit: StateVisitor,
 ): void => {
   const { from, records, stride } = transfer
   const { moves, others } = translation(layout, transfer)
@@ -175,12 +175,12 @@ export const unpack = (
     for (let move = 0; move < moves.length; move += MOVE) {
       const bits = (records[source + (moves[move + MOVE_FROM] as number)] as number) &
         (moves[move + MOVE_MASK] as number)
-      const turn = moves[move + MOVE_TURN] as number
-      ;(words[base + (moves[move + MOVE_TO] as number)] as number) |= (bits << turn) | (bits >>> (32 - turn))
+      const rotation = moves[move + MOVE_ROTATION] as number
+      ;(words[base + (moves[move + MOVE_TO] as number)] as number) |= (bits << rotation) | (bits >>> (32 - rotation))
     }
     for (const { bits, mask, shift, to, word } of others) {
       ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number
     }
-    see(words, base, state)
+    visit(words, base, state)
   }
 }

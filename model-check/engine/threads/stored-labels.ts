@@ -8,13 +8,13 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { SafetyResults } from "../explore/phased-search.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import { AUDITED_STEPS } from "../thresholds.ts"
 import type { Audited } from "./audit.ts"
-import { behavesDifferently, ofAnotherSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
+import { behavesDifferently, differentSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
 
 /** How many abstract state numbers one attachment holds. */
 const CHUNK = 2 ** 16
@@ -44,7 +44,7 @@ export const storedLabels = (
   return { liveness: { ...stored, ...(safety !== undefined && { safety }) }, attachments: attachments() }
 }
 
-const changedResult = ({ kind, name }: Asked): string =>
+const changedResult = ({ kind, name }: ModelCall): string =>
   `${kind === "constraint" ? "a bound of the model" : `the property ${name}`} has a different result in a stored state`
 
 /** How the stored labels differ from those that the audit has given its sample. */
@@ -79,7 +79,7 @@ export const restoreLabels = (exploration: Exploration, part: Part, audited: Aud
   const checker = liveness as LivenessChecker
   const stored = part.header.liveness
   if (stored?.meaning !== meaningOf(checker)) {
-    throw ofAnotherSearch(part.place.folder, "the liveness properties, their order or their arguments have changed")
+    throw differentSearch(part.place.folder, "the liveness properties, their order or their arguments have changed")
   }
   checker.restore(counts.distinct, stored.levels, part.attachments(), (state) => paths.vector(state))
   if (cycles !== undefined) cycles.next = stored.nextCheck

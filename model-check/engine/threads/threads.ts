@@ -5,7 +5,7 @@
  */
 import type { MessagePort, Worker } from "node:worker_threads"
 import type { SearchOptions } from "../explore/search-options.ts"
-import type { Searched } from "./identity.ts"
+import type { SearchIdentity } from "./identity.ts"
 import type { PartialReport } from "./partial-report.ts"
 import type { PortableTrace } from "./portable-trace.ts"
 import type { SearchTree } from "./search-tree.ts"
@@ -26,7 +26,7 @@ export interface ModelSource {
 export interface Task {
   readonly source: ModelSource
   /** Lets a worker detect that it has loaded a different model. */
-  readonly identity: Searched
+  readonly identity: SearchIdentity
   readonly options: SearchOptions
   readonly shared: SharedMemory
 }
@@ -45,13 +45,13 @@ export interface Result {
 }
 
 /** A message from a worker. */
-export type Answer = Result | { readonly path: PortableTrace } | { readonly tree: SearchTree }
+export type WorkerResponse = Result | { readonly path: PortableTrace } | { readonly tree: SearchTree }
 
 /** Loads `node:worker_threads` lazily, because browsers load this module too. */
 const node = () => globalThis.process.getBuiltinModule("node:worker_threads")
 
 /** The interval of polling for a response, in milliseconds. */
-const LOOK_EVERY = 1
+const POLL_INTERVAL = 1
 
 interface Thread {
   readonly worker: Worker
@@ -68,16 +68,16 @@ export class Threads {
   /** The sequence number of the current search. */
   #search = 0
   #task: Task | undefined
-  readonly #patience: number
+  readonly #timeout: number
   readonly #entry: URL | undefined
 
   /**
    * @param timeout - milliseconds after which a worker that does not respond to a request counts as lost.
    * @param entry - an alternative entry module, which prepares a thread and then imports `worker.ts`.
    */
-  constructor(count: number, patience = 60_000, entry?: URL) {
+  constructor(count: number, timeout = 60_000, entry?: URL) {
     this.count = count
-    this.#patience = patience
+    this.#timeout = timeout
     this.#entry = entry
   }
 
@@ -105,9 +105,9 @@ export class Threads {
     this.#threads[thread - 1]?.port.postMessage(request)
   }
 
-  #receive(thread: number): Answer | undefined {
+  #receive(thread: number): WorkerResponse | undefined {
     const { port } = this.#threads[thread - 1] as Thread
-    return (node().receiveMessageOnPort(port) as { readonly message: Answer } | undefined)?.message
+    return (node().receiveMessageOnPort(port) as { readonly message: WorkerResponse } | undefined)?.message
   }
 
   /** Whether a worker has died, for example because its heap was full. */
@@ -118,31 +118,31 @@ export class Threads {
   /** A worker's result for the current search; `undefined` if it has not arrived yet. */
   result(thread: number): Result | undefined {
     for (;;) {
-      const answer = this.#receive(thread)
-      if (answer === undefined) return undefined
-      if ("search" in answer && answer.search === this.#search) return answer
+      const message = this.#receive(thread)
+      if (message === undefined) return undefined
+      if ("search" in message && message.search === this.#search) return message
     }
   }
 
   /** Requests the path to a state from a worker that has finished searching; `undefined` if the worker is lost. */
   path(thread: number, state: number): PortableTrace | undefined {
-    return this.#query(thread, { state }, (answer) => "path" in answer ? answer.path : undefined)
+    return this.#query(thread, { state }, (message) => "path" in message ? message.path : undefined)
   }
 
   /** Requests the search tree of a worker that has finished searching; `undefined` if the worker is lost. */
   tree(thread: number): SearchTree | undefined {
-    return this.#query(thread, { tree: true }, (answer) => "tree" in answer ? answer.tree : undefined)
+    return this.#query(thread, { tree: true }, (message) => "tree" in message ? message.tree : undefined)
   }
 
   /** Sends a request and blocks until its response arrives. Meanwhile Node cannot report that the thread has ended. */
-  #query<A>(thread: number, request: Request, read: (answer: Answer) => A | undefined): A | undefined {
+  #query<A>(thread: number, request: Request, read: (message: WorkerResponse) => A | undefined): A | undefined {
     this.#send(thread, request)
     const pause = new Int32Array(new SharedArrayBuffer(4))
-    for (let waited = 0; waited < this.#patience; waited += LOOK_EVERY) {
-      const answer = this.#receive(thread)
-      const response = answer && read(answer)
+    for (let waited = 0; waited < this.#timeout; waited += POLL_INTERVAL) {
+      const message = this.#receive(thread)
+      const response = message && read(message)
       if (response !== undefined) return response
-      Atomics.wait(pause, 0, 0, LOOK_EVERY)
+      Atomics.wait(pause, 0, 0, POLL_INTERVAL)
     }
     // Terminate the worker, because a late response would be matched to the wrong request.
     const lost = this.#threads[thread - 1] as Thread

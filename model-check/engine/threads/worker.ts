@@ -13,12 +13,12 @@ import { type PartialReport, withArguments } from "./partial-report.ts"
 import { portable } from "./portable.ts"
 import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
-import type { Answer, ModelSource, Request } from "./threads.ts"
+import type { ModelSource, Request, WorkerResponse } from "./threads.ts"
 
 const port = workerData as MessagePort
-const answer = (said: Answer): void => port.postMessage(said)
+const respond = (response: WorkerResponse): void => port.postMessage(response)
 
-const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>> => {
+const loadModel = async ({ given, model, module }: ModelSource): Promise<Model<any>> => {
   const exported = await import(module) as { readonly [name: string]: unknown }
   const { load } = exported
   const found: unknown = typeof load === "function"
@@ -31,7 +31,7 @@ const loaded = async ({ given, model, module }: ModelSource): Promise<Model<any>
 /** How a load was nondeterministic. Modules are cached, so this holds for every later search too. */
 let nondeterminism: string | undefined
 
-const sent = (searchThread: SearchThread): PartialReport =>
+const portableReport = (searchThread: SearchThread): PartialReport =>
   withArguments(searchThread.search.exploration, searchThread.partialReport(), portable)
 
 /** Milliseconds between two checks for an aborted search. */
@@ -42,19 +42,21 @@ let searchThread: SearchThread | undefined
 
 port.on("message", async (request: Request) => {
   if ("state" in request) {
-    if (searchThread !== undefined) answer({ path: searchThread.path(request.state) })
+    if (searchThread !== undefined) respond({ path: searchThread.path(request.state) })
     return
   }
   if ("tree" in request) {
     const tree = searchThread?.tree()
-    if (tree !== undefined) port.postMessage({ tree } satisfies Answer, [tree.steps.buffer, tree.origins.buffer])
+    if (tree !== undefined) {
+      port.postMessage({ tree } satisfies WorkerResponse, [tree.steps.buffer, tree.origins.buffer])
+    }
     return
   }
   const { identity, options, search, shared, source, thread } = request
   searchThread = undefined
   try {
     const stopWatching = watchNondeterminism()
-    const model = await loaded(source).finally(() => {
+    const model = await loadModel(source).finally(() => {
       const noticed = stopWatching()
       nondeterminism ??= noticed
     })
@@ -65,23 +67,23 @@ port.on("message", async (request: Request) => {
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
     searchThread = new SearchThread(model, options, shared, thread)
   } catch (error) {
-    return answer({ search, reason: error instanceof Error ? error.message : String(error) })
+    return respond({ search, reason: error instanceof Error ? error.message : String(error) })
   }
-  if (!searchThread.barrier.come()) return answer({ search })
+  if (!searchThread.barrier.join()) return respond({ search })
   try {
     // An aborted search does not wait for unfinished work. At the state limit, however, each thread finishes its batch,
     // so that every state that it inserted is counted.
     while (!searchThread.search.run(SLICE) && !["disk", "memory", "stopped"].includes(searchThread.barrier.ending));
     if (searchThread.search.stopped === "memory") searchThread.barrier.end("memory")
-    answer({ search, partial: sent(searchThread) })
+    respond({ search, partial: portableReport(searchThread) })
   } catch (error) {
     if (error instanceof CheckpointFailed) {
       searchThread.barrier.end("disk")
-      return answer({ search, partial: sent(searchThread), reason: error.reason })
+      return respond({ search, partial: portableReport(searchThread), reason: error.reason })
     }
     // The single-threaded rerun hits the same error, and reports it.
     searchThread.barrier.end("error")
-    answer({ search })
+    respond({ search })
   } finally {
     searchThread.close()
   }

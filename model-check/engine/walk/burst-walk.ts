@@ -9,17 +9,17 @@
  */
 import { type Burst, Bursts } from "./burst.ts"
 import { draw } from "./draw.ts"
-import { Novelties } from "./novelties.ts"
+import { NoveltyArchive } from "./novelties.ts"
 import { changes, newPairs, type Outline, Outlines } from "./outline.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
-import type { Junction, Scheduler, Segments, Walk, Walker } from "./walk.ts"
+import type { ChoicePoint, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 
 /** The number of bursts that a walk adds. */
 const BURSTS = 4
 /** One walk in this many starts from an initial state. */
-const AFRESH = 12
+const RESTART_ONE_IN = 12
 /** One in this many starts a burst earlier, and may reach a similar end that leads further. */
-const BACK = 3
+const BACKTRACK_ONE_IN = 3
 
 /** The `draw` round of each choice that is derived from a walk's seed. */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
@@ -29,7 +29,7 @@ interface End {
   /** The number that chooses the initial state. */
   readonly start: number
   /** The hashes of the steps of a walk, and how many of them lead here. */
-  readonly way: ReadonlyArray<number>
+  readonly path: ReadonlyArray<number>
   readonly steps: number
   readonly bursts: number
   /** The end of the previous burst. */
@@ -37,7 +37,7 @@ interface End {
 }
 
 /** A boundary between bursts: the start of one that this walk adds, or the end of the last. */
-interface Stop {
+interface Boundary {
   readonly steps: number
   readonly outline: Outline
   readonly burst: Burst | undefined
@@ -49,8 +49,8 @@ export class BurstWalker {
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   /** There are thousands of pairs and only dozens of changes, but each group gets half of the walks. */
-  readonly #pairs = new Novelties<End>()
-  readonly #changes = new Novelties<End>()
+  readonly #pairs = new NoveltyArchive<End>()
+  readonly #changes = new NoveltyArchive<End>()
 
   constructor(walkers: RenewingWalker) {
     this.#walkers = walkers
@@ -67,52 +67,52 @@ export class BurstWalker {
     const walker = this.#walkers.next()
     const afterwards = ending?.(walker)
     const from = this.#pick(seed)
-    const { bursts = 0, start = seed, steps = 0, way: before = [] } = from ?? {}
-    const way: Array<number> = []
-    const stops: Array<Stop> = []
+    const { bursts = 0, start = seed, steps = 0, path: before = [] } = from ?? {}
+    const path: Array<number> = []
+    const stops: Array<Boundary> = []
     let last = -1
     let isStuck = false
-    const next = (junction: Junction, choice: number): number | undefined => {
-      const { base, hashOf, isEnabled, open, words } = junction
-      if (way.length < steps) return open.find((one) => hashOf(one) === before[way.length] && isEnabled(one))
-      if (stops.length > BURSTS) return afterwards?.(junction)
+    const next = (point: ChoicePoint, choice: number): number | undefined => {
+      const { base, hashOf, isEnabled, open, words } = point
+      if (path.length < steps) return open.find((one) => hashOf(one) === before[path.length] && isEnabled(one))
+      if (stops.length > BURSTS) return afterwards?.(point)
       const former = stops.at(-1)?.burst
-      const following = former?.next(junction, choice) ?? -1
+      const following = former?.next(point, choice) ?? -1
       if (following >= 0) return following
       const isOver = stops.length === BURSTS
-      const burst = isOver ? undefined : this.#burstsOf(walker).begin(junction, choice, last, former)
-      stops.push({ steps: way.length, outline: this.#outlinesOf(walker).of(words, base), burst })
-      return isOver ? afterwards?.(junction) : burst?.first ?? -1
+      const burst = isOver ? undefined : this.#burstsOf(walker).start(point, choice, last, former)
+      stops.push({ steps: path.length, outline: this.#outlinesOf(walker).of(words, base), burst })
+      return isOver ? afterwards?.(point) : burst?.first ?? -1
     }
-    const walk = walker.steered(start, (junction) => {
-      const choice = choices[way.length]
-      const instance = choice === undefined ? undefined : next(junction, choice)
-      if (instance !== undefined && instance >= 0) way.push(junction.hashOf(last = instance))
+    const walk = walker.steered(start, (point) => {
+      const choice = choices[path.length]
+      const instance = choice === undefined ? undefined : next(point, choice)
+      if (instance !== undefined && instance >= 0) path.push(point.hashOf(last = instance))
       isStuck = instance === -1
       return instance
     })
     let end = from
     for (const [index, stop] of stops.slice(1).entries()) {
-      end = { start, way, steps: stop.steps, bursts: bursts + index + 1, former: end }
-      const { burst, outline } = stops[index] as Stop
+      end = { start, path, steps: stop.steps, bursts: bursts + index + 1, former: end }
+      const { burst, outline } = stops[index] as Boundary
       this.#pairs.remember(end, newPairs(outline, stop.outline))
       if (burst?.isWholeFault) this.#changes.remember(end, changes(outline, stop.outline))
     }
-    const { went } = walker
+    const { lastPath } = walker
     // A replay detects a deadlock only if it attempts one more step.
-    const more = isStuck || way.length > walk.length ? [0] : []
+    const more = isStuck || path.length > walk.length ? [0] : []
     let segments: Segments | undefined
     // Computed lazily: deriving the numbers costs more than the walk, and most walks are discarded.
     return Object.defineProperty(walk, "segments", {
       enumerable: true,
-      get: () => segments ??= [[...walker.numbers(went), ...more]],
+      get: () => segments ??= [[...walker.numbers(lastPath), ...more]],
     }) as Walk & { readonly segments: Segments }
   }
 
   #pick(seed: number): End | undefined {
-    if (draw(seed, ROUND.afresh, AFRESH) === 0) return undefined
+    if (draw(seed, ROUND.afresh, RESTART_ONE_IN) === 0) return undefined
     const by = draw(seed, ROUND.pick, 2 ** 32)
     const end = (draw(seed, ROUND.changes, 2) === 0 ? this.#changes.pick(by) : undefined) ?? this.#pairs.pick(by)
-    return draw(seed, ROUND.back, BACK) === 0 ? end?.former : end
+    return draw(seed, ROUND.back, BACKTRACK_ONE_IN) === 0 ? end?.former : end
   }
 }

@@ -11,11 +11,11 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { draw } from "./draw.ts"
 import { fieldOf } from "./step-traits.ts"
-import { hashOf, type Junction } from "./walk.ts"
+import { type ChoicePoint, hashOf } from "./walk.ts"
 
 /** How a burst continues after its first step. */
 interface Kind {
@@ -59,10 +59,14 @@ const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, a
 const RANKS = 2 ** 20
 
 /** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
-const actorOf = ({ name, parameters }: Asked): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
+const actorOf = ({ name, parameters }: ModelCall): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
 /** A random enabled instance of the highest priority class, or -1. Negative classes are excluded. */
-const best = ({ hashOf, isEnabled, open }: Junction, choice: number, classOf: (instance: number) => number): number => {
+const best = (
+  { hashOf, isEnabled, open }: ChoicePoint,
+  choice: number,
+  classOf: (instance: number) => number,
+): number => {
   let chosen = -1
   let highest = -1
   for (const instance of open) {
@@ -82,7 +86,7 @@ export interface Burst {
   /** Whether it is a fault with all its consequences: a crash, the restart, and the recovery. */
   readonly isWholeFault: boolean
   /** The next step, which a number chooses; -1 if the burst is over. */
-  readonly next: (junction: Junction, choice: number) => number
+  readonly next: (point: ChoicePoint, choice: number) => number
 }
 
 /** Chooses the steps of walks, burst by burst. */
@@ -108,61 +112,61 @@ export class Bursts {
    * @param former - the previous burst, if known. If only one process ran in it, a fault is more likely, and hits that
    * process.
    */
-  begin(junction: Junction, choice: number, last: number, former: Burst | undefined): Burst | undefined {
+  start(point: ChoicePoint, choice: number, last: number, former: Burst | undefined): Burst | undefined {
     const isAlone = former?.kind.others === "none"
     const wantsFault = draw(choice, ROUND.fault, 4) < (isAlone ? 2 : 1)
-    const hitsAnybody = last < 0 || (!isAlone && draw(choice, ROUND.anybody, 2) === 0)
-    const first = best(junction, choice, (instance) => {
+    const hitsAnyProcess = last < 0 || (!isAlone && draw(choice, ROUND.anybody, 2) === 0)
+    const first = best(point, choice, (instance) => {
       const action = this.#actionOf(instance)
       const rank = 1 + draw(choice, ROUND.actions + 2 * action, RANKS)
       if (!this.#faults.has(action)) return rank
-      return wantsFault && (hitsAnybody || this.#actorOf(instance) === this.#actorOf(last)) ? RANKS + rank : 0
+      return wantsFault && (hitsAnyProcess || this.#actorOf(instance) === this.#actorOf(last)) ? RANKS + rank : 0
     })
     if (first < 0) return undefined
-    const isFault = junction.isFault(first)
+    const isFault = point.isFault(first)
     if (isFault) this.#faults.add(this.#actionOf(first))
     const kind = isFault && draw(choice, ROUND.whole, 2) === 0
       ? WHOLE
       : KINDS[draw(choice, ROUND.kind, KINDS.length)] as Kind
-    return { first, kind, isWholeFault: isFault && kind === WHOLE, next: this.#after(junction, choice, first, kind) }
+    return { first, kind, isWholeFault: isFault && kind === WHOLE, next: this.#after(point, choice, first, kind) }
   }
 
   /** Creates the scheduler for the rest of a burst. Call it before the first step is taken. */
-  #after(start: Junction, seed: number, first: number, kind: Kind): Burst["next"] {
+  #after(start: ChoicePoint, seed: number, first: number, kind: Kind): Burst["next"] {
     const { others, waiting } = kind
     if (waiting === "all") return () => -1
     const [ownAction, ownActor] = [this.#actionOf(first), this.#actorOf(first)]
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
-    const comesBack = kind === WHOLE && this.#faults.has(ownAction)
+    const recovers = kind === WHOLE && this.#faults.has(ownAction)
     // In a system, the most frequent action is message delivery. Timers and inputs mostly wait for their own burst.
     const usual = this.#followed.indexOf(Math.max(...this.#followed))
-    const goesOn = this.#followed.map((_, action) =>
+    const mayContinue = this.#followed.map((_, action) =>
       action === usual || (waiting === "nothing" && action === ownAction) ||
       draw(seed, ROUND.actions + 2 * action + 1, 4) === 0
     )
     const mayFollow = (instance: number): boolean => {
       const [action, actor] = [this.#actionOf(instance), this.#actorOf(instance)]
       if (this.#faults.has(action) || (waiting === "steps" && isAmong(1, start.hashOf(instance)))) return false
-      const isItsTurn = goesOn[action] === true
-      return actor === ownActor ? isItsTurn || comesBack : isItsTurn && isAmong(takingPart, actor)
+      const isItsTurn = mayContinue[action] === true
+      return actor === ownActor ? isItsTurn || recovers : isItsTurn && isAmong(takingPart, actor)
     }
     /** The steps that are enabled or may become so, such as a delivery to a process that is down. */
-    const pending = ({ isEnabled, open }: Junction): ReadonlyArray<number> =>
+    const pending = ({ isEnabled, open }: ChoicePoint): ReadonlyArray<number> =>
       [...open].filter((one) => mayFollow(one) && (this.#instance(one).members.length > 0 || isEnabled(one)))
 
     const held = new Set(waiting === "nothing" ? [] : pending(start).filter((one) => one !== first))
     let holdsHalf = waiting === "directly"
-    return (junction, choice) => {
-      for (const one of holdsHalf ? pending(junction) : []) if (isAmong(2, junction.hashOf(one))) held.add(one)
+    return (point, choice) => {
+      for (const one of holdsHalf ? pending(point) : []) if (isAmong(2, point.hashOf(one))) held.add(one)
       holdsHalf = false
       // Other actions take priority over the usual one, since a message would often arrive too early without them.
       const classOf = (one: number) => held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== usual)
       for (;;) {
-        const next = best(junction, choice, classOf)
+        const next = best(point, choice, classOf)
         if (next < 0) return next
         const action = this.#actionOf(next)
-        if (!junction.isFault(next)) {
+        if (!point.isFault(next)) {
           this.#followed[action] = (this.#followed[action] as number) + 1
           return next
         }

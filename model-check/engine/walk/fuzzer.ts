@@ -9,10 +9,10 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import { BurstWalker } from "./burst-walk.ts"
-import { calm } from "./calm.ts"
+import { fairSuffix } from "./calm.ts"
 import { Random } from "./draw.ts"
 import { numbersOf } from "./guided-walk.ts"
-import { Novelties } from "./novelties.ts"
+import { NoveltyArchive } from "./novelties.ts"
 import { Outlines } from "./outline.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
 import { StepTraits } from "./step-traits.ts"
@@ -41,16 +41,16 @@ export class Fuzzer {
   readonly #traitsOf: (walker: Walker) => StepTraits
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   readonly #bursts: BurstWalker
-  readonly #prefixes = new Novelties<Prefix>()
+  readonly #prefixes = new NoveltyArchive<Prefix>()
   /** The share of walks that end in a fair suffix. */
-  readonly #calms: number
+  readonly #fairSuffixShare: number
 
   constructor(model: Model<any>, walkers: RenewingWalker) {
     this.#walkers = walkers
     this.#traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
     this.#bursts = new BurstWalker(walkers)
     const isAboutProgress = Object.values(model.properties).some(({ about }) => about === "ends" || about === "cycles")
-    this.#calms = isAboutProgress ? 0.5 : 0.25
+    this.#fairSuffixShare = isAboutProgress ? 0.5 : 0.25
   }
 
   /**
@@ -72,7 +72,9 @@ export class Fuzzer {
     if (!random.chance(BURSTS)) {
       return this.#swarm(random, depth, random.chance(CONTINUED) ? this.#prefixes.pick(random.seed()) : undefined, true)
     }
-    const ending = random.chance(this.#calms) ? (walker: Walker) => calm(this.#traitsOf(walker), random) : undefined
+    const ending = random.chance(this.#fairSuffixShare)
+      ? (walker: Walker) => fairSuffix(this.#traitsOf(walker), random)
+      : undefined
     return this.#bursts.walk(numbersOf(random.seed(), 0, depth), ending)
   }
 
@@ -80,17 +82,17 @@ export class Fuzzer {
     const walker = this.#walkers.next()
     const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
-    const endsCalmly = random.chance(this.#calms)
+    const endsFairly = random.chance(this.#fairSuffixShare)
     // Short walks are cheap, and most bugs are near a new state. A fair suffix needs room.
     const room = Math.max(0, depth - replayed)
-    const own = endsCalmly
+    const own = endsFairly
       ? random.below(1 + Math.floor(room / random.oneOf([2, 4, 8])))
       : Math.ceil(room / random.oneOf(prefix === undefined ? [1, 1, 2] : [1, 2, 4, 8]))
     const phases = swarm(traits, random)
-    const ending: Scheduler = endsCalmly ? calm(traits, random) : () => NO_STEP
+    const ending: Scheduler = endsFairly ? fairSuffix(traits, random) : () => NO_STEP
     const path: Array<number> = []
-    return walker.steered(start, (junction) => {
-      const { base, hashOf, isEnabled, open, words } = junction
+    return walker.steered(start, (point) => {
+      const { base, hashOf, isEnabled, open, words } = point
       const steps = path.length
       if (steps >= depth) return NO_STEP
       if (learns && steps > replayed && steps <= replayed + own) {
@@ -99,7 +101,7 @@ export class Fuzzer {
       }
       const instance = steps < replayed
         ? open.find((one) => hashOf(one) === earlier[steps] && isEnabled(one))
-        : (steps < replayed + own ? phases : ending)(junction)
+        : (steps < replayed + own ? phases : ending)(point)
       if (instance !== undefined && instance !== NO_STEP) path.push(hashOf(instance))
       return instance
     })

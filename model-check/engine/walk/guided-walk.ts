@@ -11,7 +11,7 @@
  *
  * @module
  */
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
@@ -32,7 +32,7 @@ export interface GuidedWalk extends Walk {
 }
 
 /** A place, and the walk that reaches it. */
-interface Known {
+interface CorpusEntry {
   readonly place: number
   readonly segments: Segments
   /** How many steps of these segments lead there. */
@@ -60,17 +60,17 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
 }
 
 /** The maximum number of saved places. */
-const MOST_KNOWN = 2 ** 16
+const MAX_CORPUS = 2 ** 16
 /** One walk in this many starts from an initial state. */
-const AFRESH = 8
+const RESTART_ONE_IN = 8
 /** A walk continues from the least picked of this many random places. */
-const CONTENDERS = 6
+const TOURNAMENT_SIZE = 6
 
 /** The first round in which slow steps are drawn. */
-const SLOWNESS = CONTENDERS + 1
+const SLOWNESS = TOURNAMENT_SIZE + 1
 
 /** The first steps of a walk. */
-const cut = (segments: Segments, steps: number): Segments => {
+const prefixOf = (segments: Segments, steps: number): Segments => {
   const taken: Array<ReadonlyArray<number>> = []
   let left = steps
   for (const segment of segments) {
@@ -94,7 +94,7 @@ export class GuidedWalker {
   readonly walkers: RenewingWalker
   /** The place after each step of the last walk. */
   readonly #places: Array<number> = []
-  readonly #known: Array<Known> = []
+  readonly #corpus: Array<CorpusEntry> = []
   /** The index of each place in `#corpus`. */
   readonly #positions = new Map<number, number>()
 
@@ -105,7 +105,13 @@ export class GuidedWalker {
    * @param slows - whether half of the walks that continue an earlier one make some instances rare.
    * @throws a ModelError.
    */
-  constructor(model: Model<any>, limit = Infinity, onCall?: (asked: Asked) => void, stutters = false, slows = false) {
+  constructor(
+    model: Model<any>,
+    limit = Infinity,
+    onCall?: (asked: ModelCall) => void,
+    stutters = false,
+    slows = false,
+  ) {
     this.#model = model
     this.#slows = slows
     const observe = ({ layout }: Transitions): Observer => ({
@@ -125,10 +131,10 @@ export class GuidedWalker {
   walk(choices: ReadonlyArray<number>): GuidedWalk {
     const [swarmSeed = 0, ...rest] = choices
     let before: Segments = []
-    if (this.#known.length > 0 && draw(swarmSeed, CONTENDERS, AFRESH) > 0) {
-      const from = this.#known[this.#pick(swarmSeed, (one, other) => one.picked < other.picked)] as Known
+    if (this.#corpus.length > 0 && draw(swarmSeed, TOURNAMENT_SIZE, RESTART_ONE_IN) > 0) {
+      const from = this.#corpus[this.#pick(swarmSeed, (one, other) => one.picked < other.picked)] as CorpusEntry
       from.picked++
-      before = cut(from.segments, from.steps)
+      before = prefixOf(from.segments, from.steps)
     }
     const steps = before.reduce((steps, segment) => steps + segment.length - 1, 0)
     const isSlow = this.#slows && before.length > 0 && draw(swarmSeed, SLOWNESS, 2) === 0
@@ -138,37 +144,37 @@ export class GuidedWalker {
     const { length, violation } = walk
     const isOver = violation !== undefined && this.#model.properties[violation.property]?.about !== "ends"
     // A place at the length limit or at a violation is not saved, because no walk can continue from it.
-    const most = Math.min(rest.length - 1, isOver ? length - 1 : length)
-    for (let index = 0; index < most; index++) {
+    const savable = Math.min(rest.length - 1, isOver ? length - 1 : length)
+    for (let index = 0; index < savable; index++) {
       this.#remember({ place: this.#places[index] as number, segments, steps: index + 1, picked: 0 })
     }
     return Object.assign(walk, { segments })
   }
 
-  #pick(by: number, isBetter: (one: Known, other: Known) => boolean): number {
-    const known = this.#known
-    let best = draw(by, 0, known.length)
-    for (let round = 1; round < CONTENDERS; round++) {
-      const other = draw(by, round, known.length)
-      if (isBetter(known[other] as Known, known[best] as Known)) best = other
+  #pick(by: number, isBetter: (one: CorpusEntry, other: CorpusEntry) => boolean): number {
+    const corpus = this.#corpus
+    let best = draw(by, 0, corpus.length)
+    for (let round = 1; round < TOURNAMENT_SIZE; round++) {
+      const other = draw(by, round, corpus.length)
+      if (isBetter(corpus[other] as CorpusEntry, corpus[best] as CorpusEntry)) best = other
     }
     return best
   }
 
-  #remember(found: Known): void {
-    const known = this.#known
+  #remember(found: CorpusEntry): void {
+    const corpus = this.#corpus
     const position = this.#positions.get(found.place)
     if (position !== undefined) {
-      const { picked, steps } = known[position] as Known
-      if (found.steps < steps) known[position] = { ...found, picked }
+      const { picked, steps } = corpus[position] as CorpusEntry
+      if (found.steps < steps) corpus[position] = { ...found, picked }
       return
     }
-    let free = known.length
-    if (free === MOST_KNOWN) {
+    let free = corpus.length
+    if (free === MAX_CORPUS) {
       free = this.#pick(found.place, (one, other) => one.picked > other.picked)
-      this.#positions.delete((known[free] as Known).place)
+      this.#positions.delete((corpus[free] as CorpusEntry).place)
     }
-    known[free] = found
+    corpus[free] = found
     this.#positions.set(found.place, free)
   }
 }

@@ -12,32 +12,32 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/action.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import { maximum } from "../../../src/model/extremes.ts"
 import type { LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { DISABLED } from "../abi.ts"
-import { truthOf } from "../check/predicates.ts"
-import { type Kept, NO_ROLE, Obligations } from "../liveness/obligations.ts"
-import type { KeptFairness } from "../report.ts"
+import { memoizePredicate } from "../check/predicates.ts"
+import { type Fulfilment, NO_ROLE, Obligations } from "../liveness/obligations.ts"
+import type { FairnessWitness } from "../report.ts"
 import { bind } from "../step/bindings.ts"
-import { judgeLasso } from "./lasso-judge.ts"
+import { validateLasso } from "./lasso-judge.ts"
 import { perWalker } from "./renewing-walker.ts"
-import type { Course, Junction, Violation, Walker } from "./walk.ts"
+import type { ChoicePoint, Violation, Walker, WalkPath } from "./walk.ts"
 
 /** A fair behaviour that violates a liveness property. */
 export interface FoundLasso {
   readonly violation: Violation
   /** The walk up to the end of the cycle. */
-  readonly course: Course
+  readonly course: WalkPath
   /** The same, with its `loop`. */
   readonly trace: Trace
   /** How the cycle meets the obligations that it has. Absent under a view, which may rename them. */
-  readonly fairness?: ReadonlyArray<KeptFairness>
+  readonly fairness?: ReadonlyArray<FairnessWitness>
 }
 
-type Predicate = (junction: Junction) => boolean
+type Predicate = (point: ChoicePoint) => boolean
 
 /** A liveness property with its arguments bound. */
 interface Goal {
@@ -55,15 +55,15 @@ interface Candidate {
 }
 
 /** The fairness obligations of a state in the walk, and the effect of the next step on them. */
-interface Account {
-  readonly owes: ReadonlySet<number>
+interface FairnessRecord {
+  readonly enabled: ReadonlySet<number>
   /** The obligations that the step, or any stuttering step, fulfils. */
-  readonly keeps: ReadonlyMap<number, Kept>
+  readonly fulfilled: ReadonlyMap<number, Fulfilment>
   readonly mayRecur: boolean
 }
 
 /** Validation is slow, so a walk is abandoned after this many rejected lassos. */
-const MOST_REJECTED = 2
+const MAX_REJECTED = 2
 
 /** Finds lassos in the walks of one walker. */
 export class LassoFinder {
@@ -79,15 +79,15 @@ export class LassoFinder {
     this.#model = model
     this.#walker = walker
     const { layout, questions } = walker.transitions
-    const predicate = (asked: Asked, holds: (state: AnyState) => boolean): Predicate => {
-      const question = truthOf(questions, asked, () => holds(questions.recorder.views[0]))
+    const predicate = (asked: ModelCall, holds: (state: AnyState) => boolean): Predicate => {
+      const question = memoizePredicate(questions, asked, () => holds(questions.recorder.views[0]))
       return ({ base, words }) => questions.answer(question, words, base) !== 0
     }
-    for (const [property, claim] of Object.entries(model.properties)) {
-      if (claim.about !== "cycles") continue
-      const { after, holds, kind } = claim
-      bind(layout, `property ${property}`, claim.parameters, (parameters) => {
-        const asked: Asked = { kind: "property", name: property, parameters }
+    for (const [property, definition] of Object.entries(model.properties)) {
+      if (definition.about !== "cycles") continue
+      const { after, holds, kind } = definition
+      bind(layout, `property ${property}`, definition.parameters, (parameters) => {
+        const asked: ModelCall = { kind: "property", name: property, parameters }
         this.#goals.push({
           property,
           kind,
@@ -108,61 +108,61 @@ export class LassoFinder {
    *
    * @throws a ModelError.
    */
-  find(given: Course, isWanted: (property: string) => boolean = () => true): FoundLasso | undefined {
+  find(given: WalkPath, isWanted: (property: string) => boolean = () => true): FoundLasso | undefined {
     const goals = this.#goals.filter(({ property }) => isWanted(property))
     const fingerprints: Array<number> = []
     const firstVisit = new Map<number, number>()
     /** Per goal: the repeated and idle states in which it does not hold. */
     const ends = new Map<Goal, Array<number>>()
-    this.#walker.follow(given, (junction, at) => {
-      const fingerprint = fingerprints[at] = junction.fingerprint
+    this.#walker.follow(given, (point, at) => {
+      const fingerprint = fingerprints[at] = point.fingerprint
       const isRepeated = firstVisit.has(fingerprint)
       if (!isRepeated) firstVisit.set(fingerprint, at)
-      if (!isRepeated && !this.#isIdle(junction)) return
-      const missed = goals.filter(({ holds }) => !holds(junction))
-      if (missed.length === 0 || this.#isBounded(junction)) return
+      if (!isRepeated && !this.#isIdle(point)) return
+      const missed = goals.filter(({ holds }) => !holds(point))
+      if (missed.length === 0 || this.#isBounded(point)) return
       for (const goal of missed) {
         if (ends.has(goal)) ends.get(goal)!.push(at)
         else ends.set(goal, [at])
       }
     })
-    const course = this.#walker.went
+    const course = this.#walker.lastPath
     const candidates = this.#candidates(course, ends)
       .map((one) => ({ ...one, from: fingerprints.indexOf(fingerprints[one.end]!, one.from) }))
-    const accounts = this.#accounts(course, candidates)
+    const records = this.#records(course, candidates)
     let rejected = 0
     for (const { end, from, property } of candidates) {
-      const loop = this.#fairLoop(accounts, fingerprints, from, end)
+      const loop = this.#fairLoop(records, fingerprints, from, end)
       if (loop === undefined) continue
-      const lasso = this.#judged({ start: course.start, taken: course.taken.slice(0, end) }, loop, property)
-      if (lasso === undefined && ++rejected < MOST_REJECTED) continue
+      const lasso = this.#validated({ start: course.start, taken: course.taken.slice(0, end) }, loop, property)
+      if (lasso === undefined && ++rejected < MAX_REJECTED) continue
       return lasso && this.#model.numbers === undefined
-        ? { ...lasso, fairness: this.#fairness(accounts, loop, end) }
+        ? { ...lasso, fairness: this.#fairness(records, loop, end) }
         : lasso
     }
     return undefined
   }
 
   /** Whether no fair step is enabled. */
-  #isIdle({ changes, isFault, open }: Junction): boolean {
+  #isIdle({ changes, isFault, open }: ChoicePoint): boolean {
     const { instances } = this.#walker.transitions
     return !open.some((instance) => instances[instance]!.isFair && changes(instance) && !isFault(instance))
   }
 
   /** Evaluates the predicates along the walk, and keeps the ends at which a goal is outstanding; earliest first. */
-  #candidates({ start, taken }: Course, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
+  #candidates({ start, taken }: WalkPath, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
     const tracked = Array.from(ends, ([goal, ends]) => ({ goal, ends, from: 0, isDue: goal.after === undefined }))
     const candidates: Array<Candidate> = []
     const last = maximum(tracked.map(({ ends }) => ends.at(-1)!))
-    this.#walker.follow({ start, taken: taken.slice(0, last) }, (junction, at) => {
+    this.#walker.follow({ start, taken: taken.slice(0, last) }, (point, at) => {
       const found = new Map<string, number>()
       for (const one of tracked) {
         const { after, holds, kind, property } = one.goal
         if (at > one.ends.at(-1)! || (kind === "eventually" && !one.isDue)) continue
         const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
-        if (!mustLast && holds(junction)) [one.from, one.isDue] = [at + 1, kind === "infinitelyOften"]
-        else one.isDue ||= after?.(junction) === true
+        if (!mustLast && holds(point)) [one.from, one.isDue] = [at + 1, kind === "infinitelyOften"]
+        else one.isDue ||= after?.(point) === true
         if (one.isDue && one.ends.includes(at)) found.set(property, Math.min(one.from, found.get(property) ?? at))
       }
       for (const [property, from] of found) candidates.push({ property, from, end: at })
@@ -171,17 +171,17 @@ export class LassoFinder {
   }
 
   /** The fairness records of the states in any candidate's cycle, by position in the walk. */
-  #accounts({ start, taken }: Course, candidates: ReadonlyArray<Candidate>): ReadonlyArray<Account> {
+  #records({ start, taken }: WalkPath, candidates: ReadonlyArray<Candidate>): ReadonlyArray<FairnessRecord> {
     if (candidates.length === 0) return []
     const isNeeded = new Uint8Array(candidates.at(-1)!.end + 1)
     for (const { end, from } of candidates) isNeeded.fill(1, from, end + 1)
     const { transitions } = this.#walker
     const obligations = this.#obligations
-    const accounts: Array<Account> = []
+    const records: Array<FairnessRecord> = []
     this.#walker.follow({ start, taken: taken.slice(0, isNeeded.length - 1) }, ({ base, changes, open, words }, at) => {
       if (isNeeded[at] === 0) return
-      const owes = new Set(obligations.roles[obligations.pendingIn(words, base)]?.owes)
-      const keeps = new Map<number, Kept>()
+      const enabled = new Set(obligations.roles[obligations.pendingIn(words, base)]?.enables)
+      const fulfilled = new Map<number, Fulfilment>()
       let mayRecur = true
       for (const instance of open) {
         const isTaken = instance === taken[at]
@@ -191,38 +191,38 @@ export class LassoFinder {
         const number = obligations.roleOf(instance, outcome, changes(instance), words, base)
         if (number === NO_ROLE) continue
         const role = obligations.roles[number]!
-        for (const obligation of role.owes) owes.add(obligation)
+        for (const obligation of role.enables) enabled.add(obligation)
         if (isTaken) mayRecur = role.mayRecur
         if (!role.mayRecur || (!isTaken && changes(instance))) continue
-        for (const [obligation, kept] of obligations.keptBy(number)) keeps.set(obligation, kept)
+        for (const [obligation, kept] of obligations.fulfilledBy(number)) fulfilled.set(obligation, kept)
       }
-      accounts[at] = { owes, keeps, mayRecur }
+      records[at] = { enabled, fulfilled, mayRecur }
     })
-    return accounts
+    return records
   }
 
   /** The start of the shortest cycle that ends at `end`, starts at `from` or later, and appears to be fair. */
   #fairLoop(
-    accounts: ReadonlyArray<Account>,
+    records: ReadonlyArray<FairnessRecord>,
     fingerprints: ReadonlyArray<number>,
     from: number,
     end: number,
   ): number | undefined {
-    if (accounts[end]!.owes.size === 0) return end
+    if (records[end]!.enabled.size === 0) return end
     // Under a view, a step may fulfil an obligation by renaming it. Only full validation sees that, so be lenient here.
     const isStrict = this.#model.numbers === undefined
     const kept = new Set<number>()
     /** The unfulfilled obligations, each with the number of states in which it is enabled. */
-    const unkept = new Map<number, number>()
-    for (let loop = end - 1; loop >= from && accounts[loop]!.mayRecur; loop--) {
-      const { keeps, owes } = accounts[loop]!
-      for (const obligation of keeps.keys()) {
+    const unfulfilled = new Map<number, number>()
+    for (let loop = end - 1; loop >= from && records[loop]!.mayRecur; loop--) {
+      const { fulfilled, enabled } = records[loop]!
+      for (const obligation of fulfilled.keys()) {
         kept.add(obligation)
-        unkept.delete(obligation)
+        unfulfilled.delete(obligation)
       }
-      for (const one of owes) if (!kept.has(one)) unkept.set(one, (unkept.get(one) ?? 0) + 1)
+      for (const one of enabled) if (!kept.has(one)) unfulfilled.set(one, (unfulfilled.get(one) ?? 0) + 1)
       if (fingerprints[loop] !== fingerprints[end]) continue
-      const isUnfair = unkept.entries().some(([obligation, states]) =>
+      const isUnfair = unfulfilled.entries().some(([obligation, states]) =>
         states === end - loop || (isStrict && this.#obligations.all[obligation]!.strength === "strong")
       )
       if (!isUnfair) return loop
@@ -230,21 +230,21 @@ export class LassoFinder {
     return undefined
   }
 
-  #judged(course: Course, loop: number, property: string): FoundLasso | undefined {
+  #validated(course: WalkPath, loop: number, property: string): FoundLasso | undefined {
     const model = this.#model
     const trace = { ...this.#walker.follow(course).trace, loop }
-    const { violation } = judgeLasso({ ...model, properties: { [property]: model.properties[property]! } }, trace)
+    const { violation } = validateLasso({ ...model, properties: { [property]: model.properties[property]! } }, trace)
     return violation && { violation, course, trace }
   }
 
-  #fairness(accounts: ReadonlyArray<Account>, loop: number, end: number): ReadonlyArray<KeptFairness> {
-    const cycle = accounts.slice(loop, end)
-    return [...new Set(cycle.flatMap(({ owes }) => [...owes]))].map((number) => {
+  #fairness(records: ReadonlyArray<FairnessRecord>, loop: number, end: number): ReadonlyArray<FairnessWitness> {
+    const cycle = records.slice(loop, end)
+    return [...new Set(cycle.flatMap(({ enabled }) => [...enabled]))].map((number) => {
       const { purpose: _, ...obligation } = this.#obligations.all[number]!
-      const at = cycle.findIndex(({ keeps }) => keeps.has(number))
+      const at = cycle.findIndex(({ fulfilled }) => fulfilled.has(number))
       const [kept, step] = at >= 0
-        ? [cycle[at]!.keeps.get(number)!, at + 1]
-        : ["disabled" as const, cycle.findIndex(({ owes }) => !owes.has(number))]
+        ? [cycle[at]!.fulfilled.get(number)!, at + 1]
+        : ["disabled" as const, cycle.findIndex(({ enabled }) => !enabled.has(number))]
       return { ...obligation, kept, step: loop + step }
     })
   }

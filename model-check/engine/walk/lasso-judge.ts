@@ -11,11 +11,11 @@ import { fairSteps } from "../liveness/fair-steps.ts"
 import { Obligations, type Role } from "../liveness/obligations.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
-import { type Evaluate, evaluator, seenThrough } from "../step/evaluator.ts"
+import { abstractionOf, type Evaluate, evaluator } from "../step/evaluator.ts"
 import type { Violation } from "./walk.ts"
 
 /** The verdict on a lasso. */
-export interface JudgedLasso {
+export interface LassoVerdict {
   readonly violation: Violation | undefined
   /** Why it cannot repeat forever, and at which entry. */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
@@ -47,9 +47,9 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
     const [here, next] = [state, cycle[(index + 1) % cycle.length] as CompiledState].map((one) =>
       compiled.fingerprint(one)
     )
-    const { owes, steps } = fairSteps(compiled, obligations, state)
+    const { enables, steps } = fairSteps(compiled, obligations, state)
     return {
-      owes,
+      owes: enables,
       onward: here === next ? [] : steps.filter(({ to }) => to === next),
       usable: steps.filter(({ to }) => to === next || to === here),
     }
@@ -59,15 +59,17 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
   let kept = new Set<number>()
   for (let before = -1; before !== recurring.length;) {
     before = recurring.length
-    const among = kept = new Set(recurring.flatMap(({ role }) => [...obligations.keptBy(role).keys()]))
+    const among = kept = new Set(recurring.flatMap(({ role }) => [...obligations.fulfilledBy(role).keys()]))
     recurring = recurring.filter((step) => roleOf(step).needs.every((needed) => among.has(needed)))
   }
-  const unkept = obligations.all.find(({ strength }, number) => {
-    const owing = states.filter(({ owes }) => owes.has(number)).length
-    return !kept.has(number) && owing >= (strength === "strong" ? 1 : cycle.length)
+  const unfulfilled = obligations.all.find(({ strength }, number) => {
+    const enabledIn = states.filter(({ owes }) => owes.has(number)).length
+    return !kept.has(number) && enabledIn >= (strength === "strong" ? 1 : cycle.length)
   })
-  if (unkept?.actions !== undefined) return `the group ${unkept.action} is fair and none of its actions is taken`
-  if (unkept !== undefined) return `${unkept.action} is fair and is never taken`
+  if (unfulfilled?.actions !== undefined) {
+    return `the group ${unfulfilled.action} is fair and none of its actions is taken`
+  }
+  if (unfulfilled !== undefined) return `${unfulfilled.action} is fair and is never taken`
   const [blocked] = states.find(({ onward }) => !onward.some((step) => recurring.includes(step)) && onward.length > 0)
     ?.onward ?? []
   if (blocked === undefined) return undefined
@@ -78,9 +80,9 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
 }
 
 /** Whether the states violate a liveness property, if those from `loop` on repeat forever. */
-const isBroken = (
+const isViolated = (
   { after, holds, kind }: Liveness,
-  is: (claim: Liveness["holds"], state: PlainState) => boolean,
+  is: (predicate: Liveness["holds"], state: PlainState) => boolean,
   states: ReadonlyArray<PlainState>,
   loop: number,
 ): boolean => {
@@ -103,22 +105,23 @@ const isBroken = (
 }
 
 /** The first liveness property that the states violate, if those from `loop` on repeat forever. */
-const brokenPromise = (
+const livenessViolation = (
   model: Model<any>,
   { layout }: CompiledModel,
   states: ReadonlyArray<PlainState>,
   loop: number,
 ): Violation | undefined => {
   const evaluate: Evaluate = evaluator(model)
-  for (const [property, claimed] of Object.entries(model.properties)) {
-    if (claimed.about !== "cycles") continue
+  for (const [property, definition] of Object.entries(model.properties)) {
+    if (definition.about !== "cycles") continue
     const broken: Array<Bound> = []
-    bind(layout, `property ${property}`, claimed.parameters, (parameters) => {
-      const is = (claim: Liveness["holds"], state: PlainState) => evaluate(state, property, (s) => claim(s, parameters))
-      if (isBroken(claimed, is, states, loop)) broken.push(parameters)
+    bind(layout, `property ${property}`, definition.parameters, (parameters) => {
+      const is = (predicate: Liveness["holds"], state: PlainState) =>
+        evaluate(state, property, (s) => predicate(s, parameters))
+      if (isViolated(definition, is, states, loop)) broken.push(parameters)
     })
     const [parameters] = broken
-    if (parameters !== undefined) return { property, kind: claimed.kind, parameters }
+    if (parameters !== undefined) return { property, kind: definition.kind, parameters }
   }
   return undefined
 }
@@ -129,12 +132,12 @@ const brokenPromise = (
  * @param trace - a behaviour of the model, with its `loop`.
  * @throws a ModelError.
  */
-export const judgeLasso = (model: Model<any>, trace: Trace): JudgedLasso => {
+export const validateLasso = (model: Model<any>, trace: Trace): LassoVerdict => {
   const { loop = 0, steps } = trace
   const compiled = new CompiledModel(model)
   const states = compiledStates(compiled, trace)
   const last = states.length - 1
-  const differs = (reason: string): JudgedLasso => ({ violation: undefined, difference: { step: last, reason } })
+  const differs = (reason: string): LassoVerdict => ({ violation: undefined, difference: { step: last, reason } })
   if (
     loop > last ||
     compiled.fingerprint(states[loop] as CompiledState) !== compiled.fingerprint(states[last] as CompiledState)
@@ -153,16 +156,16 @@ export const judgeLasso = (model: Model<any>, trace: Trace): JudgedLasso => {
     return differs(`it cannot repeat forever, because ${unfair}`)
   }
   const plain = steps.map(({ state }) => state)
-  const promised = brokenPromise(model, compiled, plain, loop)
-  if (promised !== undefined) return { violation: promised, difference: undefined }
+  const violation = livenessViolation(model, compiled, plain, loop)
+  if (violation !== undefined) return { violation: violation, difference: undefined }
   for (const [property, refines] of Object.entries(model.properties)) {
     if (refines.about !== "behaviours" || refines.liveness !== true) continue
     const abstract = new CompiledModel(refines.abstract)
-    const seen = plain.map(seenThrough(model, refines))
+    const seen = plain.map(abstractionOf(model, refines))
     const cycle = seen.slice(loop, loop === last ? undefined : last).map((state) => abstract.state(state))
-    const isKept = unfairness(abstract, cycle) === undefined &&
-      brokenPromise(refines.abstract, abstract, seen, loop) === undefined
-    if (!isKept) return { violation: { property, kind: refines.kind, parameters: {} }, difference: undefined }
+    const isSatisfied = unfairness(abstract, cycle) === undefined &&
+      livenessViolation(refines.abstract, abstract, seen, loop) === undefined
+    if (!isSatisfied) return { violation: { property, kind: refines.kind, parameters: {} }, difference: undefined }
   }
   return { violation: undefined, difference: undefined }
 }

@@ -7,14 +7,14 @@
 import { draw } from "./draw.ts"
 
 /** The greatest depth, in bursts, of a picked place. Shallow ones are preferred, since deep ones far outnumber them. */
-const DEEPEST = 24
+const MAX_DEPTH = 24
 /** The least used of this many random features is picked. */
-const CONTENDERS = 8
+const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
-const MOST_KNOWN = 2 ** 20
+const MAX_FEATURES = 2 ** 20
 
 /** The further `draw` rounds of a seed, after those of the tournament. */
-const ROUND = { deepest: CONTENDERS, bursts: CONTENDERS + 1 }
+const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
 /** The distance of a place from the start, in bursts (at least one). Steps break ties. */
 interface Distance {
@@ -23,7 +23,7 @@ interface Distance {
 }
 
 /** A feature that some walk has produced. */
-interface Known<P> {
+interface FeatureEntry<P> {
   nearest: P
   /** How many walks have produced it, and how many have continued from it. */
   found: number
@@ -31,22 +31,22 @@ interface Known<P> {
 }
 
 /** The feature with the lowest score is picked, which favours rare and little-used ones. */
-const wearOf = ({ found, picked }: Known<unknown>): number => (1 + picked) * Math.log(1 + found)
+const usageScore = ({ found, picked }: FeatureEntry<unknown>): number => (1 + picked) * Math.log(1 + found)
 
 /** Features of one kind, each by its hash, and the nearest places `P` that have them. */
-export class Novelties<P extends Distance> {
-  readonly #known = new Map<number, Known<P>>()
+export class NoveltyArchive<P extends Distance> {
+  readonly #known = new Map<number, FeatureEntry<P>>()
   /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
-  readonly #layers: Array<Array<Known<P>>> = []
+  readonly #layers: Array<Array<FeatureEntry<P>>> = []
 
   /** Records the features of a place. On a tie the newer place wins: they look the same, but one may be a dead end. */
-  remember(place: P, things: ReadonlyArray<number>): void {
-    for (const thing of things) {
-      let known = this.#known.get(thing)
+  remember(place: P, features: ReadonlyArray<number>): void {
+    for (const feature of features) {
+      let known = this.#known.get(feature)
       const farther = place.bursts - (known?.nearest.bursts ?? Infinity)
       if (known === undefined) {
-        if (this.#known.size === MOST_KNOWN) continue
-        this.#known.set(thing, known = { nearest: place, found: 0, picked: 0 })
+        if (this.#known.size === MAX_FEATURES) continue
+        this.#known.set(feature, known = { nearest: place, found: 0, picked: 0 })
       }
       known.found++
       if ((farther || place.steps - known.nearest.steps) <= 0) known.nearest = place
@@ -56,19 +56,19 @@ export class Novelties<P extends Distance> {
 
   /** Picks a place at a random distance, by tournament; `undefined` if no feature is at that distance. */
   pick(seed: number): P | undefined {
-    const deepest = Math.min(this.#layers.length, 1 + draw(seed, ROUND.deepest, DEEPEST))
+    const deepest = Math.min(this.#layers.length, 1 + draw(seed, ROUND.deepest, MAX_DEPTH))
     const bursts = 1 + draw(seed, ROUND.bursts, deepest)
     const layer = this.#layers[bursts - 1] ?? []
-    let best: Known<P> | undefined
-    for (let round = 0; round < CONTENDERS && layer.length > 0;) {
+    let best: FeatureEntry<P> | undefined
+    for (let round = 0; round < TOURNAMENT_SIZE && layer.length > 0;) {
       const at = draw(seed, round, layer.length)
-      const known = layer[at] as Known<P>
+      const known = layer[at] as FeatureEntry<P>
       if (known.nearest.bursts < bursts) {
-        layer[at] = layer.at(-1) as Known<P>
+        layer[at] = layer.at(-1) as FeatureEntry<P>
         layer.pop()
         continue
       }
-      if (best === undefined || wearOf(known) < wearOf(best)) best = known
+      if (best === undefined || usageScore(known) < usageScore(best)) best = known
       round++
     }
     if (best !== undefined) best.picked++

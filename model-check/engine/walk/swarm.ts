@@ -11,7 +11,7 @@
  */
 import { draw, type Random } from "./draw.ts"
 import type { StepTraits, Traits } from "./step-traits.ts"
-import { type Junction, NO_STEP, type Scheduler } from "./walk.ts"
+import { type ChoicePoint, NO_STEP, type Scheduler } from "./walk.ts"
 
 /** How unequal the weights of a group are: not at all; up to 64 to 1; or as strict priorities. */
 type Spread = 0 | 4 | 1024
@@ -45,7 +45,7 @@ interface Phase {
 const ROUND = { weight: 0, held: 1, rank: 2 }
 
 /** After this many phases in a row without a step, any enabled step is taken. */
-const MOST_EMPTY_PHASES = 3
+const MAX_EMPTY_PHASES = 3
 
 const rarityOf = (seed: number, hash: number, spread: Spread): number =>
   spread === 0 ? 1 : spread ** (draw(seed ^ hash, ROUND.weight, 3072) / 1024)
@@ -90,14 +90,14 @@ function* phases(random: Random): Generator<Phase, never> {
  * @param rarity - the inverse of the weight; 0 excludes an instance.
  * @param isFault - whether the step must be a fault, or must not.
  */
-const race = (junction: Junction, seed: number, isFault: boolean, rarity: (instance: number) => number): number => {
+const race = (point: ChoicePoint, seed: number, isFault: boolean, rarity: (instance: number) => number): number => {
   let winner = NO_STEP
   let earliest = Infinity
-  for (const instance of junction.open) {
+  for (const instance of point.open) {
     const own = rarity(instance)
     if (own === 0) continue
-    const time = -own * Math.log((1 + draw(seed ^ junction.hashOf(instance), ROUND.rank, 2 ** 32)) / (2 ** 32 + 1))
-    if (time >= earliest || !junction.isEnabled(instance) || junction.isFault(instance) !== isFault) continue
+    const time = -own * Math.log((1 + draw(seed ^ point.hashOf(instance), ROUND.rank, 2 ** 32)) / (2 ** 32 + 1))
+    if (time >= earliest || !point.isEnabled(instance) || point.isFault(instance) !== isFault) continue
     winner = instance
     earliest = time
   }
@@ -113,14 +113,14 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
   /** The rarities of instances in this phase, as they are needed. */
   const rarities = new Map<number, number>()
 
-  const start = (junction: Junction): void => {
+  const start = (point: ChoicePoint): void => {
     phase = upcoming.next().value
     left = phase.steps
     rarities.clear()
-    for (const instance of phase.holdsBacklog ? junction.open : []) {
+    for (const instance of phase.holdsBacklog ? point.open : []) {
       const { actor, isFault, isGated, isTimeout, sender } = traits.of(instance)
       if (isFault || isTimeout) continue
-      if (isGated || (sender !== actor && junction.isEnabled(instance))) rarities.set(instance, 0)
+      if (isGated || (sender !== actor && point.isEnabled(instance))) rarities.set(instance, 0)
     }
   }
 
@@ -133,46 +133,46 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
       rarityOf(seed, actor, phase.actorSpread) * rarityOf(seed, hash, phase.instanceSpread)
   }
 
-  const regular = (junction: Junction, isTimeout: boolean): number =>
-    race(junction, random.seed(), false, (instance) => {
+  const regular = (point: ChoicePoint, isTimeout: boolean): number =>
+    race(point, random.seed(), false, (instance) => {
       const own = traits.of(instance)
       if (own.isFault || own.isTimeout !== isTimeout) return 0
       let rarity = rarities.get(instance)
-      if (rarity === undefined) rarities.set(instance, rarity = weigh(instance, junction.hashOf(instance)))
+      if (rarity === undefined) rarities.set(instance, rarity = weigh(instance, point.hashOf(instance)))
       return rarity
     })
 
   // Each kind of fault is about as likely as another, however many instances it has. Half of the faults hit the
   // process that has just taken a step, whose state is the most likely to matter.
-  const fault = (junction: Junction): number => {
+  const fault = (point: ChoicePoint): number => {
     const seed = random.seed()
     const target = random.chance(0.5) ? last?.actor : undefined
-    return race(junction, seed, true, (instance) => {
+    return race(point, seed, true, (instance) => {
       const { action, actor, sender } = traits.of(instance)
       return rarityOf(seed, action, 1024) * (actor === target || sender === target ? 1 : 64)
     })
   }
 
-  const choose = (junction: Junction): number => {
-    let instance = random.chance(phase.faults) ? fault(junction) : NO_STEP
-    if (instance === NO_STEP && random.chance(phase.timeouts)) instance = regular(junction, true)
-    if (instance === NO_STEP) instance = regular(junction, false)
+  const choose = (point: ChoicePoint): number => {
+    let instance = random.chance(phase.faults) ? fault(point) : NO_STEP
+    if (instance === NO_STEP && random.chance(phase.timeouts)) instance = regular(point, true)
+    if (instance === NO_STEP) instance = regular(point, false)
     const mayWait = !phase.endsWhenIdle || left === phase.steps
-    return instance === NO_STEP && mayWait ? regular(junction, true) : instance
+    return instance === NO_STEP && mayWait ? regular(point, true) : instance
   }
 
-  const anyStep = (junction: Junction): number => {
-    const instance = race(junction, random.seed(), false, () => 1)
-    return instance === NO_STEP ? fault(junction) : instance
+  const anyStep = (point: ChoicePoint): number => {
+    const instance = race(point, random.seed(), false, () => 1)
+    return instance === NO_STEP ? fault(point) : instance
   }
 
-  return (junction) => {
-    let instance = left > 0 ? choose(junction) : NO_STEP
-    for (let empty = 0; instance === NO_STEP && empty < MOST_EMPTY_PHASES; empty++) {
-      start(junction)
-      instance = choose(junction)
+  return (point) => {
+    let instance = left > 0 ? choose(point) : NO_STEP
+    for (let empty = 0; instance === NO_STEP && empty < MAX_EMPTY_PHASES; empty++) {
+      start(point)
+      instance = choose(point)
     }
-    if (instance === NO_STEP) instance = anyStep(junction)
+    if (instance === NO_STEP) instance = anyStep(point)
     left--
     if (instance !== NO_STEP) last = traits.of(instance)
     return instance

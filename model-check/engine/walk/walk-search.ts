@@ -5,13 +5,13 @@
  * @module
  */
 import { oneOf } from "../../../src/model/definition.ts"
-import { type Asked, InvalidDefinition } from "../../../src/model/errors.ts"
+import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import { shortened } from "../../../src/model/shorten.ts"
+import { shrinkList } from "../../../src/model/shorten.ts"
 import { show } from "../../../src/model/show.ts"
 import { remarksOn } from "../explore/findings.ts"
 import type { Sample } from "../explore/levels.ts"
-import { type Faults, NONE } from "../explore/minimal-faults.ts"
+import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
@@ -20,7 +20,7 @@ import { Fuzzer } from "./fuzzer.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
 import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
-import type { Course, Walk, Walker } from "./walk.ts"
+import type { Walk, Walker, WalkPath } from "./walk.ts"
 
 /** The options of fuzzing. */
 export interface WalkOptions {
@@ -44,12 +44,12 @@ export interface WalkOptions {
   /** Whether to continue after a violation. */
   readonly keepGoing?: boolean
   /** Called before each call of a function of the model. */
-  readonly onCall?: (asked: Asked) => void
+  readonly onCall?: (asked: ModelCall) => void
 }
 
-const whole = (name: string, value: unknown, least: number): void => {
-  if (typeof value === "number" && Number.isSafeInteger(value) && value >= least) return
-  throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give an integer of at least ${least}` })
+const validateInteger = (name: string, value: unknown, min: number): void => {
+  if (typeof value === "number" && Number.isSafeInteger(value) && value >= min) return
+  throw new InvalidDefinition({ reason: `${name} is ${show(value)}; give an integer of at least ${min}` })
 }
 
 /** @throws an InvalidDefinition if an option is out of range. */
@@ -57,10 +57,10 @@ export const validateWalks = (
   { depth = 1, maxSeconds = 0, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
 ): void => {
   oneOf("scheduler", scheduler, ["swarm", "uniform"])
-  whole("the number of walks", walks, 1)
-  whole("the depth of walks", depth, 1)
-  whole("the seed of walks", seed, Number.MIN_SAFE_INTEGER)
-  for (const number of replay) whole("a number of the walk to replay", number, 0)
+  validateInteger("the number of walks", walks, 1)
+  validateInteger("the depth of walks", depth, 1)
+  validateInteger("the seed of walks", seed, Number.MIN_SAFE_INTEGER)
+  for (const number of replay) validateInteger("a number of the walk to replay", number, 0)
   for (const [name, value] of Object.entries({ maxSeconds, memory })) {
     if (typeof value !== "number" || !(value >= 0)) {
       throw new InvalidDefinition({ reason: `the limit ${name} is ${show(value)}; give a number of at least 0` })
@@ -114,16 +114,16 @@ export class WalkSearch implements Search {
    * @throws a ModelError; the report until then is kept.
    */
   run(milliseconds: number): boolean {
-    const began = performance.now()
+    const startedAt = performance.now()
     const { maxSeconds = Infinity } = this.#options
-    const most = Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
+    const budget = Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
     try {
       do {
         if (this.#shortenings.length > 0) {
           if (this.#shortenings[0]!.next().done === true) this.#shortenings.shift()
         } else if (this.#isDone()) this.stop(this.#isDecided() ? "violation" : "max-walks")
         else this.#walk()
-      } while (!this.#over && performance.now() - began < most)
+      } while (!this.#over && performance.now() - startedAt < budget)
     } catch (error) {
       if (!(error instanceof LimitReached)) {
         this.stop("error")
@@ -131,7 +131,7 @@ export class WalkSearch implements Search {
       }
       this.stop("memory")
     } finally {
-      this.#seconds += (performance.now() - began) / 1000
+      this.#seconds += (performance.now() - startedAt) / 1000
     }
     if (!this.#over && this.#seconds >= maxSeconds) this.stop("max-seconds")
     return this.#over
@@ -200,7 +200,7 @@ export class WalkSearch implements Search {
     this.#longest = Math.max(this.#longest, walk.length)
     for (const property of walk.reached) this.#reachedBy.set(property, (this.#reachedBy.get(property) ?? 0) + 1)
     const walker = this.#walkers.current
-    const course = walker.went
+    const course = walker.lastPath
     const isOpen = (property: string): boolean => !this.#results.has(property)
     const decided = [...walk.reached, ...(walk.violation === undefined ? [] : [walk.violation.property])]
     this.#shortenings = decided.filter(isOpen).map((property) => this.#shorten(property, course))
@@ -210,23 +210,23 @@ export class WalkSearch implements Search {
   }
 
   /** Shortens a walk that decides a property, one trial at a time, and then records the result. */
-  *#shorten(property: string, { start, taken }: Course): Generator<void> {
+  *#shorten(property: string, { start, taken }: WalkPath): Generator<void> {
     const walker = this.#walkers.current
     let effort = this.#model.properties[property]!.sought === "example" ? WITNESS_EFFORT : Infinity
-    const needed = (part: Course["taken"]): Course["taken"] | undefined => {
+    const needed = (part: WalkPath["taken"]): WalkPath["taken"] | undefined => {
       if (effort <= 0) return undefined
       const again = walker.follow({ start, taken: part })
       effort -= again.length
-      if (again.violation?.property === property) return walker.went.taken
-      return again.reached.has(property) ? walker.went.taken.slice(0, walker.decidedAfter(property)) : undefined
+      if (again.violation?.property === property) return walker.lastPath.taken
+      return again.reached.has(property) ? walker.lastPath.taken.slice(0, walker.decidedAfter(property)) : undefined
     }
-    this.#tell(property, { start, taken: yield* shortened(needed(taken) ?? taken, needed) })
+    this.#record(property, { start, taken: yield* shrinkList(needed(taken) ?? taken, needed) })
   }
 
   *#shortenLasso(lassos: LassoFinder, found: FoundLasso): Generator<void> {
     const { course: { start, taken }, violation: { property } } = found
     let shortest = found
-    yield* shortened(taken, (part) => {
+    yield* shrinkList(taken, (part) => {
       const again = lassos.find({ start, taken: part }, (name) => name === property)
       shortest = again ?? shortest
       return again?.course.taken
@@ -243,7 +243,7 @@ export class WalkSearch implements Search {
     })
   }
 
-  #tell(property: string, course: Course): void {
+  #record(property: string, course: WalkPath): void {
     const walker = this.#walkers.current
     const { trace, violation } = walker.follow(course)
     const { about, kind, sought } = this.#model.properties[property] as Property
@@ -262,7 +262,7 @@ export class WalkSearch implements Search {
   }
 
   faults(): Faults {
-    return NONE
+    return NO_FAULTS
   }
 
   /** There is nothing to release but memory. */

@@ -14,7 +14,7 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import type { Asked } from "../../../src/model/errors.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
 import { maximum } from "../../../src/model/extremes.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
@@ -80,7 +80,7 @@ export const SLOW = 2 ** 32
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
 /** Ends a walk without a deadlock check, since a step may still be enabled. */
-const ENOUGH: Chosen = { instance: -1, kinds: CHANGE }
+const END_WALK: Chosen = { instance: -1, kinds: CHANGE }
 
 /** A hash of a value, which is the same on every machine. */
 export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
@@ -93,13 +93,13 @@ export const hashOf = (of: string, value: unknown): number => key(0, [of], encod
 export type Segments = ReadonlyArray<ReadonlyArray<number>>
 
 /** The path of a walk: the index of its initial state, and the numbers of its instances. */
-export interface Course {
+export interface WalkPath {
   readonly start: number
   readonly taken: ReadonlyArray<number>
 }
 
 /** The state at `words[base]`, in which a scheduler chooses the next step. */
-export interface Junction {
+export interface ChoicePoint {
   /** The instances that may be enabled. */
   readonly open: Int32Array
   readonly words: Int32Array
@@ -120,7 +120,7 @@ export interface Junction {
 export const NO_STEP = -1
 
 /** Chooses the next instance of a walk, or {@link NO_STEP}. */
-export type Scheduler = (junction: Junction) => number
+export type Scheduler = (point: ChoicePoint) => number
 
 /** The options of a {@link Walker}. */
 export interface WalkerOptions {
@@ -128,7 +128,7 @@ export interface WalkerOptions {
   readonly memory?: Memory
   readonly most?: number
   /** Called before each call of a function of the model. */
-  readonly onCall?: ((asked: Asked) => void) | undefined
+  readonly onCall?: ((asked: ModelCall) => void) | undefined
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
   /** An observer of the walks. The states of each are numbered from 0. */
@@ -144,7 +144,7 @@ export class Walker {
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
   readonly #stutters: boolean
   /** Whether the model has a deadlock property. */
-  readonly #judgesEnds: boolean
+  readonly #checksDeadlock: boolean
   readonly #initial: InitialStates
   readonly #initialHashes: ReadonlyArray<number>
   readonly #actionHashes: ReadonlyArray<number>
@@ -158,7 +158,7 @@ export class Walker {
   /** Its current page holds the last state of the walk, even after that state was dequeued. */
   #frontier!: Frontier
   /** How the next step is chosen. */
-  #choose: Choice = () => ENOUGH
+  #choose: Choice = () => END_WALK
   #start = 0
   #taken: Array<number> = []
 
@@ -166,7 +166,7 @@ export class Walker {
   constructor(model: Model<any>, { memory, most, observe, onCall, stutters = false }: WalkerOptions = {}) {
     this.#stutters = stutters
     this.#properties = Object.entries(model.properties).filter(([, property]) => isDecidedByWalks(property))
-    this.#judgesEnds = this.#properties.some(([, { about }]) => about === "ends")
+    this.#checksDeadlock = this.#properties.some(([, { about }]) => about === "ends")
     const stores: Stores = {
       ...inMemory,
       frontier: (layout) => this.#frontier = new PagedFrontier(layout, "dfs", 1),
@@ -214,8 +214,8 @@ export class Walker {
     this.#choose = (open, count, words, base) => {
       while (at >= (segments[segment]?.length ?? Infinity)) [segment, at] = [segment + 1, 1]
       const { [0]: swarmSeed = 0, [at]: choice } = segments[segment] ?? []
-      if (choice === undefined) return ENOUGH
-      if (at === 1) this.#makeRare(swarmSeed)
+      if (choice === undefined) return END_WALK
+      if (at === 1) this.#setRarities(swarmSeed)
       const instance = this.#pick(choice, this.#stutters, open, count, words, base)
       at++
       return this.#chosen(instance, open, count, words, base)
@@ -229,10 +229,10 @@ export class Walker {
    * @param steer - returns the next instance; -1 if none can be taken; `undefined` if the walk is long enough.
    * @throws a ModelError.
    */
-  steered(start: number, steer: (junction: Junction) => number | undefined): Walk {
+  steered(start: number, steer: (point: ChoicePoint) => number | undefined): Walk {
     this.#choose = (open, count, words, base) => {
-      const instance = steer(this.#junction(open, count, words, base))
-      return instance === undefined ? ENOUGH : this.#chosen(instance, open, count, words, base)
+      const instance = steer(this.#choicePoint(open, count, words, base))
+      return instance === undefined ? END_WALK : this.#chosen(instance, open, count, words, base)
     }
     return this.#from(this.#startOf(start))
   }
@@ -253,7 +253,7 @@ export class Walker {
   }
 
   /** The path of the last walk. */
-  get went(): Course {
+  get lastPath(): WalkPath {
     return { start: this.#start, taken: this.#taken }
   }
 
@@ -263,7 +263,7 @@ export class Walker {
    * @param visit - called with each state and its position, unless the state violates a property or the constraint.
    * @throws a ModelError.
    */
-  follow({ start, taken }: Course, visit?: (junction: Junction, position: number) => void): Walk {
+  follow({ start, taken }: WalkPath, visit?: (point: ChoicePoint, position: number) => void): Walk {
     this.#take(taken, visit)
     return this.#from(start)
   }
@@ -273,7 +273,7 @@ export class Walker {
    *
    * @throws a ModelError.
    */
-  further(taken: Course["taken"]): Walk {
+  extend(taken: WalkPath["taken"]): Walk {
     this.#take(taken)
     this.#search.resume()
     return this.#run()
@@ -295,16 +295,16 @@ export class Walker {
   }
 
   /** Small numbers that reproduce a path, as one segment. */
-  numbers({ start, taken }: Course): ReadonlyArray<number> {
-    const smallest = (isIt: (number: number) => boolean): number => {
-      for (let number = 0;; number++) if (isIt(number)) return number
+  numbers({ start, taken }: WalkPath): ReadonlyArray<number> {
+    const smallest = (matches: (number: number) => boolean): number => {
+      for (let number = 0;; number++) if (matches(number)) return number
     }
     const swarmSeed = smallest((number) => this.#startOf(number) === start)
-    this.#makeRare(swarmSeed)
+    this.#setRarities(swarmSeed)
     const choices: Array<number> = []
     this.#choose = (open, count, words, base) => {
       const instance = taken[choices.length]
-      if (instance === undefined) return ENOUGH
+      if (instance === undefined) return END_WALK
       choices.push(smallest((number) => this.#pick(number, this.#stutters, open, count, words, base) === instance))
       return { instance, kinds: CHANGE }
     }
@@ -313,15 +313,15 @@ export class Walker {
   }
 
   /** The numbers that reproduce a walk. A deadlock shows only when one more number asks for a step. */
-  replayOf(course: Course, isDeadlock: boolean): ReadonlyArray<number> {
+  replayOf(course: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
     return [...this.numbers(course), ...isDeadlock ? [0] : []]
   }
 
   /** Schedules these instances as the next steps, followed by a deadlock check. */
-  #take(taken: Course["taken"], visit?: (junction: Junction, position: number) => void): void {
+  #take(taken: WalkPath["taken"], visit?: (point: ChoicePoint, position: number) => void): void {
     let next = 0
     this.#choose = (open, count, words, base) => {
-      visit?.(this.#junction(open, count, words, base), this.#taken.length)
+      visit?.(this.#choicePoint(open, count, words, base), this.#taken.length)
       for (; next < taken.length; next++) {
         const instance = taken[next] as number
         const place = open.indexOf(instance)
@@ -335,7 +335,7 @@ export class Walker {
     }
   }
 
-  #junction(open: Int32Array, count: number, words: Int32Array, base: number): Junction {
+  #choicePoint(open: Int32Array, count: number, words: Int32Array, base: number): ChoicePoint {
     this.#hashInstances()
     return {
       open: open.subarray(0, count),
@@ -357,7 +357,7 @@ export class Walker {
   #run(): Walk {
     while (!this.#search.run(Infinity));
     if (this.#search.stopped === "memory") throw new LimitReached()
-    const { start, taken } = this.went
+    const { start, taken } = this.lastPath
     const { found } = this.#search
     const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
     const violations = decided.filter(([, { sought }]) => sought === "counterexample")
@@ -392,15 +392,15 @@ export class Walker {
     return ranks.indexOf(maximum(ranks))
   }
 
-  #makeRare(seed: number): void {
+  #setRarities(seed: number): void {
     this.#slow = Math.trunc(seed / SLOW)
     this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
   }
 
   #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
     // Faults are optional, so a state that the walk leaves by a fault may still be a deadlock.
-    const isWayOut = instance >= 0 && !(this.#judgesEnds && this.#isFault(instance, words, base))
-    return { instance, kinds: isWayOut ? CHANGE : this.#kinds(open, count, words, base) }
+    const makesProgress = instance >= 0 && !(this.#checksDeadlock && this.#isFault(instance, words, base))
+    return { instance, kinds: makesProgress ? CHANGE : this.#kinds(open, count, words, base) }
   }
 
   /** The kinds of the enabled steps. The scan stops at the first ordinary state change, which rules out a deadlock. */

@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { placesIn, type WrittenValue } from "./text-values.ts"
+import { positionsIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
 /** A bare token: a keyword `:a`, a symbol `a`, a character `\a` or a ratio `1/2`. */
@@ -47,7 +47,7 @@ const ESCAPED: { readonly [letter: string]: string } = {
   "\\": "\\",
   "\"": "\"",
 }
-const KNOWN: { readonly [word: string]: EdnValue } = {
+const LITERALS: { readonly [word: string]: EdnValue } = {
   nil: null,
   true: true,
   false: false,
@@ -83,10 +83,10 @@ const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}"
  * @param limit - the number of values after which the rest is ignored.
  * @throws {@link UnreadableHistory}
  */
-export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<EdnValue> => {
+export const parseEdn = (written: WrittenValue, limit = Infinity): ReadonlyArray<EdnValue> => {
   const { text } = written
-  const refuse = (at: number, reason: string): never => {
-    throw new UnreadableHistory({ ...placesIn(written)(at), reason })
+  const fail = (at: number, reason: string): never => {
+    throw new UnreadableHistory({ ...positionsIn(written)(at), reason })
   }
   const found: Array<EdnValue> = []
   let next = 0
@@ -106,12 +106,12 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
   const close = (end: string, at: number): EdnValue => {
     const within = open.pop()
     if (within === undefined || ENDS[within.sign] !== end) {
-      return refuse(at, `unmatched ${end}`)
+      return fail(at, `unmatched ${end}`)
     }
     const { parts, sign } = within
     if (sign === "#{") return new Set(parts)
     if (sign !== "{") return parts
-    if (parts.length % 2 === 1) refuse(within.at, "this map has a key without a value")
+    if (parts.length % 2 === 1) fail(within.at, "this map has a key without a value")
     const map = new Map<EdnValue, EdnValue>()
     for (let key = 0; key < parts.length; key += 2) map.set(parts[key] as EdnValue, parts[key + 1] as EdnValue)
     return map
@@ -120,7 +120,7 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
   const quoted = (at: number): string => {
     let end = at + 1
     while (text[end] !== "\"") {
-      if (end >= text.length) refuse(at, "this quotation mark is not closed")
+      if (end >= text.length) fail(at, "this quotation mark is not closed")
       end += text[end] === "\\" ? 2 : 1
     }
     next = end + 1
@@ -129,11 +129,11 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
       content :
       content.replace(ESCAPE, (escape, code?: string, letter = "") =>
         code === undefined
-          ? ESCAPED[letter] ?? refuse(at, `unknown escape sequence ${escape} in an EDN string`)
+          ? ESCAPED[letter] ?? fail(at, `unknown escape sequence ${escape} in an EDN string`)
           : String.fromCharCode(Number.parseInt(code, 16)))
   }
   const valueOf = (token: string): EdnValue => {
-    if (Object.hasOwn(KNOWN, token)) return KNOWN[token] as EdnValue
+    if (Object.hasOwn(LITERALS, token)) return LITERALS[token] as EdnValue
     if (INTEGER.test(token)) {
       const exact = BigInt(token.replace(/^\+|N$/g, ""))
       return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
@@ -141,7 +141,7 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
     if (DECIMAL.test(token)) return Number.parseFloat(token)
     return ednWord(token)
   }
-  for (let at = next; at < text.length && found.length < most; at = next) {
+  for (let at = next; at < text.length && found.length < limit; at = next) {
     const first = text[at] as string
     next = at + 1
     switch (first) {
@@ -182,6 +182,6 @@ export const parseEdn = (written: WrittenValue, most = Infinity): ReadonlyArray<
     }
   }
   const left = open.at(-1)
-  if (left !== undefined && found.length < most) refuse(left.at, `this ${left.sign} is not closed`)
+  if (left !== undefined && found.length < limit) fail(left.at, `this ${left.sign} is not closed`)
   return found
 }

@@ -10,7 +10,7 @@ import { type RecordableName, type RecordableObject, recordableObjects } from ".
 import type { HistoryEvent, RecordedOperation } from "../histories/recorded-operation.ts"
 import { EdnWord, ednWord, parseEdn } from "./edn.ts"
 import { byTag, JsonText } from "./json-text.ts"
-import { placesIn, type WrittenValue } from "./text-values.ts"
+import { positionsIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
 /**
@@ -77,24 +77,24 @@ export const naming = () => {
 
 /** Translates a Jepsen function `:f` for one specification. `operation` returns undefined for an invalid value. */
 interface Translation {
-  readonly asks: (value: any, name: (value: unknown) => string, key: unknown) => object | undefined
-  readonly answers: (value: any, name: (value: unknown) => string) => object
+  readonly operation: (value: any, name: (value: unknown) => string, key: unknown) => object | undefined
+  readonly result: (value: any, name: (value: unknown) => string) => object
 }
 
 const isPair = (value: unknown): value is readonly [unknown, unknown] => Array.isArray(value) && value.length === 2
 
 const register: { readonly [f: string]: Translation } = {
-  read: { asks: () => ({ _tag: "Read" }), answers: (value) => ({ _tag: "ReadOk", value }) },
-  write: { asks: (value) => ({ _tag: "Write", value }), answers: () => ({ _tag: "WriteOk" }) },
+  read: { operation: () => ({ _tag: "Read" }), result: (value) => ({ _tag: "ReadOk", value }) },
+  write: { operation: (value) => ({ _tag: "Write", value }), result: () => ({ _tag: "WriteOk" }) },
 }
 
 const get: Translation = {
-  asks: (_, name, key) => ({ _tag: "Get", key: name(key) }),
-  answers: (value) => ({ _tag: "GetOk", value }),
+  operation: (_, name, key) => ({ _tag: "Get", key: name(key) }),
+  result: (value) => ({ _tag: "GetOk", value }),
 }
 const put: Translation = {
-  asks: (value, name, key) => ({ _tag: "Put", key: name(key), value }),
-  answers: () => ({ _tag: "PutOk" }),
+  operation: (value, name, key) => ({ _tag: "Put", key: name(key), value }),
+  result: () => ({ _tag: "PutOk" }),
 }
 
 /** Any process may release Jepsen's mutex, so all operations get the same owner. */
@@ -106,8 +106,8 @@ const translations: { readonly [name in RecordableName]?: { readonly [f: string]
   "compare-and-set-register": {
     ...register,
     cas: {
-      asks: (value) => isPair(value) ? { _tag: "CompareAndSet", expected: value[0], value: value[1] } : undefined,
-      answers: () => ({ _tag: "CompareAndSetOk", written: true }),
+      operation: (value) => isPair(value) ? { _tag: "CompareAndSet", expected: value[0], value: value[1] } : undefined,
+      result: () => ({ _tag: "CompareAndSetOk", written: true }),
     },
   },
   "key-value-store": {
@@ -116,30 +116,30 @@ const translations: { readonly [name in RecordableName]?: { readonly [f: string]
     put,
     write: put,
     append: {
-      asks: (value, name, key) => ({ _tag: "Append", key: name(key), value }),
-      answers: () => ({ _tag: "AppendOk" }),
+      operation: (value, name, key) => ({ _tag: "Append", key: name(key), value }),
+      result: () => ({ _tag: "AppendOk" }),
     },
-    delete: { asks: (_, name, key) => ({ _tag: "Delete", key: name(key) }), answers: () => ({ _tag: "DeleteOk" }) },
+    delete: { operation: (_, name, key) => ({ _tag: "Delete", key: name(key) }), result: () => ({ _tag: "DeleteOk" }) },
   },
   counter: {
-    read: { asks: () => ({ _tag: "Read" }), answers: (value) => ({ _tag: "ReadOk", value }) },
-    add: { asks: (amount) => ({ _tag: "Add", amount }), answers: () => ({ _tag: "AddOk" }) },
+    read: { operation: () => ({ _tag: "Read" }), result: (value) => ({ _tag: "ReadOk", value }) },
+    add: { operation: (amount) => ({ _tag: "Add", amount }), result: () => ({ _tag: "AddOk" }) },
   },
   queue: {
-    enqueue: { asks: (value) => ({ _tag: "Enqueue", value }), answers: () => ({ _tag: "EnqueueOk" }) },
-    dequeue: { asks: () => ({ _tag: "Dequeue" }), answers: (value) => ({ _tag: "DequeueOk", value }) },
+    enqueue: { operation: (value) => ({ _tag: "Enqueue", value }), result: () => ({ _tag: "EnqueueOk" }) },
+    dequeue: { operation: () => ({ _tag: "Dequeue" }), result: (value) => ({ _tag: "DequeueOk", value }) },
   },
   "grow-only-set": {
-    add: { asks: (value) => ({ _tag: "Add", value }), answers: () => ({ _tag: "AddOk" }) },
+    add: { operation: (value) => ({ _tag: "Add", value }), result: () => ({ _tag: "AddOk" }) },
     read: {
-      asks: () => ({ _tag: "Read" }),
-      answers: (values) => ({ _tag: "ReadOk", values: values instanceof Set ? [...values] : values ?? [] }),
+      operation: () => ({ _tag: "Read" }),
+      result: (values) => ({ _tag: "ReadOk", values: values instanceof Set ? [...values] : values ?? [] }),
     },
   },
   bank: {
     read: {
-      asks: () => ({ _tag: "Balances" }),
-      answers: (value, name) => ({
+      operation: () => ({ _tag: "Balances" }),
+      result: (value, name) => ({
         _tag: "BalancesOk",
         balances: value instanceof Map
           ? Object.fromEntries(Array.from(value, ([account, balance]) => [name(account), balance]))
@@ -147,18 +147,18 @@ const translations: { readonly [name in RecordableName]?: { readonly [f: string]
       }),
     },
     transfer: {
-      asks: (value, name) => {
+      operation: (value, name) => {
         const { amount, from, to } = fieldsOf(value, "amount", "from", "to") ?? {}
         return from === undefined || to === undefined
           ? undefined
           : { _tag: "Transfer", from: name(from), to: name(to), amount }
       },
-      answers: () => ({ _tag: "TransferOk", moved: true }),
+      result: () => ({ _tag: "TransferOk", moved: true }),
     },
   },
   mutex: {
-    acquire: { asks: () => ({ _tag: "Lock", owner }), answers: () => ({ _tag: "LockOk" }) },
-    release: { asks: () => ({ _tag: "Unlock", owner }), answers: () => ({ _tag: "UnlockOk", unlocked: true }) },
+    acquire: { operation: () => ({ _tag: "Lock", owner }), result: () => ({ _tag: "LockOk" }) },
+    release: { operation: () => ({ _tag: "Unlock", owner }), result: () => ({ _tag: "UnlockOk", unlocked: true }) },
   },
 }
 
@@ -177,7 +177,7 @@ export interface JepsenOperation {
   readonly value: unknown
   readonly key?: unknown
   /** @throws {@link UnreadableHistory} at the position of the field. */
-  readonly refuse: (field: string, reason: string) => never
+  readonly reject: (field: string, reason: string) => never
 }
 
 /**
@@ -188,19 +188,19 @@ export interface JepsenOperation {
  */
 const jepsenOperation = (
   { f, key, process, type, value = null }: { readonly [name in "f" | "key" | "process" | "type" | "value"]?: unknown },
-  refuse: JepsenOperation["refuse"],
+  reject: JepsenOperation["reject"],
   mayBeAnonymous = false,
 ): JepsenOperation | undefined => {
   const isAnonymous = process === undefined || process === null
-  if (isAnonymous && !mayBeAnonymous) return refuse("process", NO_PROCESS)
+  if (isAnonymous && !mayBeAnonymous) return reject("process", NO_PROCESS)
   if (!isAnonymous && !/^\d+$/.test(String(process))) return undefined
   if (!TYPES.includes(nameOf(type))) {
-    refuse(
+    reject(
       "type",
       `:type must be one of ${TYPES.map((type) => `:${type}`).join(", ")}`,
     )
   }
-  return { process: String(process ?? ""), type: nameOf(type), f: nameOf(f ?? ""), key, value, refuse }
+  return { process: String(process ?? ""), type: nameOf(type), f: nameOf(f ?? ""), key, value, reject }
 }
 
 /**
@@ -214,7 +214,7 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
   const values = isJson ? [new JsonText(written).value] : parseEdn(written)
   // The value was discarded by #_.
   if (values.length === 0) return undefined
-  const place = placesIn(written)
+  const place = positionsIn(written)
   const fields = fieldsOf(values[0], "process", "type", "f", "key", "value")
   if (fields === undefined) {
     throw new UnreadableHistory({
@@ -245,25 +245,25 @@ export const jepsenLogLine = ({ column, line, text }: WrittenValue): JepsenOpera
   const found = LOGGED.exec(text)
   if (found === null) return undefined
   const [whole, process = "", type = "", f] = found
-  const refuse = (_: string, reason: string): never => {
+  const reject = (_: string, reason: string): never => {
     throw new UnreadableHistory({ line, column: column + found.index + whole.indexOf(process), reason })
   }
-  const behind = found.index + whole.length
+  const valueStart = found.index + whole.length
   // The value of a failed or indeterminate operation is not needed, and may be arbitrary text.
   const isKnown = type === ":invoke" || type === ":ok"
-  const [value] = isKnown ? parseEdn({ line, column: column + behind, text: text.slice(behind) }, 1) : [null]
-  if (value === undefined || f === undefined) refuse("", "four fields are needed: process, type, function, value")
-  return jepsenOperation({ process, type, f, value }, refuse)
+  const [value] = isKnown ? parseEdn({ line, column: column + valueStart, text: text.slice(valueStart) }, 1) : [null]
+  if (value === undefined || f === undefined) reject("", "four fields are needed: process, type, function, value")
+  return jepsenOperation({ process, type, f, value }, reject)
 }
 
 /** Translates a drain, which dequeues until the queue is empty and returns all the values together. */
-const drainEvent = ({ process, refuse, type, value }: JepsenOperation): HistoryEvent => {
+const drainEvent = ({ process, reject, type, value }: JepsenOperation): HistoryEvent => {
   if (type === "invoke") return { process, _tag: "Invoked", operation: { _tag: "Drain" } }
   if (type === "fail") return { process, _tag: "Failed" }
   if (type === "info") return { process, _tag: "Unknown" }
   return Array.isArray(value ?? [])
     ? { process, _tag: "Ok", result: value ?? [] }
-    : refuse("value", `the value of :drain must be a list, not ${show(value)}`)
+    : reject("value", `the value of :drain must be a list, not ${show(value)}`)
 }
 
 /**
@@ -298,17 +298,17 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
   const [isOperation, isResult] = [byTag("an operation", operations), byTag("a result", results)]
   const keyName = naming()
   const objectName = naming()
-  return ({ f, key, process, refuse, type, value: given }: JepsenOperation): HistoryEvent => {
+  return ({ f, key, process, reject, type, value: given }: JepsenOperation): HistoryEvent => {
     if (own === undefined) {
-      return refuse(
+      return reject(
         "f",
         `Jepsen histories of a ${name} are not supported; use JSON Lines, or check it as another object`,
       )
     }
     const translation = Object.hasOwn(own, f) ? own[f] : undefined
-    if (name === "queue" && f === "drain") return drainEvent({ f, process, refuse, type, value: given })
+    if (name === "queue" && f === "drain") return drainEvent({ f, process, reject, type, value: given })
     if (translation === undefined) {
-      return refuse("f", `a ${name} has no :${f}; expected one of: ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
+      return reject("f", `a ${name} has no :${f}; expected one of: ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
     }
     if (type === "info") return { process, _tag: "Unknown" }
     if (type === "fail") {
@@ -317,16 +317,16 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
         : { process, _tag: "Failed" }
     }
     if (independent && !isPair(given)) {
-      return refuse("value", "each :value must be a [key value] pair, like [3 nil]")
+      return reject("value", "each :value must be a [key value] pair, like [3 nil]")
     }
     const [object, value] = independent ? given as readonly [unknown, unknown] : [undefined, given]
     const pair = name === "key-value-store" && key === undefined
-    if (pair && !isPair(value)) return refuse("value", "expected a :key, or a :value that is a [key value] pair")
+    if (pair && !isPair(value)) return reject("value", "expected a :key, or a :value that is a [key value] pair")
     const [ofKey, ofValue] = pair ? value as readonly [unknown, unknown] : [key, value]
     if (type === "invoke") {
-      const operation = translation.asks(ofValue, keyName, ofKey)
+      const operation = translation.operation(ofValue, keyName, ofKey)
       const issue = operation === undefined ? { message: "" } : isOperation(operation)
-      if (issue !== undefined) refuse("value", `invalid value for :${f}. ${issue.message}`.trimEnd())
+      if (issue !== undefined) reject("value", `invalid value for :${f}. ${issue.message}`.trimEnd())
       return {
         process,
         _tag: "Invoked",
@@ -334,9 +334,9 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
       }
     }
     if (READS.has(f) && ofValue === null && readNil === "unknown") return { process, _tag: "Unknown" }
-    const result = translation.answers(ofValue, keyName)
+    const result = translation.result(ofValue, keyName)
     const issue = isResult(result)
-    if (issue !== undefined) refuse("value", `:${f} of a ${name} cannot return ${show(ofValue)}. ${issue.message}`)
+    if (issue !== undefined) reject("value", `:${f} of a ${name} cannot return ${show(ofValue)}. ${issue.message}`)
     return { process, _tag: "Ok", result }
   }
 }

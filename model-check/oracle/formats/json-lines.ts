@@ -86,12 +86,12 @@ const LINE_FIELDS = ["_tag", "process", "operation", "result", "invoked", "outco
  * @throws {@link UnreadableHistory}
  */
 export const outcomeIn = (json: JsonText): Pick<TimedOperation, "invoked" | "outcome"> => {
-  json.must(isTime, ["invoked"])
-  json.mustNotMisspell(OUTCOME_FIELDS, ["outcome"])
-  json.must(outcome, ["outcome"])
+  json.validate(isTime, ["invoked"])
+  json.validateSpelling(OUTCOME_FIELDS, ["outcome"])
+  json.validate(outcome, ["outcome"])
   const { invoked, outcome: { _tag, at, result } } = json.value as any
   if (_tag === "Unknown") return { invoked, outcome: { _tag } }
-  json.must(isTime, ["outcome", "at"])
+  json.validate(isTime, ["outcome", "at"])
   return { invoked, outcome: _tag === "Ok" ? { _tag, result, at } : { _tag, at } }
 }
 
@@ -123,18 +123,18 @@ export const jsonLine = ({ operations, results }: RecordableObject) => {
   return (written: WrittenValue): HistoryEvent | TimedOperation => {
     const json = new JsonText(written)
     const value = json.value as any
-    json.mustNotMisspell(LINE_FIELDS)
+    json.validateSpelling(LINE_FIELDS)
     const isRecorded = typeof value === "object" && value !== null && "invoked" in value
-    json.must(isRecorded ? recorded : event)
-    if ("operation" in value) json.must(operation, OPERATION)
+    json.validate(isRecorded ? recorded : event)
+    if ("operation" in value) json.validate(operation, OPERATION)
     if ("result" in value) {
-      json.must(result, RESULT)
+      json.validate(result, RESULT)
       value.result = bare.get(value.result._tag) ?? value.result
     }
     const process = String(value.process)
     if (!isRecorded) return (process === value.process ? value : { ...value, process }) as HistoryEvent
     const timed = outcomeIn(json)
-    if (timed.outcome._tag === "Ok") json.must(result, ["outcome", "result"])
+    if (timed.outcome._tag === "Ok") json.validate(result, ["outcome", "result"])
     return { process, operation: value.operation, ...timed }
   }
 }

@@ -5,9 +5,9 @@
  */
 import { Schema } from "effect"
 import { findNodeAtLocation, type Node, type ParseErrorCode, parseTree, stripComments, visit } from "jsonc-parser"
-import { meant } from "../../../src/model/nearest.ts"
+import { typoCandidates } from "../../../src/model/nearest.ts"
 import { flatStruct } from "./flat-struct.ts"
-import { placesIn, type WrittenValue } from "./text-values.ts"
+import { positionsIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
 /** The keys and indices that lead to a part of a value. */
@@ -67,7 +67,7 @@ const parsed = (text: string): unknown => {
 }
 
 /** Replaces comments and trailing commas with spaces, which preserves offsets. */
-const tidied = (text: string): string =>
+const toStrictJson = (text: string): string =>
   stripComments(text, " ").replace(/("(?:[^"\\]|\\.)*")|,(?=\s*[}\]])/g, (_, quoted?: string) => quoted ?? " ")
 
 /** The offset of the first syntax error. Parsing stops there. */
@@ -89,16 +89,16 @@ const errorIn = (text: string): number => {
 const WHOLE: JsonPath = []
 
 /** Per list of known fields: the one that each unknown name resembles. Every line of a file tends to repeat its names. */
-const resemblances = new WeakMap<ReadonlyArray<string>, Map<string, string | undefined>>()
-const MOST_RESEMBLANCES = 1_000
+const suggestions = new WeakMap<ReadonlyArray<string>, Map<string, string | undefined>>()
+const MAX_CACHED_SUGGESTIONS = 1_000
 
 /** The known field of which an unknown name may be a misspelling. */
-const resembled = (name: string, known: ReadonlyArray<string>): string | undefined => {
-  let byName = resemblances.get(known)
-  if (byName === undefined) resemblances.set(known, byName = new Map())
+const suggestField = (name: string, known: ReadonlyArray<string>): string | undefined => {
+  let byName = suggestions.get(known)
+  if (byName === undefined) suggestions.set(known, byName = new Map())
   if (byName.has(name)) return byName.get(name)
-  const [other] = meant(name, known)
-  if (byName.size < MOST_RESEMBLANCES) byName.set(name, other)
+  const [other] = typoCandidates(name, known)
+  if (byName.size < MAX_CACHED_SUGGESTIONS) byName.set(name, other)
   return other
 }
 
@@ -107,7 +107,7 @@ export class JsonText {
   readonly value: unknown
   readonly #text: string
   readonly #written: WrittenValue
-  #places: ReturnType<typeof placesIn> | undefined
+  #positions: ReturnType<typeof positionsIn> | undefined
   /** The syntax tree with offsets, built lazily. */
   #tree: Node | undefined
 
@@ -119,47 +119,47 @@ export class JsonText {
   }
 
   /** @throws {@link UnreadableHistory} if the part at `within` is invalid. */
-  must(validate: Validator, within: JsonPath = WHOLE): void {
+  validate(validate: Validator, within: JsonPath = WHOLE): void {
     const issue = validate(this.#part(within))
     if (issue === undefined) return
     const path = [...within, ...issue.path]
-    this.mustBeSafe(path)
-    this.refuse(path, `${issue.message}${issue.path.length > 0 ? `, at ${path.join(".")}` : ""}`)
+    this.validateSafeIntegers(path)
+    this.reject(path, `${issue.message}${issue.path.length > 0 ? `, at ${path.join(".")}` : ""}`)
   }
 
   /** @throws {@link UnreadableHistory} if the part contains an integer beyond the safe range. */
-  mustBeSafe(within: JsonPath): void {
+  validateSafeIntegers(within: JsonPath): void {
     const part = this.#part(within)
-    if (typeof part === "bigint") this.refuse(within, `the number ${part} is too large here; write it as a string`)
+    if (typeof part === "bigint") this.reject(within, `the number ${part} is too large here; write it as a string`)
     if (typeof part !== "object" || part === null) return
     for (const [name, value] of Object.entries(part)) {
       if (typeof value === "bigint" || typeof value === "object") {
-        this.mustBeSafe([...within, Array.isArray(part) ? Number(name) : name])
+        this.validateSafeIntegers([...within, Array.isArray(part) ? Number(name) : name])
       }
     }
   }
 
   /** @throws {@link UnreadableHistory} if an unknown field looks like a misspelling of a missing one. */
-  mustNotMisspell(known: ReadonlyArray<string>, within: JsonPath = WHOLE): void {
+  validateSpelling(known: ReadonlyArray<string>, within: JsonPath = WHOLE): void {
     const part = this.#part(within)
     if (typeof part !== "object" || part === null) return
     for (const name in part) {
       if (known.includes(name)) continue
-      const other = resembled(name, known)
+      const other = suggestField(name, known)
       if (other !== undefined && !(other in part)) {
-        this.refuse([...within, name], `unknown field ${name}; did you mean ${other}?`)
+        this.reject([...within, name], `unknown field ${name}; did you mean ${other}?`)
       }
     }
   }
 
   /** @throws {@link UnreadableHistory} at the position of a part, or of its parent if it is missing. */
-  refuse(path: JsonPath, reason: string): never {
+  reject(path: JsonPath, reason: string): never {
     throw this.#unreadable(this.#offset(path), reason)
   }
 
   /** The line on which a part begins. */
   lineOf(path: JsonPath): number {
-    return this.#place(path.length === 0 ? 0 : this.#offset(path)).line
+    return this.#position(path.length === 0 ? 0 : this.#offset(path)).line
   }
 
   #part(path: JsonPath): unknown {
@@ -168,8 +168,8 @@ export class JsonText {
     return part
   }
 
-  #place(offset: number): { readonly line: number; readonly column: number } {
-    return (this.#places ??= placesIn(this.#written))(offset)
+  #position(offset: number): { readonly line: number; readonly column: number } {
+    return (this.#positions ??= positionsIn(this.#written))(offset)
   }
 
   #offset(path: JsonPath): number {
@@ -187,7 +187,7 @@ export class JsonText {
       const found = position === undefined ? /token '(.)'/s.exec(message)?.[1] : this.#text[Number(position)]
       try {
         // Only comments and trailing commas are tolerated.
-        if (found !== undefined && "/]}".includes(found)) return parsed(tidied(this.#text))
+        if (found !== undefined && "/]}".includes(found)) return parsed(toStrictJson(this.#text))
       } catch {
         // Report the error in the original text.
       }
@@ -197,6 +197,6 @@ export class JsonText {
   }
 
   #unreadable(offset: number, reason: string): UnreadableHistory {
-    return new UnreadableHistory({ ...this.#place(offset), reason })
+    return new UnreadableHistory({ ...this.#position(offset), reason })
   }
 }

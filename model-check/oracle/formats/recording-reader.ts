@@ -20,7 +20,7 @@ export class RecordingReader {
   readonly #parse: (written: WrittenValue) => HistoryEvent | TimedOperation | undefined
   readonly #recorder = new HistoryRecorder<any, any>()
   /** The operations that were written with their times, instead of as events. */
-  readonly #whole: Array<TimedOperation> = []
+  readonly #timed: Array<TimedOperation> = []
   /** The line of each operation. An array of a million numbers is built only if it is needed, for an explanation. */
   #lineOf = new Uint32Array(64)
   #count = 0
@@ -68,8 +68,8 @@ export class RecordingReader {
    *
    * @throws {@link UnreadableHistory}
    */
-  readText(piece: string): void {
-    for (const written of this.#values.read(piece)) this.#take(written)
+  readText(chunk: string): void {
+    for (const written of this.#values.read(chunk)) this.#take(written)
   }
 
   /**
@@ -80,20 +80,20 @@ export class RecordingReader {
    */
   end({ allowEmpty = false }: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
     for (const written of this.#values.end()) {
-      const isAfterEvents = this.#count > 0 && this.#whole.length === 0
+      const isAfterEvents = this.#count > 0 && this.#timed.length === 0
       if (isAfterEvents && /^\{("|$)/.test(written.text)) this.#torn = written.line
       else this.#take(written)
     }
     if (this.#count === 0 && !allowEmpty) {
-      this.#refuse(this.#values.line, 1, "no operations found; is the file in another format?")
+      this.#fail(this.#values.line, 1, "no operations found; is the file in another format?")
     }
     // The recorder has already rejected events that are out of order.
-    if (this.#whole.length === 0) return this.#recorder.operations
-    const operations = withNumbers(this.#whole)
+    if (this.#timed.length === 0) return this.#recorder.operations
+    const operations = withNumbers(this.#timed)
     try {
       validateHistory(operations)
     } catch (error) {
-      if (error instanceof InvalidHistory) this.#refuse(this.#lineOf[error.index], 1, error.reason)
+      if (error instanceof InvalidHistory) this.#fail(this.#lineOf[error.index], 1, error.reason)
       throw error
     }
     return operations
@@ -103,12 +103,12 @@ export class RecordingReader {
     const { column, line } = written
     const read = this.#parse(written)
     if (read === undefined) return
-    const isWhole = !("_tag" in read)
-    if (this.#count > 0 && isWhole !== this.#whole.length > 0) {
-      this.#refuse(line, column, "events and operations cannot be mixed in one file")
+    const isTimed = !("_tag" in read)
+    if (this.#count > 0 && isTimed !== this.#timed.length > 0) {
+      this.#fail(line, column, "events and operations cannot be mixed in one file")
     }
-    if (isWhole) {
-      this.#whole.push(read)
+    if (isTimed) {
+      this.#timed.push(read)
       this.#addLine(line)
       return
     }
@@ -116,7 +116,7 @@ export class RecordingReader {
       this.#recorder.record(read)
       if (read._tag === "Invoked") this.#addLine(line)
     } catch (error) {
-      if (error instanceof InvalidHistory) this.#refuse(line, column, error.reason)
+      if (error instanceof InvalidHistory) this.#fail(line, column, error.reason)
       throw error
     }
   }
@@ -130,7 +130,7 @@ export class RecordingReader {
     this.#lineOf[this.#count++] = line
   }
 
-  #refuse(line: number, column: number, reason: string): never {
+  #fail(line: number, column: number, reason: string): never {
     throw new UnreadableHistory({ line, column, reason })
   }
 }

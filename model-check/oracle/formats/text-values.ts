@@ -14,13 +14,13 @@ export interface WrittenValue {
 }
 
 /** The maximum length of a value. A longer one almost certainly has an unclosed bracket. */
-const LONGEST = 2 ** 24
+const MAX_LENGTH = 2 ** 24
 
 /** The maximum nesting depth, which keeps recursive traversals from overflowing the stack. */
-const DEEPEST = 500
+const MAX_DEPTH = 500
 
 /** Converts offsets in a value's text to positions in the file. */
-export const placesIn = ({ column, line, text }: WrittenValue) => {
+export const positionsIn = ({ column, line, text }: WrittenValue) => {
   /** The offsets of line starts, computed lazily. A file that is a single value may have 100,000 lines. */
   let starts: ReadonlyArray<number> | undefined
   return (offset: number): { readonly line: number; readonly column: number } => {
@@ -35,11 +35,11 @@ export const placesIn = ({ column, line, text }: WrittenValue) => {
   }
 }
 
-const tooLong = (place: { readonly line: number; readonly column: number }, longest: number): UnreadableHistory =>
+const tooLong = (place: { readonly line: number; readonly column: number }, maxLength: number): UnreadableHistory =>
   new UnreadableHistory({
     ...place,
     reason: `the value that starts here has more than ${
-      longest.toLocaleString("en-US")
+      maxLength.toLocaleString("en-US")
     } characters; is a bracket or a quote not closed?`,
   })
 
@@ -53,11 +53,11 @@ const OPENS = 1
 const CLOSES = 2
 const QUOTES = 3
 const IS_SPECIAL = 4
-const MEANINGS = new Uint8Array(128)
+const CHARACTER_CLASSES = new Uint8Array(128)
 for (
   const [characters, meaning] of [["{[(", OPENS], ["}])", CLOSES], ["\"", QUOTES], ["\n\\/;", IS_SPECIAL]] as const
 ) {
-  for (const character of characters) MEANINGS[codeOf(character)] = meaning
+  for (const character of characters) CHARACTER_CLASSES[codeOf(character)] = meaning
 }
 
 /**
@@ -67,7 +67,7 @@ for (
 const endOnLine = (text: string, from: number): number => {
   for (let at = from, depth = 0; at < text.length; at++) {
     const code = text.charCodeAt(at)
-    const meaning = code < MEANINGS.length ? MEANINGS[code] : 0
+    const meaning = code < CHARACTER_CLASSES.length ? CHARACTER_CLASSES[code] : 0
     if (meaning === 0) continue
     if (meaning === QUOTES) {
       for (let isEscaped = false; ++at < text.length;) {
@@ -78,7 +78,7 @@ const endOnLine = (text: string, from: number): number => {
       }
     } else if (meaning === CLOSES) {
       if (--depth === 0) return at + 1
-    } else if (meaning === IS_SPECIAL || ++depth > DEEPEST) return -1
+    } else if (meaning === IS_SPECIAL || ++depth > MAX_DEPTH) return -1
   }
   return -1
 }
@@ -89,37 +89,37 @@ const endOnLine = (text: string, from: number): number => {
  */
 export class TextValues {
   readonly #isEdn: boolean
-  readonly #longest: number
+  readonly #maxLength: number
   /** The list whose members are read, if the text is one. */
   #list: { readonly line: number; readonly column: number; readonly end: string } | undefined
   /** The text read so far of the current value, and its start position. */
-  #begun: WrittenValue | undefined
+  #partial: WrittenValue | undefined
   /** The number of open brackets in the current value. */
   #depth = 0
   /**
    * Whether the last token is an EDN tag such as `#inst`, which applies to the next value, and whether it has ended.
    */
   #isTag = false
-  #isOver = false
+  #hasTokenEnded = false
   #isQuoted = false
   #isComment = false
   /** Whether the previous character was an escaping backslash. */
   #isEscaped = false
   #line = 1
   /** The number of characters of the current line in earlier chunks. */
-  #passed = 0
+  #lineOffset = 0
   /** A deferred syntax error. The values before it are returned first, because they may contain an earlier error. */
-  #refusal: UnreadableHistory | undefined
+  #error: UnreadableHistory | undefined
 
   /** The last line that was read. */
   get line(): number {
-    return this.#passed === 0 ? Math.max(1, this.#line - 1) : this.#line
+    return this.#lineOffset === 0 ? Math.max(1, this.#line - 1) : this.#line
   }
 
   /** @param maxLength - the maximum number of characters in a value. */
-  constructor(notation: "json" | "edn", longest = LONGEST) {
+  constructor(notation: "json" | "edn", maxLength = MAX_LENGTH) {
     this.#isEdn = notation === "edn"
-    this.#longest = longest
+    this.#maxLength = maxLength
   }
 
   /**
@@ -128,39 +128,39 @@ export class TextValues {
    * @returns the values that it completes.
    * @throws {@link UnreadableHistory}
    */
-  read(piece: string): ReadonlyArray<WrittenValue> {
+  read(chunk: string): ReadonlyArray<WrittenValue> {
     const found: Array<WrittenValue> = []
-    if (this.#refusal === undefined) this.#find(piece, found)
-    if (this.#refusal !== undefined && found.length === 0) throw this.#refusal
+    if (this.#error === undefined) this.#find(chunk, found)
+    if (this.#error !== undefined && found.length === 0) throw this.#error
     return found
   }
 
-  #find(piece: string, found: Array<WrittenValue>): void {
-    let lineStart = -this.#passed
+  #find(chunk: string, found: Array<WrittenValue>): void {
+    let lineStart = -this.#lineOffset
     /** The offset in this chunk at which the current value starts or continues. */
     let from = 0
     const begin = (at: number): void => {
-      if (this.#begun !== undefined) return
-      this.#begun = { text: "", line: this.#line, column: at - lineStart + 1 }
+      if (this.#partial !== undefined) return
+      this.#partial = { text: "", line: this.#line, column: at - lineStart + 1 }
       from = at
     }
     const finish = (end: number): void => {
-      if (this.#begun === undefined) return
-      found.push({ ...this.#begun, text: this.#begun.text + piece.slice(from, end) })
-      this.#begun = undefined
+      if (this.#partial === undefined) return
+      found.push({ ...this.#partial, text: this.#partial.text + chunk.slice(from, end) })
+      this.#partial = undefined
       this.#depth = 0
       this.#isTag = false
     }
     /** Ends a token. At the top level this also ends the value, unless the token is a tag. */
     const finishWord = (end: number): void => {
-      this.#isOver = true
+      this.#hasTokenEnded = true
       if (this.#depth === 0 && !this.#isTag) finish(end)
     }
-    const refuse = (at: number, reason: string): void => {
-      this.#refusal = new UnreadableHistory({ line: this.#line, column: at - lineStart + 1, reason })
+    const fail = (at: number, reason: string): void => {
+      this.#error = new UnreadableHistory({ line: this.#line, column: at - lineStart + 1, reason })
     }
-    for (let at = 0; at < piece.length && this.#refusal === undefined; at++) {
-      const character = piece[at] as string
+    for (let at = 0; at < chunk.length && this.#error === undefined; at++) {
+      const character = chunk[at] as string
       if (this.#isComment) this.#isComment = character !== "\n" && character !== "\r"
       else if (this.#isEscaped) this.#isEscaped = false
       else if (this.#isQuoted) {
@@ -192,18 +192,18 @@ export class TextValues {
           case "[":
           case "(":
           case "{": {
-            if (this.#begun === undefined && this.#list === undefined && character !== "{") {
+            if (this.#partial === undefined && this.#list === undefined && character !== "{") {
               this.#list = { line: this.#line, column: at - lineStart + 1, end: character === "[" ? "]" : ")" }
               break
             }
-            const end = this.#begun === undefined ? endOnLine(piece, at) : -1
+            const end = this.#partial === undefined ? endOnLine(chunk, at) : -1
             if (end >= 0) {
-              found.push({ text: piece.slice(at, end), line: this.#line, column: at - lineStart + 1 })
+              found.push({ text: chunk.slice(at, end), line: this.#line, column: at - lineStart + 1 })
               at = end - 1
               break
             }
             begin(at)
-            if (++this.#depth > DEEPEST) refuse(at, `this value is nested more than ${DEEPEST} levels deep`)
+            if (++this.#depth > MAX_DEPTH) fail(at, `this value is nested more than ${MAX_DEPTH} levels deep`)
             break
           }
           case "]":
@@ -214,7 +214,7 @@ export class TextValues {
               break
             }
             finish(at)
-            if (this.#list?.end !== character) refuse(at, `unmatched ${character}`)
+            if (this.#list?.end !== character) fail(at, `unmatched ${character}`)
             this.#list = undefined
             break
           case this.#isEdn ? ";" : "/":
@@ -222,13 +222,13 @@ export class TextValues {
             this.#isComment = true
             break
           default:
-            if (character === "#" && !this.#isEdn && this.#begun === undefined) {
+            if (character === "#" && !this.#isEdn && this.#partial === undefined) {
               this.#isComment = true
               break
             }
-            if (this.#depth === 0 && (this.#begun === undefined || this.#isOver)) {
+            if (this.#depth === 0 && (this.#partial === undefined || this.#hasTokenEnded)) {
               this.#isTag = this.#isEdn && character === "#"
-              this.#isOver = false
+              this.#hasTokenEnded = false
             }
             begin(at)
             this.#isEscaped = character === "\\"
@@ -239,12 +239,12 @@ export class TextValues {
         lineStart = at + 1
       }
     }
-    this.#passed = piece.length - lineStart
-    if (this.#begun !== undefined) {
-      const { column, line } = this.#begun
-      const text = this.#begun.text + piece.slice(from)
-      if (text.length > this.#longest) this.#refusal ??= tooLong({ line, column }, this.#longest)
-      this.#begun = { text, line, column }
+    this.#lineOffset = chunk.length - lineStart
+    if (this.#partial !== undefined) {
+      const { column, line } = this.#partial
+      const text = this.#partial.text + chunk.slice(from)
+      if (text.length > this.#maxLength) this.#error ??= tooLong({ line, column }, this.#maxLength)
+      this.#partial = { text, line, column }
     }
   }
 
@@ -255,8 +255,8 @@ export class TextValues {
    * @throws {@link UnreadableHistory} if the top-level list is not closed.
    */
   end(): ReadonlyArray<WrittenValue> {
-    if (this.#refusal !== undefined) throw this.#refusal
-    if (this.#begun !== undefined) return [{ ...this.#begun, text: this.#begun.text.trimEnd() }]
+    if (this.#error !== undefined) throw this.#error
+    if (this.#partial !== undefined) return [{ ...this.#partial, text: this.#partial.text.trimEnd() }]
     if (this.#list === undefined) return []
     const { column, end, line } = this.#list
     throw new UnreadableHistory({
@@ -278,12 +278,12 @@ export class TextLines {
   }
 
   /** Reads the next chunk, and returns the lines that it completes. */
-  read(piece: string): ReadonlyArray<WrittenValue> {
-    const [first = "", ...others] = piece.split("\n")
+  read(chunk: string): ReadonlyArray<WrittenValue> {
+    const [first = "", ...others] = chunk.split("\n")
     const lines = [this.#rest + first, ...others]
     this.#rest = lines.pop() as string
     const found = lines.map((text) => ({ text, line: this.#line++, column: 1 }))
-    if (this.#rest.length > LONGEST) throw tooLong({ line: this.#line, column: 1 }, LONGEST)
+    if (this.#rest.length > MAX_LENGTH) throw tooLong({ line: this.#line, column: 1 }, MAX_LENGTH)
     return found
   }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { Data } from "effect"
-import { drawnIn } from "../../report/failure-page.ts"
+import { writeFailurePage } from "../../report/failure-page.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
 import { explain } from "./explanation.ts"
@@ -61,14 +61,14 @@ export const judgeEvidence = <Operation, Result>(
     throw new NotConsistent({ verdict: verdict.verdict, message: explain(verdict) })
   }
   const empty = allowEmpty ? undefined : emptiness(verdict, operations.length)
-  const refuse = (message: string): never => {
+  const fail = (message: string): never => {
     throw new NotConsistent({ verdict: "unknown", message })
   }
   if (empty !== undefined) {
-    refuse(`${empty}${failure === undefined ? "" : ` (${failure})`}; to accept that, pass { allowEmpty: true }`)
+    fail(`${empty}${failure === undefined ? "" : ` (${failure})`}; to accept that, pass { allowEmpty: true }`)
   }
   if (verdict.verdict === "consistent" && missed.length > 0) {
-    refuse(
+    fail(
       `${
         missed.join("\n")
       }\nApart from that, the history is consistent. To accept it, check its \`operations\` instead`,
@@ -82,9 +82,12 @@ export const messageOf = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   verdict: HistoryVerdict<Operation, Result>,
 ): string => {
-  const said = explain(verdict)
-  if (verdict.verdict !== "inconsistent") return said
-  return [said, ...drawnIn("history", said, () => timeLinePage("A history", operations, verdict))].join("\n")
+  const explanation = explain(verdict)
+  if (verdict.verdict !== "inconsistent") return explanation
+  return [
+    explanation,
+    ...writeFailurePage("history", explanation, () => timeLinePage("A history", operations, verdict)),
+  ].join("\n")
 }
 
 /**

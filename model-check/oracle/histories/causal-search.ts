@@ -7,13 +7,13 @@
  *
  * @module
  */
-import { Numbered } from "../../../src/history/numbered.ts"
+import { ValueInterner } from "../../../src/history/numbered.ts"
 import type { Recorded, Transitions } from "../../../src/history/transitions.ts"
-import type { Entry, SearchEnding } from "../../../src/history/witness.ts"
-import { LoneReplica } from "./lone-replica.ts"
+import type { Entry, SearchOutcome } from "../../../src/history/witness.ts"
+import { IsolatedReplica } from "./lone-replica.ts"
 
 /** An update, with the vector clock of its process's replica when it was made. */
-interface Change {
+interface Update {
   readonly recorded: Recorded
   /** Its index in program order. */
   readonly index: number
@@ -28,9 +28,9 @@ interface Replica {
 
 interface Node {
   /** The number of operations that each process has finished. */
-  readonly over: ReadonlyArray<number>
+  readonly finished: ReadonlyArray<number>
   readonly replicas: ReadonlyArray<Replica>
-  readonly changes: ReadonlyArray<ReadonlyArray<Change>>
+  readonly changes: ReadonlyArray<ReadonlyArray<Update>>
   /** For each process, the interned ID of its updates and their dependencies. */
   readonly made: ReadonlyArray<number>
   /** The process that has just applied a remote update, and must take the next step. */
@@ -48,34 +48,34 @@ export class CausalSearch {
   readonly #transitions: Transitions
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
   /** The global index of each thread's first entry. */
-  readonly #begin: ReadonlyArray<number>
-  readonly #most: number
+  readonly #offsets: ReadonlyArray<number>
+  readonly #maxBytes: number
   /** Interns sequences of updates with their dependencies. */
-  readonly #made = new Numbered()
-  readonly #alone: ReadonlyArray<LoneReplica>
-  readonly #tried = new Set<string>()
+  readonly #updateIds = new ValueInterner()
+  readonly #pruners: ReadonlyArray<IsolatedReplica>
+  readonly #visited = new Set<string>()
   readonly #stack: Array<Iterator<Node>>
   /** Nodes whose feasibility check ran out of steps. They are retried with a larger budget. */
-  #later: Array<Node> = []
-  #again = new Set<Node>()
-  #asking: Iterator<number, undefined> | undefined
-  #patience = 1_000
+  #deferred: Array<Node> = []
+  #retrying = new Set<Node>()
+  #pruning: Iterator<number, undefined> | undefined
+  #pruningBudget = 1_000
   #bytes = 0
   #best: Node
   steps = 0
-  ending: SearchEnding | undefined
+  ending: SearchOutcome | undefined
 
   /** @param threads - the operations of each process. A pending one takes effect at its position, or never. */
   constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, bytes: number = Infinity) {
     this.#transitions = transitions
     this.#threads = threads
-    this.#most = bytes
-    this.#alone = threads.map((_, process) => new LoneReplica(transitions, threads, process))
+    this.#maxBytes = bytes
+    this.#pruners = threads.map((_, process) => new IsolatedReplica(transitions, threads, process))
     let at = 0
-    this.#begin = threads.map(({ length }) => (at += length) - length)
+    this.#offsets = threads.map(({ length }) => (at += length) - length)
     const none = threads.map(() => 0)
     this.#best = {
-      over: none,
+      finished: none,
       replicas: threads.map(() => ({ state: transitions.initial, applied: none })),
       changes: threads.map(() => []),
       made: none,
@@ -105,9 +105,9 @@ export class CausalSearch {
   get stuck(): ReadonlyArray<number> {
     return this.#threads.flatMap((thread, process) => {
       const next = thread.findIndex(({ answer }, index) =>
-        index >= (this.#best.over[process] as number) && answer !== undefined
+        index >= (this.#best.finished[process] as number) && answer !== undefined
       )
-      return next < 0 ? [] : [(this.#begin[process] as number) + next]
+      return next < 0 ? [] : [(this.#offsets[process] as number) + next]
     })
   }
 
@@ -120,20 +120,20 @@ export class CausalSearch {
   }
 
   #step(): void {
-    const asked = this.#asking?.next()
-    if (asked?.done === false) {
-      this.#bytes += asked.value
-      if (this.#bytes > this.#most) this.ending = "memory"
+    const progress = this.#pruning?.next()
+    if (progress?.done === false) {
+      this.#bytes += progress.value
+      if (this.#bytes > this.#maxBytes) this.ending = "memory"
       return
     }
-    this.#asking = undefined
+    this.#pruning = undefined
     const next = this.#stack.at(-1)?.next()
     if (next === undefined) {
-      if (this.#later.length === 0) this.ending = "none"
-      this.#patience *= 8
-      this.#again = new Set(this.#later)
-      this.#stack.push(this.#later.values())
-      this.#later = []
+      if (this.#deferred.length === 0) this.ending = "none"
+      this.#pruningBudget *= 8
+      this.#retrying = new Set(this.#deferred)
+      this.#stack.push(this.#deferred.values())
+      this.#deferred = []
       return
     }
     if (next.done === true) {
@@ -141,27 +141,38 @@ export class CausalSearch {
       return
     }
     const node = next.value
-    const key = [node.turn, node.over, node.made, ...node.replicas.flatMap(({ applied, state }) => [state, applied])]
+    const key = [
+      node.turn,
+      node.finished,
+      node.made,
+      ...node.replicas.flatMap(({ applied, state }) => [state, applied]),
+    ]
       .join()
-    if (!this.#again.delete(node) && this.#tried.has(key)) return
-    this.#tried.add(key)
+    if (!this.#retrying.delete(node) && this.#visited.has(key)) return
+    this.#visited.add(key)
     this.#bytes += 2 * key.length + 64
     if (node.left < this.#best.left) this.#best = node
     if (node.left === 0) this.ending = "found"
-    else if (this.#bytes > this.#most) this.ending = "memory"
-    else this.#asking = this.#goOn(node)
+    else if (this.#bytes > this.#maxBytes) this.ending = "memory"
+    else this.#pruning = this.#expandIfFeasible(node)
   }
 
   /** Expands a node if each process could finish when considered alone. Defers it if that check exceeds the budget. */
-  *#goOn(node: Node): Generator<number, undefined> {
-    const { changed, changes, over, replicas } = node
+  *#expandIfFeasible(node: Node): Generator<number, undefined> {
+    const { changed, changes, finished, replicas } = node
     let isKnown = true
     for (const process of changed) {
       const { applied, state } = replicas[process] as Replica
-      const from = applied.map((count, of) => of === process ? 0 : changes[of]?.[count]?.index ?? over[of] as number)
-      const answer = (this.#alone[process] as LoneReplica).canGoOn({ own: over[process] as number, from, state })
+      const from = applied.map((count, of) =>
+        of === process ? 0 : changes[of]?.[count]?.index ?? finished[of] as number
+      )
+      const answer = (this.#pruners[process] as IsolatedReplica).canFinish({
+        own: finished[process] as number,
+        from,
+        state,
+      })
       let can = answer.next()
-      for (let left = this.#patience; can.done !== true && left > 0; left--) {
+      for (let left = this.#pruningBudget; can.done !== true && left > 0; left--) {
         yield can.value
         can = answer.next()
       }
@@ -169,7 +180,7 @@ export class CausalSearch {
       else if (!can.value) return
     }
     if (isKnown) this.#stack.push(this.#next(node))
-    else this.#later.push(node)
+    else this.#deferred.push(node)
   }
 
   *#next(node: Node): Generator<Node> {
@@ -178,52 +189,52 @@ export class CausalSearch {
     for (const process of turns) {
       const entry = this.#nextOf(node, process)
       if (
-        entry?.answer !== undefined && this.#asks(entry) &&
+        entry?.answer !== undefined && this.#isQuery(entry) &&
         this.#after(node.replicas[process]?.state as number, entry).length > 0
       ) {
-        yield this.#done(node, process, undefined)
+        yield this.#execute(node, process, undefined)
         return
       }
     }
     for (const process of turns) {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
-      if (!this.#asks(entry)) {
+      if (!this.#isQuery(entry)) {
         for (const state of this.#after(node.replicas[process]?.state as number, entry)) {
-          yield this.#done(node, process, state)
+          yield this.#execute(node, process, state)
         }
       }
-      if (entry.answer === undefined) yield this.#done(node, process, undefined)
+      if (entry.answer === undefined) yield this.#execute(node, process, undefined)
     }
     for (const process of turns) {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
-      const reached = this.#reached(node, process)
-      const isAnswered = (next: Node): boolean => this.#after(next.replicas[process]?.state as number, entry).length > 0
+      const reached = this.#deliveries(node, process)
+      const isEnabled = (next: Node): boolean => this.#after(next.replicas[process]?.state as number, entry).length > 0
       // Try first the updates that enable the process's next operation.
-      yield* reached.filter(isAnswered)
-      yield* reached.filter((next) => !isAnswered(next))
+      yield* reached.filter(isEnabled)
+      yield* reached.filter((next) => !isEnabled(next))
     }
   }
 
-  #nextOf({ over }: Node, process: number): Entry | undefined {
-    return this.#threads[process]?.[over[process] as number]
+  #nextOf({ finished }: Node, process: number): Entry | undefined {
+    return this.#threads[process]?.[finished[process] as number]
   }
 
-  #asks(entry: Entry): boolean {
+  #isQuery(entry: Entry): boolean {
     return this.#transitions.isQuery(this.#transitions.kindOf(entry))
   }
 
   /** The node after a process's next operation. `state` is the new state if the operation took effect as an update. */
-  #done(node: Node, process: number, state: number | undefined): Node {
-    const { changes, left, made, over, replicas } = node
-    const index = over[process] as number
+  #execute(node: Node, process: number, state: number | undefined): Node {
+    const { changes, left, made, finished, replicas } = node
+    const index = finished[process] as number
     const entry = this.#nextOf(node, process) as Entry
     const { applied } = replicas[process] as Replica
-    const own = changes[process] as ReadonlyArray<Change>
+    const own = changes[process] as ReadonlyArray<Update>
     const isChange = state !== undefined
     return {
-      over: over.with(process, index + 1),
+      finished: finished.with(process, index + 1),
       replicas: isChange
         ? replicas.with(process, { state, applied: applied.with(process, own.length + 1) })
         : replicas,
@@ -235,18 +246,18 @@ export class CausalSearch {
         }])
         : changes,
       made: isChange
-        ? made.with(process, this.#made.of([made[process], index, applied]))
+        ? made.with(process, this.#updateIds.of([made[process], index, applied]))
         : made,
       turn: undefined,
       changed: [process],
       left: entry.answer === undefined ? left : left - 1,
-      entry: isChange || entry.answer !== undefined ? (this.#begin[process] as number) + index : undefined,
+      entry: isChange || entry.answer !== undefined ? (this.#offsets[process] as number) + index : undefined,
       before: node,
     }
   }
 
   /** The nodes that result from delivering one causally ready remote update to a process's replica. */
-  #reached(node: Node, process: number): ReadonlyArray<Node> {
+  #deliveries(node: Node, process: number): ReadonlyArray<Node> {
     const { applied, state } = node.replicas[process] as Replica
     return node.changes.flatMap((made, other) => {
       const change = made[applied[other] as number]

@@ -6,11 +6,11 @@
  * @module
  */
 import type { During, NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
-import { SOME_ANSWER, type Transitions } from "../../../src/history/transitions.ts"
+import { ANY_RESULT, type Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { encode } from "../../../src/model/encoding.ts"
 import { CausalSearch } from "./causal-search.ts"
-import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The names of the consistency models. */
 export const CONSISTENCIES = [
@@ -92,7 +92,7 @@ const after = (
  *
  * @param versions - the number of states that a query may read, including the newest.
  */
-export const withStaleAnswers = (object: JudgedObject, versions: number): JudgedObject => ({
+export const withStaleReads = (object: JudgedObject, versions: number): JudgedObject => ({
   ...(object.isQuery !== undefined && { isQuery: object.isQuery }),
   ...(object.part !== undefined && { part: object.part }),
   initial: [object.initial],
@@ -108,7 +108,7 @@ export interface Criterion {
   /** Whether the history's real-time order must be respected. */
   readonly isRealTime: boolean
   /** Whether any order that respects each process's program order will do. */
-  readonly isInTurn: boolean
+  readonly isProgramOrder: boolean
   /** Whether each process may see the updates in its own causal order. */
   readonly isCausal: boolean
   /** Whether the check is vacuous, because no query follows the last update. */
@@ -138,7 +138,7 @@ export interface Criterion {
 type Threaded = readonly [thread: unknown, entry: Entry]
 
 type Interval = readonly [from: number, to: number]
-const EVER: Interval = [-Infinity, Infinity]
+const ANY_TIME: Interval = [-Infinity, Infinity]
 
 /**
  * Encodes a session guarantee as logical intervals: an operation must precede another if its interval does.
@@ -149,23 +149,23 @@ const EVER: Interval = [-Infinity, Infinity]
 const ownIntervals = (
   own: ReadonlyArray<RecordedOperation>,
   answers: ReadonlySet<RecordedOperation>,
-  isQuestion: (recorded: RecordedOperation) => boolean,
+  isQuery: (recorded: RecordedOperation) => boolean,
   consistency: Consistency,
 ): ReadonlyMap<RecordedOperation, Interval> => {
   /** The logical time, and the time of the last update that the process's later queries must see. */
-  let [now, seen] = [0, 0]
+  let [now, mustSee] = [0, 0]
   return new Map(own.map((recorded): [RecordedOperation, Interval] => {
-    const asks = isQuestion(recorded)
+    const isReadOnly = isQuery(recorded)
     if (consistency !== "read-your-writes") {
       now++
-      if (!asks) return [recorded, [now, Infinity]]
+      if (!isReadOnly) return [recorded, [now, Infinity]]
       return [recorded, [consistency === "monotonic-reads" ? now : -Infinity, now]]
     }
-    if (asks) return [recorded, [seen, now]]
+    if (isReadOnly) return [recorded, [mustSee, now]]
     now++
     // An update without a result may take effect at any time after its invocation.
     if (!answers.has(recorded)) return [recorded, [now, Infinity]]
-    seen = now + 1
+    mustSee = now + 1
     return [recorded, [now, now++]]
   }))
 }
@@ -184,7 +184,7 @@ export const criterionOf = (
   staleFor: number,
   times?: ReadonlyMap<RecordedOperation, During>,
 ): Criterion => {
-  const isQuestion = ({ operation }: RecordedOperation): boolean => object.isQuery?.(operation) === true
+  const isQuery = ({ operation }: RecordedOperation): boolean => object.isQuery?.(operation) === true
   const isSession = ["monotonic-reads", "read-your-writes", "monotonic-writes"].includes(consistency)
   const processes = isSession ? Map.groupBy(operations, ({ process }) => process) : new Map<string, never>()
   const known = new WeakMap<ReadonlySet<RecordedOperation>, Map<string, ReturnType<typeof ownIntervals>>>()
@@ -192,29 +192,29 @@ export const criterionOf = (
     const found = known.get(answers) ?? new Map<string, ReturnType<typeof ownIntervals>>()
     known.set(answers, found)
     const intervals = found.get(process) ??
-      ownIntervals(processes.get(process) ?? [], answers, isQuestion, consistency)
+      ownIntervals(processes.get(process) ?? [], answers, isQuery, consistency)
     found.set(process, intervals)
     return intervals
   }
   /** The completion time of the last update. */
-  const quiet = (consistency === "convergent" ? operations : []).reduce((last, recorded) => {
-    return isQuestion(recorded) || recorded.outcome._tag !== "Ok" ? last : Math.max(last, recorded.outcome.at)
+  const lastUpdateAt = (consistency === "convergent" ? operations : []).reduce((last, recorded) => {
+    return isQuery(recorded) || recorded.outcome._tag !== "Ok" ? last : Math.max(last, recorded.outcome.at)
   }, -Infinity)
 
   /**
    * An operation's thread key and search entry, or undefined to omit it. An operation on its own thread is its own key.
    */
-  const seen = (
+  const entryOf = (
     recorded: RecordedOperation,
     answers: ReadonlySet<RecordedOperation>,
     process: string | undefined,
   ): Threaded | undefined => {
     const { invoked, operation, outcome } = recorded
     const answer = answers.has(recorded) && outcome._tag === "Ok" ? { result: outcome.result } : undefined
-    const own = (): Interval => intervalsOf(recorded.process, answers).get(recorded) ?? EVER
-    const asks = isQuestion(recorded)
+    const own = (): Interval => intervalsOf(recorded.process, answers).get(recorded) ?? ANY_TIME
+    const isReadOnly = isQuery(recorded)
     // A query without a result constrains nothing.
-    if (asks && answer === undefined) return undefined
+    if (isReadOnly && answer === undefined) return undefined
     const entry = (answer: Entry["answer"], [from, to]: Interval): Entry => ({
       operation,
       answer,
@@ -226,23 +226,23 @@ export const criterionOf = (
       case "linearizable":
         // An indeterminate operation may take effect at any later time, so it gets its own thread.
         if (answer === undefined) return [recorded, entry(answer, [invoked, Infinity])]
-        return asks && staleFor > 0
-          ? [recorded, entry(answer, [invoked - staleFor, overAt(recorded)])]
-          : [recorded.process, entry(answer, [invoked, overAt(recorded)])]
+        return isReadOnly && staleFor > 0
+          ? [recorded, entry(answer, [invoked - staleFor, completedAt(recorded)])]
+          : [recorded.process, entry(answer, [invoked, completedAt(recorded)])]
       case "sequential":
       case "causal":
         return [recorded.process, entry(answer, [0, 0])]
       case "convergent":
-        if (!asks) return [recorded, entry(answer && SOME_ANSWER, [0, 0])]
-        return invoked > quiet ? [recorded, entry(answer, [1, 1])] : undefined
+        if (!isReadOnly) return [recorded, entry(answer && ANY_RESULT, [0, 0])]
+        return invoked > lastUpdateAt ? [recorded, entry(answer, [1, 1])] : undefined
       case "monotonic-writes":
         if (recorded.process === process) {
-          return [asks ? recorded : process, entry(answer, own())]
+          return [isReadOnly ? recorded : process, entry(answer, own())]
         }
-        return asks ? undefined : [recorded.process, entry(answer && SOME_ANSWER, EVER)]
+        return isReadOnly ? undefined : [recorded.process, entry(answer && ANY_RESULT, ANY_TIME)]
       default:
         if (recorded.process === process) return [recorded, entry(answer, own())]
-        return asks ? undefined : [recorded, entry(undefined, EVER)]
+        return isReadOnly ? undefined : [recorded, entry(undefined, ANY_TIME)]
     }
   }
   /** Orders an entry after the completed ones of its process, where neither times nor threads do, and updates `latest`. */
@@ -263,10 +263,10 @@ export const criterionOf = (
   return {
     object,
     isRealTime: consistency === "linearizable",
-    isInTurn: consistency === "sequential" || consistency === "causal",
+    isProgramOrder: consistency === "sequential" || consistency === "causal",
     isCausal: consistency === "causal",
     isEmpty: consistency === "convergent" &&
-      !operations.some((one) => isQuestion(one) && one.outcome._tag === "Ok" && one.invoked > quiet),
+      !operations.some((one) => isQuery(one) && one.outcome._tag === "Ok" && one.invoked > lastUpdateAt),
     byPart: !["sequential", "causal", "monotonic-writes"].includes(consistency),
     search: (transitions, { threads }, bytes) =>
       consistency === "causal"
@@ -274,16 +274,16 @@ export const criterionOf = (
         : new WitnessSearch(transitions, threads, bytes),
     processes: isSession ? [...processes.keys()] : [undefined],
     suspectsOf: (operations, process) => {
-      if (consistency !== "read-your-writes") return operations.filter(isAnswered)
+      if (consistency !== "read-your-writes") return operations.filter(isCompleted)
       const own = processes.get(process ?? "") ?? []
-      return [...new Set([...operations, ...own.filter((one) => !isQuestion(one))])].filter(isAnswered)
+      return [...new Set([...operations, ...own.filter((one) => !isQuery(one))])].filter(isCompleted)
     },
     threadsOf: (operations, answers, process) => {
       const threads = new Map<unknown, Array<readonly [RecordedOperation, Entry]>>()
       /** By process, the completed entries that may have returned just as its next operation was invoked. */
       const latest = new Map<string, Array<Threaded>>()
       for (const recorded of operations) {
-        const found = seen(recorded, answers, process)
+        const found = entryOf(recorded, answers, process)
         if (found === undefined) continue
         const [thread, entry] = consistency === "linearizable" ? inProgramOrder(recorded, found, latest) : found
         const list = threads.get(thread)

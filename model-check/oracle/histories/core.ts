@@ -4,13 +4,13 @@
  * @module
  */
 import type { Transitions } from "../../../src/history/transitions.ts"
-import { shortened } from "../../../src/model/shorten.ts"
+import { shrinkList } from "../../../src/model/shorten.ts"
 import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
-import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 
 /** One subproblem of a check: some operations, and the process whose results are checked. */
-export interface Asked<Operation, Result> {
+export interface Subproblem<Operation, Result> {
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
   readonly process: string | undefined
   readonly transitions: Transitions
@@ -24,8 +24,8 @@ export interface Core<Operation, Result> {
 }
 
 /** The step limits for one shrinking attempt, and for all attempts together. */
-const TRIAL = 20_000
-const EXPLAINING = 1_000_000
+const MAX_TRIAL_STEPS = 20_000
+const MAX_SHRINK_STEPS = 1_000_000
 
 /**
  * The core of an inconsistent history, shrunk for at most a million steps. It first finds the shortest inconsistent
@@ -35,62 +35,64 @@ const EXPLAINING = 1_000_000
  */
 export const coreOf = <Operation, Result>(
   criterion: Criterion,
-  { operations, process, transitions }: Asked<Operation, Result>,
+  { operations, process, transitions }: Subproblem<Operation, Result>,
   suspects: ReadonlyArray<RecordedOperation<Operation, Result>>,
 ): Core<Operation, Result> => {
-  type Some = ReadonlyArray<RecordedOperation<Operation, Result>>
-  let left = EXPLAINING
-  const blamable = criterion.suspectsOf(operations, process) as Some
+  type Operations = ReadonlyArray<RecordedOperation<Operation, Result>>
+  let left = MAX_SHRINK_STEPS
+  const blamable = criterion.suspectsOf(operations, process) as Operations
   const all = criterion.threadsOf(operations, new Set(blamable), process)
   // If a fast path has blamed one or two results, a single impossible result is not worth a long search.
-  const steps = Math.min(suspects.length <= 2 ? TRIAL : EXPLAINING, 4 * operations.length ** 2)
+  const steps = Math.min(suspects.length <= 2 ? MAX_TRIAL_STEPS : MAX_SHRINK_STEPS, 4 * operations.length ** 2)
   const impossible = transitions.impossible(all.threads.flat(), steps)
   if (impossible !== undefined) {
     return { operations: [all.recorded[impossible] as RecordedOperation<Operation, Result>], isMinimal: true }
   }
   /** Whether these results alone are inconsistent; `undefined` if the step limit is reached. */
-  const isWrong = (answers: Some, among: Some): boolean | undefined => {
+  const isInconsistent = (answers: Operations, among: Operations): boolean | undefined => {
     if (left <= 0) return undefined
     const threads = criterion.threadsOf(among, new Set(answers), process)
     const quick = quickVerdict(criterion, transitions, threads)
     left -= answers.length
     if (quick !== undefined) return "wrong" in quick
     const search = criterion.search(transitions, threads)
-    search.run(Math.min(TRIAL, left))
+    search.run(Math.min(MAX_TRIAL_STEPS, left))
     left -= search.steps
     return search.ending === undefined ? undefined : search.ending === "none"
   }
-  const known = suspects.filter(isAnswered)
-  const answered = (isWrong(known, operations) === true ? known : blamable).toSorted((one, other) =>
-    overAt(one) - overAt(other)
+  const known = suspects.filter(isCompleted)
+  const answered = (isInconsistent(known, operations) === true ? known : blamable).toSorted((one, other) =>
+    completedAt(one) - completedAt(other)
   )
   /**
    * The first `count` results, and the operations that can affect them: under real-time order, those invoked by then.
    */
   const until = (count: number) => {
-    const last = criterion.isRealTime ? overAt(answered[count - 1] as RecordedOperation) : Infinity
+    const last = criterion.isRealTime ? completedAt(answered[count - 1] as RecordedOperation) : Infinity
     return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
   }
   let [right, wrong] = [0, answered.length]
   while (wrong - right > 1) {
     const middle = (right + wrong) >> 1
     const { among, answers } = until(middle)
-    if (isWrong(answers, among) === true) wrong = middle
+    if (isInconsistent(answers, among) === true) wrong = middle
     else right = middle
   }
   const { among, answers } = until(wrong)
   /** Candidate cores whose check hit the step limit. */
-  const open: Array<Some> = []
-  const trials = shortened(answers, (kept) => {
-    const isEnough = isWrong(kept, among)
-    if (isEnough === undefined) open.push(kept)
-    return isEnough === true ? kept : undefined
+  const undecided: Array<Operations> = []
+  const trials = shrinkList(answers, (candidate) => {
+    const isEnough = isInconsistent(candidate, among)
+    if (isEnough === undefined) undecided.push(candidate)
+    return isEnough === true ? candidate : undefined
   })
   let trial = trials.next()
   while (trial.done !== true) trial = trials.next()
   const core = trial.value
   return {
     operations: core,
-    isMinimal: !open.some((kept) => kept.length === core.length - 1 && kept.every((one) => core.includes(one))),
+    isMinimal: !undecided.some((candidate) =>
+      candidate.length === core.length - 1 && candidate.every((one) => core.includes(one))
+    ),
   }
 }

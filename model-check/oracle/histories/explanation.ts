@@ -5,22 +5,22 @@
  */
 import { maximum } from "../../../src/model/extremes.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
-import { answerText, recordedText } from "./operation-text.ts"
+import { recordedText, resultText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
 /** The maximum number of operations in a truncated list. */
-const MOST = 12
+const MAX_LISTED = 12
 
 /** Formats up to `limit` operations, one per line, followed by the number omitted. */
 const lines = (
   recorded: ReadonlyArray<RecordedOperation>,
   text: (recorded: RecordedOperation, index: number) => string,
-  most = Infinity,
+  limit = Infinity,
 ): ReadonlyArray<string> => {
   const width = maximum(recorded.map(({ process }) => process.length))
   return [
-    ...recorded.slice(0, most).map((one, index) => `  ${one.process.padEnd(width)}  ${text(one, index)}`),
-    ...(recorded.length > most ? [`  and ${recorded.length - most} others`] : []),
+    ...recorded.slice(0, limit).map((one, index) => `  ${one.process.padEnd(width)}  ${text(one, index)}`),
+    ...(recorded.length > limit ? [`  and ${recorded.length - limit} others`] : []),
   ]
 }
 
@@ -66,19 +66,19 @@ export const explain = <Operation, Result>(
     }`
   }
   const { core, held, isCoreMinimal = true, longest, part, process, slip, stuck } = verdict
-  const told = (recorded: RecordedOperation): string =>
+  const format = (recorded: RecordedOperation): string =>
     recordedText(recorded) + where(recorded as RecordedOperation<Operation, Result>)
-  const accused = (recorded: RecordedOperation): string => {
-    if (held === undefined || recorded !== held.recorded) return told(recorded)
+  const formatOffender = (recorded: RecordedOperation): string => {
+    if (held === undefined || recorded !== held.recorded) return format(recorded)
     const { by, milliseconds } = held
     const long = milliseconds === undefined ? "" : `, for at most ${Number(milliseconds.toFixed(3))} ms`
-    return `${told(recorded)}, but ${by.process} held the lock${long}: ${told(by)}`
+    return `${format(recorded)}, but ${by.process} held the lock${long}: ${format(by)}`
   }
-  const last = longest.slice(-MOST)
+  const last = longest.slice(-MAX_LISTED)
   return [
     ...(slip === undefined ? [] : [
       "The recording may be at fault, rather than the system:",
-      ...lines([slip.recorded], (recorded) => `${told(recorded)}: ${slip.reason}`),
+      ...lines([slip.recorded], (recorded) => `${format(recorded)}: ${slip.reason}`),
     ]),
     `No order of the operations${part === undefined ? "" : ` on ${part}`} explains the results${
       process === undefined ? "" : ` of ${process}`
@@ -88,25 +88,25 @@ export const explain = <Operation, Result>(
         core.length === 1
           ? "This result is impossible, whatever the others were:"
           : "These results conflict, whatever the others were:",
-        ...lines(core, accused),
+        ...lines(core, formatOffender),
       ]
       : [
         "The conflicting results are among these (shrinking hit its limit):",
-        ...lines(core, told, MOST),
+        ...lines(core, format, MAX_LISTED),
       ]),
     ...(stuck.length === 0 ? [] : [
       ...(last.length === 0 ? ["None of these can be the first operation:"] : [
         last.length === longest.length
           ? "The longest valid order found:"
           : `The end of the longest valid order found, after ${longest.length - last.length} other operations:`,
-        ...lines(last, told),
+        ...lines(last, format),
         "None of these can come next:",
       ]),
       ...lines(stuck.map(({ recorded }) => recorded), (recorded, index) => {
         const expected = stuck[index]?.expected
-        return told(recorded) +
-          (expected === undefined ? "" : `, but expected ${answerText(expected, recorded.operation)}`)
-      }, MOST),
+        return format(recorded) +
+          (expected === undefined ? "" : `, but expected ${resultText(expected, recorded.operation)}`)
+      }, MAX_LISTED),
     ]),
   ].join("\n")
 }

@@ -21,14 +21,14 @@ export interface Held<Operation, Result> {
 }
 
 /** The step limit, which suffices to try all orders of a small core. */
-const ENOUGH = 20_000
+const MAX_STEPS = 20_000
 
 /**
  * Finds the holder, if the object is a lock.
  *
  * @param core - the operations whose results conflict.
  */
-export const heldMeanwhile = <Operation, Result>(
+export const findHolder = <Operation, Result>(
   { byPart, isRealTime, object, search: searchFor, threadsOf }: Criterion,
   core: ReadonlyArray<RecordedOperation<Operation, Result>>,
 ): Held<Operation, Result> | undefined => {
@@ -36,21 +36,21 @@ export const heldMeanwhile = <Operation, Result>(
   const { initial, owned, step } = object
   const threads = threadsOf(core, new Set(core), undefined)
   const search = searchFor(new Transitions(object), threads)
-  search.run(ENOUGH)
+  search.run(MAX_STEPS)
   if (search.ending !== "none") return undefined
   const entries = threads.threads.flat()
   const recorded = (entry: number) => threads.recorded[entry] as RecordedOperation<Operation, Result>
-  type Way = { readonly state: unknown; readonly by: number | undefined }
-  const ways = search.longest.reduce<ReadonlyArray<Way>>((ways, entry) => {
+  type Candidate = { readonly state: unknown; readonly by: number | undefined }
+  const candidates = search.longest.reduce<ReadonlyArray<Candidate>>((candidates, entry) => {
     const { answer, during, operation } = entries[entry] as typeof entries[number]
-    return ways.flatMap(({ by, state }) =>
-      step(state, operation, answer, during).map((next): Way => ({
+    return candidates.flatMap(({ by, state }) =>
+      step(state, operation, answer, during).map((next): Candidate => ({
         state: next,
         by: owned.by(next) === null ? undefined : owned.by(next) === owned.by(state) ? by : entry,
       }))
     )
   }, [{ state: initial, by: undefined }])
-  const [found] = ways.flatMap(({ by }) =>
+  const [found] = candidates.flatMap(({ by }) =>
     by === undefined ? [] : search.stuck.filter((stuck) => recorded(stuck).process !== recorded(by).process)
       .map((stuck) => ({ by, stuck }))
   )

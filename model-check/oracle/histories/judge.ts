@@ -5,20 +5,20 @@
  */
 import { Data } from "effect"
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
-import { unknownOperation, wordsOf } from "../../../src/history/words.ts"
+import { operationSchemasOf, unknownOperation } from "../../../src/history/words.ts"
 import { oneOf, withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { CONSISTENCIES, type Consistency, criterionOf, withStaleAnswers } from "./consistency.ts"
+import { CONSISTENCIES, type Consistency, criterionOf, withStaleReads } from "./consistency.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
 import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
 import { searchPartitions } from "./partition-search.ts"
 import {
+  completedAt,
   inInvocationOrder,
   InvalidHistory,
-  isAnswered,
-  overAt,
+  isCompleted,
   type RecordedOperation,
   validateHistory,
 } from "./recorded-operation.ts"
@@ -108,10 +108,10 @@ export const judge = <Operation, Result>(
     throw new InvalidDefinition({ reason })
   }
   validateHistory(operations)
-  const words = wordsOf(object)
-  if (words !== undefined) {
+  const schemas = operationSchemasOf(object)
+  if (schemas !== undefined) {
     operations.forEach(({ operation }, index) => {
-      const reason = unknownOperation(words, operation)
+      const reason = unknownOperation(schemas, operation)
       if (reason !== undefined) throw new InvalidHistory({ what: "operation", index, reason })
     })
   }
@@ -122,8 +122,8 @@ export const judge = <Operation, Result>(
   const happened = inInvocationOrder(
     operations.some(hasFailed) ? operations.filter((one) => !hasFailed(one)) : operations,
   )
-  const answered = happened.reduce((count, recorded) => count + Number(isAnswered(recorded)), 0)
-  const judged = versions > 1 ? withStaleAnswers(object, versions) : object
+  const answered = happened.reduce((count, recorded) => count + Number(isCompleted(recorded)), 0)
+  const judged = versions > 1 ? withStaleReads(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
   if (criterion.isEmpty) return { verdict: "unknown", reached: "end", answered }
   const confirmed = criterion.isRealTime && time === 0 && happened.length >= LONG_HISTORY
@@ -140,7 +140,7 @@ export const judge = <Operation, Result>(
   const atLimit = (reached: "time" | "memory", searched: number): UndecidedHistory => {
     if (!criterion.isRealTime || versions > 1 || time > 0) return { verdict: "unknown", reached }
     const until = Math.min(searched, tiedFrom)
-    const explained = happened.filter((operation) => isAnswered(operation) && overAt(operation) < until).length
+    const explained = happened.filter((operation) => isCompleted(operation) && completedAt(operation) < until).length
     return { verdict: "unknown", reached, explained }
   }
   const check = { object, operations, bytes, hasTime, atLimit }

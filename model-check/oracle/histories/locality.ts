@@ -17,7 +17,7 @@ import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
 import { tiesIn, withoutTies } from "./program-order.ts"
-import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 
 type Operations = ReadonlyArray<RecordedOperation<any, any>>
 
@@ -27,9 +27,9 @@ export const firstTieAcrossPartitions = (object: JudgedObject, operations: Opera
   for (const recorded of operations) {
     const { invoked, operation, process } = recorded
     const previous = latest.get(process)
-    const isTied = previous !== undefined && overAt(previous) >= invoked
+    const isTied = previous !== undefined && completedAt(previous) >= invoked
     if (isTied && object.part?.(previous.operation) !== object.part?.(operation)) return invoked
-    if (isAnswered(recorded)) latest.set(process, recorded)
+    if (isCompleted(recorded)) latest.set(process, recorded)
   }
   return Infinity
 }
@@ -55,7 +55,7 @@ const conflictGroups = (
   const listOf = indexed(lists)
   const links = ties.flatMap(([earlier, later]) => {
     // The operations of a batch (`isContinued`) share a whole interval, so their points may be in the wrong order.
-    const isBatch = overAt(recorded[earlier]) > recorded[later].invoked
+    const isBatch = completedAt(recorded[earlier]) > recorded[later].invoked
     if (!isBatch && cycleOf[earlier] !== cycleOf[later]) return []
     const [one, other] = [listOf.get(recorded[earlier])!, listOf.get(recorded[later])!]
     return [one, other, 0, other, one, 0]
@@ -92,7 +92,7 @@ const registerWitness = (
   hasTime: () => boolean,
 ): Operations | undefined => {
   if (!("apply" in object)) return undefined
-  const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isAnswered)), undefined)
+  const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isCompleted)), undefined)
   return linearizeJointly(object, threads, hasTime)?.map((entry) => recorded[entry])
 }
 
@@ -109,7 +109,7 @@ export const acrossPartitions = <Operation, Result>(
   partitions: ReadonlyArray<Operations>,
   local: ReadonlyArray<Operations>,
 ): HistoryVerdict<Operation, Result> => {
-  const whole = criterion.threadsOf(operations, new Set(operations.filter(isAnswered)), undefined)
+  const whole = criterion.threadsOf(operations, new Set(operations.filter(isCompleted)), undefined)
   let [lists, witnesses] = [partitions, local]
   let groups = conflictGroups(whole, lists, witnesses)
   if (groups.length < lists.length && !operations.some(({ isContinued }) => isContinued)) {

@@ -8,7 +8,7 @@ import { NONE, type Recorded, type Transitions } from "../../../src/history/tran
 import type { Entry } from "../../../src/history/witness.ts"
 
 /** The position of a replica: its process's progress, the updates of others that it may still apply, and its state. */
-export interface Standing {
+export interface ReplicaPosition {
   readonly own: number
   /** For each process, the first entry that the replica may still apply. */
   readonly from: ReadonlyArray<number>
@@ -16,24 +16,24 @@ export interface Standing {
 }
 
 /** The number of upcoming operations that are checked for results that have become unreachable. */
-const NEXT = 16
+const LOOKAHEAD = 16
 
 /** The replica of one process, in isolation. */
-export class LoneReplica {
+export class IsolatedReplica {
   readonly #transitions: Transitions
   readonly #process: number
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
   /** The number of the process's entries up to and including its last completed one. */
-  readonly #answered: number
+  readonly #completed: number
   /** The memo table: whether the remaining results can be explained from a position. */
-  readonly #known = new Map<string, boolean>()
+  readonly #memo = new Map<string, boolean>()
   readonly #overwritingFor = new Map<number, ReadonlyArray<{ readonly process: number; readonly index: number }>>()
 
   constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, process: number) {
     this.#transitions = transitions
     this.#threads = threads
     this.#process = process
-    this.#answered = 1 + (threads[process]?.findLastIndex(({ answer }) => answer !== undefined) ?? -1)
+    this.#completed = 1 + (threads[process]?.findLastIndex(({ answer }) => answer !== undefined) ?? -1)
   }
 
   /**
@@ -41,13 +41,13 @@ export class LoneReplica {
    *
    * @returns after each step, the bytes that it added to the memo table.
    */
-  *canGoOn(from: Standing): Generator<number, boolean> {
-    const path: Array<{ readonly key: string; readonly next: Iterator<Standing> }> = []
-    const know = (key: string, can: boolean): number => {
-      this.#known.set(key, can)
+  *canFinish(from: ReplicaPosition): Generator<number, boolean> {
+    const path: Array<{ readonly key: string; readonly next: Iterator<ReplicaPosition> }> = []
+    const memoise = (key: string, can: boolean): number => {
+      this.#memo.set(key, can)
       return 2 * key.length + 64
     }
-    for (let at: Standing | undefined = from;;) {
+    for (let at: ReplicaPosition | undefined = from;;) {
       if (at === undefined) {
         const last = path.at(-1)
         if (last === undefined) return false
@@ -55,33 +55,33 @@ export class LoneReplica {
         at = value
         if (done !== true) continue
         path.pop()
-        yield know(last.key, false)
+        yield memoise(last.key, false)
       } else {
         const key = [at.own, at.state, at.from].join()
-        const known = at.own >= this.#answered || this.#known.get(key)
+        const known = at.own >= this.#completed || this.#memo.get(key)
         if (known === true) {
-          for (const { key } of path) yield know(key, true)
+          for (const { key } of path) yield memoise(key, true)
           return true
         }
-        if (known === undefined) path.push({ key, next: this.#isTooLate(at) ? [].values() : this.#next(at) })
+        if (known === undefined) path.push({ key, next: this.#isDeadEnd(at) ? [].values() : this.#next(at) })
         at = undefined
         yield 0
       }
     }
   }
 
-  *#next({ from, own, state }: Standing): Generator<Standing> {
+  *#next({ from, own, state }: ReplicaPosition): Generator<ReplicaPosition> {
     const entry = this.#threads[this.#process]?.[own] as Entry
     const answered = this.#after(state, entry)
     for (const state of answered) yield { from, own: own + 1, state }
     // A matching query is taken greedily, because nothing depends on it.
-    if (answered.length > 0 && this.#asks(entry)) return
+    if (answered.length > 0 && this.#isQuery(entry)) return
     if (entry.answer === undefined) yield { from, own: own + 1, state }
     for (const [process, thread] of this.#threads.entries()) {
       if (process === this.#process) continue
       for (let at = from[process] as number; at < thread.length; at++) {
         const change = thread[at] as Entry
-        if (this.#asks(change)) continue
+        if (this.#isQuery(change)) continue
         const later = from.with(process, at + 1)
         for (const after of this.#after(state, { operation: change.operation, answer: undefined })) {
           yield { from: later, own, state: after }
@@ -93,8 +93,8 @@ export class LoneReplica {
   }
 
   /** Whether an upcoming result is unreachable from this state, and no remaining overwrite can make it reachable. */
-  #isTooLate({ from, own, state }: Standing): boolean {
-    const next = this.#threads[this.#process]?.slice(own, own + NEXT) ?? []
+  #isDeadEnd({ from, own, state }: ReplicaPosition): boolean {
+    const next = this.#threads[this.#process]?.slice(own, own + LOOKAHEAD) ?? []
     return next.some((entry, at) =>
       entry.answer !== undefined && this.#transitions.isTooLate(state, this.#transitions.kindOf(entry)) &&
       !this.#overwriting(entry).some(({ index, process }) =>
@@ -120,7 +120,7 @@ export class LoneReplica {
     return overwriting
   }
 
-  #asks(recorded: Recorded): boolean {
+  #isQuery(recorded: Recorded): boolean {
     return this.#transitions.isQuery(this.#transitions.kindOf(recorded))
   }
 

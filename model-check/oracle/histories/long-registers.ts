@@ -10,7 +10,7 @@ import { linearizeRegister, NEVER, type RegisterHistory } from "../../../src/his
 import { type Registers, registersOf } from "../../../src/history/registers.ts"
 import { encode } from "../../../src/model/encoding.ts"
 import { UnencodableValue } from "../../../src/model/errors.ts"
-import { overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** Shorter histories are left to the general search, which is fast enough for them. */
 export const LONG_HISTORY = 2_000
@@ -181,7 +181,7 @@ const eventsOf = (
     invoked[index] = events++
     if (recorded.outcome._tag !== "Ok") continue
     lastOf.set(recorded.process, index)
-    const time = overAt(recorded)
+    const time = completedAt(recorded)
     let slot = times.length
     place(slot, index, time)
     for (let parent = (slot - 1) >> 1; slot > 0 && times[parent] > time; parent = (slot - 1) >> 1) {

@@ -11,12 +11,12 @@
  */
 import { Data } from "effect"
 import type { Answer } from "../../../src/history/sequential-object.ts"
-import { unknownOperation, wordsOf } from "../../../src/history/words.ts"
+import { operationSchemasOf, unknownOperation } from "../../../src/history/words.ts"
 import { encode } from "../../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
 import type { JudgedObject } from "./consistency.ts"
-import { type HistoryEvent, InvalidHistory, OpenOperations } from "./recorded-operation.ts"
+import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
 
 /**
  * An operation's effect depends on its result, which arrived after the {@link OnlineJudge} had dropped the events
@@ -66,7 +66,7 @@ interface Mark {
 const LOST: Mark = { key: "" }
 
 /** A configuration: one possible outcome of linearizing the operations so far. */
-interface Way {
+interface Configuration {
   readonly state: State
   /** The pending updates that have already been linearized. */
   readonly early: ReadonlyMap<number, Mark>
@@ -74,32 +74,32 @@ interface Way {
   readonly seen: ReadonlyMap<number, ReadonlyMap<string, State>>
 }
 
-interface Open {
+interface Pending {
   readonly id: number
   readonly operation: unknown
-  readonly asks: boolean
+  readonly isQuery: boolean
   /** Whether its outcome is indeterminate. */
   readonly isLost?: boolean
 }
 
 /** The possible configurations and the pending operations at one point of the history. */
-interface Known {
-  readonly ways: ReadonlyMap<string, Way>
-  readonly open: ReadonlyMap<number, Open>
+interface Snapshot {
+  readonly configurations: ReadonlyMap<string, Configuration>
+  readonly open: ReadonlyMap<number, Pending>
 }
 
 /** An event, with the snapshot from before it. */
-interface Moment extends Known {
-  readonly happened: Happened
+interface JournalEntry extends Snapshot {
+  readonly event: OperationEvent
 }
 
-interface Happened {
+interface OperationEvent {
   readonly _tag: HistoryEvent["_tag"]
-  readonly operation: Open
+  readonly operation: Pending
   readonly answer: Answer<unknown>
 }
 
-const keyOf = ({ early, seen, state }: Way): string => {
+const keyOf = ({ early, seen, state }: Configuration): string => {
   const parts = [state.key]
   for (const id of [...early.keys()].toSorted((one, other) => one - other)) parts.push(`${id}=${early.get(id)?.key}`)
   for (const [id, answers] of seen) parts.push(`${id}?${[...answers.keys()].toSorted().join()}`)
@@ -119,63 +119,63 @@ const without = <Value>(map: ReadonlyMap<number, Value>, id: number): ReadonlyMa
 class Frontier {
   readonly #object: JudgedObject
   /** The maximum number of configurations. */
-  readonly #most: number
-  #known: Known
+  readonly #maxConfigurations: number
+  #snapshot: Snapshot
   /** The events since the invocation of the oldest pending update, retained for replay. */
-  #moments: Array<Moment> = []
+  #journal: Array<JournalEntry> = []
   /** The total number of configurations in the journal. */
-  #kept = 0
+  #journalSize = 0
   /** During a replay, the results that are now known in advance. */
-  readonly #later = new Map<number, Answer<unknown>>()
+  readonly #futureResults = new Map<number, Answer<unknown>>()
 
-  constructor(object: JudgedObject, most: number) {
+  constructor(object: JudgedObject, maxConfigurations: number) {
     this.#object = object
-    this.#most = most
-    const way: Way = {
+    this.#maxConfigurations = maxConfigurations
+    const configuration: Configuration = {
       state: { value: object.initial, key: encode(object.initial) },
       early: new Map(),
       seen: new Map(),
     }
-    this.#known = { ways: new Map([[keyOf(way), way]]), open: new Map() }
+    this.#snapshot = { configurations: new Map([[keyOf(configuration), configuration]]), open: new Map() }
   }
 
   /** @returns whether any configuration survives the event; `undefined` if there are too many configurations. */
-  take(happened: Happened): boolean | undefined {
-    let isRight: boolean | undefined = true
-    const left = [happened]
-    for (let next = left.pop(); next !== undefined && isRight === true; next = left.pop()) {
+  take(event: OperationEvent): boolean | undefined {
+    let isConsistent: boolean | undefined = true
+    const left = [event]
+    for (let next = left.pop(); next !== undefined && isConsistent === true; next = left.pop()) {
       try {
-        isRight = this.#next(next)
+        isConsistent = this.#next(next)
       } catch (error) {
         if (!(error instanceof AnswerTooLate)) throw error
-        for (const again of this.#since(next.operation.id, error).toReversed()) left.push(again)
+        for (const again of this.#rewind(next.operation.id, error).toReversed()) left.push(again)
       }
     }
-    this.#later.clear()
-    this.#forgetMoments()
-    return isRight
+    this.#futureResults.clear()
+    this.#trimJournal()
+    return isConsistent
   }
 
   /** Rewinds to an operation's invocation, and returns the events to replay. */
-  #since(id: number, error: AnswerTooLate): ReadonlyArray<Happened> {
-    const invoked = this.#moments.findIndex(({ happened: { _tag, operation } }) =>
+  #rewind(id: number, error: AnswerTooLate): ReadonlyArray<OperationEvent> {
+    const invoked = this.#journal.findIndex(({ event: { _tag, operation } }) =>
       _tag === "Invoked" && operation.id === id
     )
-    const moments = invoked < 0 ? [] : this.#moments.splice(invoked)
-    if (moments[0] === undefined) throw error
-    this.#known = moments[0]
-    return moments.map(({ happened, ways }) => {
-      this.#kept -= ways.size
-      if (happened.answer !== undefined) this.#later.set(happened.operation.id, happened.answer)
-      return happened
+    const entries = invoked < 0 ? [] : this.#journal.splice(invoked)
+    if (entries[0] === undefined) throw error
+    this.#snapshot = entries[0]
+    return entries.map(({ event, configurations }) => {
+      this.#journalSize -= configurations.size
+      if (event.answer !== undefined) this.#futureResults.set(event.operation.id, event.answer)
+      return event
     })
   }
 
-  #next(happened: Happened): boolean | undefined {
-    const { _tag, operation } = happened
+  #next(event: OperationEvent): boolean | undefined {
+    const { _tag, operation } = event
     if ("step" in this.#object) {
-      this.#moments.push({ ...this.#known, happened })
-      this.#kept += this.#known.ways.size
+      this.#journal.push({ ...this.#snapshot, event })
+      this.#journalSize += this.#snapshot.configurations.size
     }
     switch (_tag) {
       case "Invoked":
@@ -185,110 +185,130 @@ class Frontier {
       case "Failed":
         return this.#failed(operation)
       case "Ok":
-        return this.#answered(operation, happened.answer)
+        return this.#completed(operation, event.answer)
     }
   }
 
-  #invoked(open: Open): boolean {
-    this.#known = { ...this.#known, open: new Map([...this.#known.open, [open.id, open]]) }
-    if (open.asks) {
-      this.#map((way) => ({ ...way, seen: new Map([...way.seen, [open.id, this.#answer(way.state, open)]]) }))
+  #invoked(open: Pending): boolean {
+    this.#snapshot = { ...this.#snapshot, open: new Map([...this.#snapshot.open, [open.id, open]]) }
+    if (open.isQuery) {
+      this.#map((configuration) => ({
+        ...configuration,
+        seen: new Map([...configuration.seen, [open.id, this.#answer(configuration.state, open)]]),
+      }))
     }
     return true
   }
 
   /** Handles an indeterminate outcome: an update may still take effect, and a query can be dropped. */
-  #lost(operation: Open): boolean {
-    const { asks, id } = operation
-    if (asks) this.#forget(id)
+  #lost(operation: Pending): boolean {
+    const { isQuery, id } = operation
+    if (isQuery) this.#forget(id)
     else {
-      this.#known = { ...this.#known, open: new Map([...this.#known.open, [id, { ...operation, isLost: true }]]) }
-      this.#map((way) => way.early.has(id) ? { ...way, early: new Map([...way.early, [id, LOST]]) } : way)
+      this.#snapshot = {
+        ...this.#snapshot,
+        open: new Map([...this.#snapshot.open, [id, { ...operation, isLost: true }]]),
+      }
+      this.#map((configuration) =>
+        configuration.early.has(id)
+          ? { ...configuration, early: new Map([...configuration.early, [id, LOST]]) }
+          : configuration
+      )
     }
     return true
   }
 
   /** Discards the configurations in which a failed operation took effect. */
-  #failed({ id }: Open): boolean {
-    this.#known = { ...this.#known, ways: new Map([...this.#known.ways].filter(([, { early }]) => !early.has(id))) }
+  #failed({ id }: Pending): boolean {
+    this.#snapshot = {
+      ...this.#snapshot,
+      configurations: new Map([...this.#snapshot.configurations].filter(([, { early }]) => !early.has(id))),
+    }
     this.#forget(id)
-    return this.#known.ways.size > 0
+    return this.#snapshot.configurations.size > 0
   }
 
-  #answered({ asks, id, operation }: Open, answer: Answer<unknown>): boolean | undefined {
-    const { open, ways } = this.#known
-    const found = new Map<string, Way>()
+  #completed({ isQuery, id, operation }: Pending, answer: Answer<unknown>): boolean | undefined {
+    const { open, configurations } = this.#snapshot
+    const found = new Map<string, Configuration>()
     const tried = new Set<string>()
-    const left = [...ways.values()]
-    for (let way = left.pop(); way !== undefined; way = left.pop()) {
-      const key = keyOf(way)
+    const left = [...configurations.values()]
+    for (let configuration = left.pop(); configuration !== undefined; configuration = left.pop()) {
+      const key = keyOf(configuration)
       if (tried.has(key)) continue
       tried.add(key)
-      if (tried.size + found.size > this.#most) return undefined
-      const early = way.early.get(id)
-      const isOver = asks
-        ? Array.from(way.seen.get(id)?.values() ?? []).some((state) => this.#after(state, operation, answer).length > 0)
+      if (tried.size + found.size > this.#maxConfigurations) return undefined
+      const early = configuration.early.get(id)
+      const isLinearized = isQuery
+        ? Array.from(configuration.seen.get(id)?.values() ?? []).some((state) =>
+          this.#after(state, operation, answer).length > 0
+        )
         : early !== undefined
-      if (isOver) {
-        if (early === undefined || this.#isRight(early, operation, answer)) found.set(key, way)
+      if (isLinearized) {
+        if (early === undefined || this.#matchesResult(early, operation, answer)) found.set(key, configuration)
         continue
       }
-      if (!asks) {
-        for (const state of this.#after(way.state, operation, answer)) {
-          const next = this.#moved(way, state)
+      if (!isQuery) {
+        for (const state of this.#after(configuration.state, operation, answer)) {
+          const next = this.#moved(configuration, state)
           found.set(keyOf(next), next)
         }
       }
       // Alternatively, linearize another pending update first.
       for (const other of open.values()) {
-        if (other.asks || other.id === id || way.early.has(other.id)) continue
-        for (const state of this.#after(way.state, other.operation, this.#later.get(other.id))) {
-          const moved = this.#moved(way, state)
-          const mark = other.isLost === true ? LOST : this.#mark(way.state, other.operation, state)
-          left.push({ ...moved, early: new Map([...way.early, [other.id, mark]]) })
+        if (other.isQuery || other.id === id || configuration.early.has(other.id)) continue
+        for (const state of this.#after(configuration.state, other.operation, this.#futureResults.get(other.id))) {
+          const moved = this.#moved(configuration, state)
+          const mark = other.isLost === true ? LOST : this.#mark(configuration.state, other.operation, state)
+          left.push({ ...moved, early: new Map([...configuration.early, [other.id, mark]]) })
         }
       }
     }
-    this.#known = { ...this.#known, ways: found }
+    this.#snapshot = { ...this.#snapshot, configurations: found }
     this.#forget(id)
     return found.size > 0
   }
 
   /** Drops the events that no replay can need, or all events if the journal exceeds the limit. */
-  #forgetMoments(): void {
-    if (this.#moments.length === 0) return
-    const { open } = this.#known
-    const first = this.#moments.findIndex(({ happened: { _tag, operation: { asks, id } } }) =>
-      _tag === "Invoked" && !asks && open.get(id)?.isLost === undefined && open.has(id)
+  #trimJournal(): void {
+    if (this.#journal.length === 0) return
+    const { open } = this.#snapshot
+    const first = this.#journal.findIndex(({ event: { _tag, operation: { isQuery, id } } }) =>
+      _tag === "Invoked" && !isQuery && open.get(id)?.isLost === undefined && open.has(id)
     )
-    const gone = this.#moments.splice(0, first < 0 || this.#kept > this.#most ? Infinity : first)
-    for (const { ways } of gone) this.#kept -= ways.size
+    const gone = this.#journal.splice(0, first < 0 || this.#journalSize > this.#maxConfigurations ? Infinity : first)
+    for (const { configurations } of gone) this.#journalSize -= configurations.size
   }
 
   #forget(id: number): void {
-    this.#known = { ...this.#known, open: without(this.#known.open, id) }
-    this.#map((way) => ({ ...way, early: without(way.early, id), seen: without(way.seen, id) }))
+    this.#snapshot = { ...this.#snapshot, open: without(this.#snapshot.open, id) }
+    this.#map((configuration) => ({
+      ...configuration,
+      early: without(configuration.early, id),
+      seen: without(configuration.seen, id),
+    }))
   }
 
-  #map(change: (way: Way) => Way): void {
-    const ways = Array.from(this.#known.ways.values(), (way) => {
-      const changed = change(way)
+  #map(change: (configuration: Configuration) => Configuration): void {
+    const ways = Array.from(this.#snapshot.configurations.values(), (configuration) => {
+      const changed = change(configuration)
       return [keyOf(changed), changed] as const
     })
-    this.#known = { ...this.#known, ways: new Map(ways) }
+    this.#snapshot = { ...this.#snapshot, configurations: new Map(ways) }
   }
 
   /** Moves a configuration to a new state, which the pending queries may observe. */
-  #moved(way: Way, state: State): Way {
+  #moved(configuration: Configuration, state: State): Configuration {
     const seen = Array.from(
-      way.seen,
-      ([id, answers]) => [id, new Map([...answers, ...this.#answer(state, this.#known.open.get(id) as Open)])] as const,
+      configuration.seen,
+      ([id, answers]) =>
+        [id, new Map([...answers, ...this.#answer(state, this.#snapshot.open.get(id) as Pending)])] as const,
     )
-    return { ...way, state, seen: new Map(seen) }
+    return { ...configuration, state, seen: new Map(seen) }
   }
 
   /** Maps a query's result in a state to that state, which represents all states with the same result. */
-  #answer(state: State, { operation }: Open): ReadonlyMap<string, State> {
+  #answer(state: State, { operation }: Pending): ReadonlyMap<string, State> {
     const key = "apply" in this.#object ? encode(this.#object.apply(state.value, operation)[1]) : state.key
     return new Map([[key, state]])
   }
@@ -306,7 +326,7 @@ class Frontier {
       : { key: before.key + after.key, step: [before, after] }
   }
 
-  #isRight({ key, step }: Mark, operation: unknown, answer: Answer<unknown>): boolean {
+  #matchesResult({ key, step }: Mark, operation: unknown, answer: Answer<unknown>): boolean {
     if (step === undefined) return key === encode(answer?.result)
     const [before, after] = step
     const possible = this.#after(before, operation, answer)
@@ -335,8 +355,8 @@ class Frontier {
  */
 export class OnlineJudge<Operation, Result> {
   readonly #object: JudgedObject<Operation, Result>
-  readonly #most: number
-  readonly #open = new OpenOperations<Open & { readonly frontier: Frontier }>()
+  readonly #maxConfigurations: number
+  readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier }>()
   readonly #frontiers = new Map<string | undefined, Frontier>()
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
@@ -351,7 +371,7 @@ export class OnlineJudge<Operation, Result> {
       throw new InvalidDefinition({ reason })
     }
     this.#object = object
-    this.#most = ways
+    this.#maxConfigurations = ways
   }
 
   /**
@@ -366,24 +386,24 @@ export class OnlineJudge<Operation, Result> {
     const { process } = event
     if (event._tag === "Invoked") {
       const { operation } = event
-      const words = wordsOf(this.#object)
+      const words = operationSchemasOf(this.#object)
       const reason = words && unknownOperation(words, operation)
       if (reason !== undefined) throw new InvalidHistory({ what: "event", index: this.#open.at, reason })
       const part = this.#object.part?.(operation)
-      const frontier = this.#frontiers.get(part) ?? new Frontier(this.#object, this.#most)
+      const frontier = this.#frontiers.get(part) ?? new Frontier(this.#object, this.#maxConfigurations)
       this.#frontiers.set(part, frontier)
-      const open = { id: this.#open.at, operation, asks: this.#object.isQuery?.(operation) === true, frontier }
+      const open = { id: this.#open.at, operation, isQuery: this.#object.isQuery?.(operation) === true, frontier }
       this.#open.invoked(process, open)
       if (this.#verdict.verdict === "consistent") frontier.take({ _tag: "Invoked", operation: open, answer: undefined })
       return this.#verdict
     }
-    const { frontier, ...open } = this.#open.told(process, event._tag)
+    const { frontier, ...open } = this.#open.completed(process, event._tag)
     if (this.#verdict.verdict !== "consistent") return this.#verdict
     const result = event._tag === "Ok" ? event.result : undefined
     const answer = event._tag === "Ok" ? { result } : undefined
-    const isRight = frontier.take({ _tag: event._tag, operation: open, answer })
-    if (isRight === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
-    else if (!isRight) {
+    const isConsistent = frontier.take({ _tag: event._tag, operation: open, answer })
+    if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
+    else if (!isConsistent) {
       this.#verdict = { verdict: "inconsistent", process, operation: open.operation as Operation, result }
     }
     return this.#verdict

@@ -18,7 +18,7 @@ export const operationText = (operation: unknown): string =>
   isTagged(operation) ? `${operation._tag} ${fieldsOf(operation)}`.trimEnd() : show(operation)
 
 /** Formats a result. A bare acknowledgement is `ok`, and the tag is shown only if it is unexpected. */
-export const answerText = (result: unknown, operation: unknown): string => {
+export const resultText = (result: unknown, operation: unknown): string => {
   if (!isTagged(result)) return show(result)
   const fields = fieldsOf(result)
   const isExpected = !isTagged(operation) || result._tag === `${operation._tag}Ok`
@@ -28,10 +28,10 @@ export const answerText = (result: unknown, operation: unknown): string => {
 
 /** Formats an operation with its outcome. */
 export const recordedText = ({ operation, outcome }: RecordedOperation): string => {
-  const came = outcome._tag === "Ok"
-    ? answerText(outcome.result, operation)
+  const outcomeText = outcome._tag === "Ok"
+    ? resultText(outcome.result, operation)
     : outcome._tag === "Failed"
     ? "failed"
     : "unknown"
-  return `${operationText(operation)} → ${came}`
+  return `${operationText(operation)} → ${outcomeText}`
 }

@@ -4,24 +4,24 @@
  * @module
  */
 import { Transitions } from "../../../src/history/transitions.ts"
-import { slipIn, type Words, wordsOf } from "../../../src/history/words.ts"
+import { findMalformed, type OperationSchemas, operationSchemasOf } from "../../../src/history/words.ts"
 import { encode } from "../../../src/model/encoding.ts"
 import { minimum } from "../../../src/model/extremes.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
 import { type Core, coreOf } from "./core.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
-import { heldMeanwhile } from "./holder.ts"
+import { findHolder } from "./holder.ts"
 import { quickVerdict } from "./quick-verdict.ts"
-import { isAnswered, overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
 
 /** The steps between deadline checks. Slices start small, because most partitions need few steps. */
 const FIRST_SLICE = 256
 const LAST_SLICE = 8_192
 /** The steps before the first check for a result that no operation can explain. The interval then doubles. */
-const PATIENCE = 4_096
+const FIRST_PROBE_STEPS = 4_096
 /** The most operations that an explanation can list and stay readable. */
-const READ = 12
+const MAX_LISTED = 12
 
 /** Removes structurally equal duplicates. */
 const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> =>
@@ -49,9 +49,12 @@ const expectedAfter = <Operation, Result>(
 }
 
 /** Finds an operation or result that the object's schemas reject. */
-const slipOf = <Operation, Result>(words: Words, operations: ReadonlyArray<RecordedOperation<Operation, Result>>) => {
-  const found = slipIn(
-    words,
+const slipOf = <Operation, Result>(
+  schemas: OperationSchemas,
+  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+) => {
+  const found = findMalformed(
+    schemas,
     operations.map(({ operation, outcome }) => ({ operation, answer: outcome._tag === "Ok" ? outcome : undefined })),
   )
   return found && { recorded: operations[found.index] as RecordedOperation<Operation, Result>, reason: found.reason }
@@ -63,7 +66,7 @@ type Search = ReturnType<Criterion["search"]>
 const explainedUntil = (recorded: ReadonlyArray<RecordedOperation>, order: ReadonlyArray<number>): number => {
   const explained = new Set(order)
   return recorded.reduce(
-    (until, operation, index) => explained.has(index) ? until : Math.min(until, overAt(operation)),
+    (until, operation, index) => explained.has(index) ? until : Math.min(until, completedAt(operation)),
     Infinity,
   )
 }
@@ -72,7 +75,7 @@ const explainedUntil = (recorded: ReadonlyArray<RecordedOperation>, order: Reado
  * Schedules one round. The partition with the least progress is usually refuted first, so it gets as many extra turns
  * as there are partitions.
  */
-const inTurn = <Part extends { readonly search: Search | undefined }>(
+const scheduleRound = <Part extends { readonly search: Search | undefined }>(
   parts: ReadonlyArray<Part>,
 ): ReadonlyArray<Part> => {
   if (parts.length < 2) return parts
@@ -104,7 +107,7 @@ export const searchPartitions = <Operation, Result>(
   lists: ReadonlyArray<ReadonlyArray<RecordedOperation<Operation, Result>>>,
 ): HistoryVerdict<Operation, Result> => {
   const partOf = ({ operation }: RecordedOperation<Operation, Result>): string | undefined => object.part?.(operation)
-  const answers = new Set(lists.flatMap((own) => own.filter(isAnswered)))
+  const answers = new Set(lists.flatMap((own) => own.filter(isCompleted)))
   const asked = lists.flatMap((operations) =>
     criterion.processes.map((process) => ({
       process,
@@ -124,7 +127,7 @@ export const searchPartitions = <Operation, Result>(
       order,
       wrong,
       search: undefined as Search | undefined,
-      patience: PATIENCE,
+      patience: FIRST_PROBE_STEPS,
       two: undefined as ReturnType<typeof twoHolders>,
       until: -Infinity,
     }
@@ -138,19 +141,19 @@ export const searchPartitions = <Operation, Result>(
       : Math.max(until, explainedUntil(recorded, search.order), explainedUntil(recorded, search.longest))
   const undecided = (reached: "time" | "memory"): UndecidedHistory => atLimit(reached, minimum(searches.map(untilOf)))
   /** Starts the searches, dividing the memory equally. */
-  const begin = (parts: typeof searches): typeof searches => {
+  const start = (parts: typeof searches): typeof searches => {
     for (const part of parts) {
       part.search = criterion.search(part.asked.transitions, part.threads, bytes / parts.length)
     }
     return parts
   }
   /** The partitions that exhausted their share of memory. They are retried sequentially, each with all the memory. */
-  let poor: typeof searches | undefined
+  let outOfMemory: typeof searches | undefined
   const unsolved = searches.filter(({ order }) => order === undefined)
   // Interleave the searches: one partition may be intractable while another has a violation.
-  let open = begin(unsolved)
+  let open = start(unsolved)
   for (let slice = FIRST_SLICE; open.length > 0; slice = Math.min(2 * slice, LAST_SLICE)) {
-    for (const part of inTurn(open)) {
+    for (const part of scheduleRound(open)) {
       const { asked, patience, search, threads: { recorded, threads }, wrong } = part
       if (search === undefined) continue
       if (!hasTime()) return undecided("time")
@@ -165,21 +168,23 @@ export const searchPartitions = <Operation, Result>(
         // A result that no operation can produce refutes the history without trying all orders.
         const impossible = asked.transitions.impossible(threads.flat(), search.steps)
         if (impossible !== undefined) suspects = [impossible]
-        else if (patience === PATIENCE) {
+        else if (patience === FIRST_PROBE_STEPS) {
           part.two = twoHolders(criterion, asked.operations, hasTime)
           suspects = part.two?.map((one) => recorded.indexOf(one as never))
         }
         part.patience = 2 * search.steps
       }
-      const isOver = search.ending === "none"
-      if (!isOver && suspects === undefined) continue
+      const isExhausted = search.ending === "none"
+      if (!isExhausted && suspects === undefined) continue
       // The longest order is informative only after a complete search, and causal replicas need not share an order.
-      const isTold = isOver && !criterion.isCausal
-      const longest = isTold ? named(recorded, search.longest) : []
+      const reportsOrder = isExhausted && !criterion.isCausal
+      const longest = reportsOrder ? named(recorded, search.longest) : []
       let found: Core<Operation, Result> | undefined
       // Computed lazily: shrinking dominates the cost, and callers that check many histories rarely need it.
       const core = () => {
-        const two = asked.operations.length > READ ? part.two ??= twoHolders(criterion, asked.operations) : undefined
+        const two = asked.operations.length > MAX_LISTED
+          ? part.two ??= twoHolders(criterion, asked.operations)
+          : undefined
         return found ??= two !== undefined
           ? { operations: two as never, isMinimal: true }
           : coreOf(criterion, asked, suspects === undefined ? asked.operations : named(recorded, suspects))
@@ -192,7 +197,7 @@ export const searchPartitions = <Operation, Result>(
         process: asked.process,
         operations: operations.filter((recorded) => isWhole || parts.has(partOf(recorded))),
         longest,
-        stuck: (isTold ? named(recorded, search.stuck) : []).map((recorded) => ({
+        stuck: (reportsOrder ? named(recorded, search.stuck) : []).map((recorded) => ({
           recorded,
           expected: criterion.object === object ? expectedAfter(object, longest, recorded.operation) : undefined,
         })),
@@ -200,11 +205,11 @@ export const searchPartitions = <Operation, Result>(
           return core().operations
         },
         get slip() {
-          const words = wordsOf(object)
-          return words && slipOf(words, operations)
+          const schemas = operationSchemasOf(object)
+          return schemas && slipOf(schemas, operations)
         },
         get held() {
-          return heldMeanwhile(criterion, core().operations)
+          return findHolder(criterion, core().operations)
         },
         get isCoreMinimal() {
           return core().isMinimal
@@ -213,12 +218,12 @@ export const searchPartitions = <Operation, Result>(
     }
     open = open.filter(({ search }) => search !== undefined && search.ending === undefined)
     if (open.length > 0) continue
-    poor ??= unsolved.length > 1 ? unsolved.filter(({ order }) => order === undefined) : []
+    outOfMemory ??= unsolved.length > 1 ? unsolved.filter(({ order }) => order === undefined) : []
     for (const part of unsolved) {
       part.until = untilOf(part)
       part.search = undefined
     }
-    open = begin(poor.splice(0, 1))
+    open = start(outOfMemory.splice(0, 1))
   }
   if (unsolved.some(({ order }) => order === undefined)) return undecided("memory")
   return {

@@ -3,31 +3,31 @@
  *
  * @module
  */
-import { judgeByCauses } from "../../../src/history/causes.ts"
-import { judgeLock } from "../../../src/history/locked.ts"
-import { judgeQueue, takenFromNowhere } from "../../../src/history/queued.ts"
-import { judgeGrowOnlySet } from "../../../src/history/set-linearizability.ts"
+import { checkCausalRegisters } from "../../../src/history/causes.ts"
+import { checkLockHistory } from "../../../src/history/locked.ts"
+import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queued.ts"
+import { checkGrowOnlySetHistory } from "../../../src/history/set-linearizability.ts"
 import type { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
-import { judgeByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
+import { checkByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
 import type { Criterion, Threads } from "./consistency.ts"
 import { keepsProgramOrder, withoutTies } from "./program-order.ts"
-import { overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The base step limit for trying real-time order when the consistency model does not require it. */
-const HOPE = 20_000
+const REAL_TIME_STEPS = 20_000
 
 /** Tries to find a linearization first, since most systems behave better than they guarantee. */
-const orderInTime = (transitions: Transitions, { recorded, threads }: Threads): ZoneVerdict | undefined => {
+const realTimeOrder = (transitions: Transitions, { recorded, threads }: Threads): ZoneVerdict | undefined => {
   let at = 0
   const inTime = threads.map((thread) =>
     thread.map((entry) => {
       const operation = recorded[at++] as RecordedOperation
-      return { ...entry, invoked: operation.invoked, returned: overAt(operation) }
+      return { ...entry, invoked: operation.invoked, returned: completedAt(operation) }
     })
   )
   const search = new WitnessSearch(transitions, inTime)
-  search.run(HOPE + 4 * recorded.length)
+  search.run(REAL_TIME_STEPS + 4 * recorded.length)
   return search.ending === "found" ? { order: search.order } : undefined
 }
 
@@ -52,14 +52,14 @@ export const quickVerdict = (
   threads: Threads,
   hasTime?: () => boolean,
 ): ZoneVerdict | undefined => {
-  const { byPart, isCausal, isInTurn, isRealTime, object } = criterion
-  const nowhere = "apply" in object ? takenFromNowhere(object, threads.threads, !isCausal) : undefined
+  const { byPart, isCausal, isProgramOrder, isRealTime, object } = criterion
+  const nowhere = "apply" in object ? unmatchedDequeues(object, threads.threads, !isCausal) : undefined
   if (nowhere !== undefined) return { wrong: nowhere }
   if (isCausal && "apply" in object) {
-    const found = judgeByCauses(object, threads.threads, hasTime)
+    const found = checkCausalRegisters(object, threads.threads, hasTime)
     if (found !== undefined) return found
   }
-  if (isInTurn) return orderInTime(transitions, threads)
+  if (isProgramOrder) return realTimeOrder(transitions, threads)
   // The remaining fast paths order operations by time alone, which suits only criteria that are checked per partition.
   if (!byPart) return undefined
   const entries = threads.threads.flat()
@@ -69,9 +69,9 @@ export const quickVerdict = (
   const hasBatches = [...following].some(takeTime)
   if (hasBatches && !("queued" in object)) return undefined
   const byTimes = (entries: Threads["threads"][number], follows: (entry: number) => boolean) => {
-    const found = "apply" in object ? judgeByZones(object, entries) : judgeGrowOnlySet(object, entries)
+    const found = "apply" in object ? checkByZones(object, entries) : checkGrowOnlySetHistory(object, entries)
     if (found !== undefined || !isRealTime) return found
-    return "apply" in object ? judgeQueue(object, entries, follows) : judgeLock(object, entries)
+    return "apply" in object ? checkQueueHistory(object, entries, follows) : checkLockHistory(object, entries)
   }
   const isWitness = (found: ZoneVerdict | undefined): boolean =>
     found !== undefined && "order" in found && keepsProgramOrder(threads.threads, found.order)

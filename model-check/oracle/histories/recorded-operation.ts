@@ -79,7 +79,7 @@ export class InvalidHistory extends Data.TaggedError("InvalidHistory")<{
 }
 
 /** Tracks the pending operation of each process while events are recorded. */
-export class OpenOperations<Open> {
+export class PendingOperations<Open> {
   readonly #open = new Map<string, Open>()
   #at = 0
 
@@ -95,7 +95,7 @@ export class OpenOperations<Open> {
   /** @throws {@link InvalidHistory} if the process has a pending operation. */
   invoked(process: string, operation: Open): void {
     if (this.#open.has(process)) {
-      this.#refuse(`${process} invokes an operation while another is pending; use a separate process for each`)
+      this.#fail(`${process} invokes an operation while another is pending; use a separate process for each`)
     }
     this.#open.set(process, operation)
     this.#at++
@@ -106,15 +106,15 @@ export class OpenOperations<Open> {
    *
    * @throws {@link InvalidHistory} if there is none.
    */
-  told(process: string, told: string): Open {
-    if (!this.#open.has(process)) this.#refuse(`${process} gets the outcome ${told}, but has no pending operation`)
+  completed(process: string, outcome: string): Open {
+    if (!this.#open.has(process)) this.#fail(`${process} gets the outcome ${outcome}, but has no pending operation`)
     const operation = this.#open.get(process) as Open
     this.#open.delete(process)
     this.#at++
     return operation
   }
 
-  #refuse(reason: string): never {
+  #fail(reason: string): never {
     throw new InvalidHistory({ what: "event", index: this.#at, reason })
   }
 }
@@ -188,7 +188,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   readonly #clock: (() => number) | undefined
   readonly #operations: Array<RecordedOperation<Operation, Result>> = []
   /** The index of each process's pending operation. */
-  readonly #open = new OpenOperations<number>()
+  readonly #open = new PendingOperations<number>()
 
   /**
    * @param options - `clock`: returns the time in milliseconds, like `() => performance.now()`, for timed objects.
@@ -216,13 +216,13 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
     // Histories from other tools may use this field for something else.
     const isTimed = typeof time === "number"
     if (event._tag === "Invoked") {
-      const place = this.#operations.length
-      this.#open.invoked(process, place)
+      const index = this.#operations.length
+      this.#open.invoked(process, index)
       const milliseconds = isTimed ? { invoked: time } : undefined
       this.#operations.push(new Counted(process, event.operation, at, { _tag: "Unknown" }, milliseconds))
-      return place
+      return index
     }
-    const place = this.#open.told(process, event._tag)
+    const place = this.#open.completed(process, event._tag)
     const outcome: OperationOutcome<Result> = event._tag === "Ok"
       ? { _tag: "Ok", result: event.result, at }
       : event._tag === "Failed"
@@ -289,10 +289,11 @@ export const operationsOf = <const Operation, const Result>(
 }
 
 /** The completion time of an operation; `Infinity` if its outcome is unknown. */
-export const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
+export const completedAt = ({ outcome }: RecordedOperation): number =>
+  outcome._tag === "Unknown" ? Infinity : outcome.at
 
 /** Whether an operation completed successfully. */
-export const isAnswered = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Ok"
+export const isCompleted = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Ok"
 
 const isInInvocationOrder = (operations: ReadonlyArray<RecordedOperation>): boolean =>
   operations.every(({ invoked }, index) => index === 0 || operations[index - 1].invoked <= invoked)
@@ -315,20 +316,20 @@ export const validateTime = (index: number, process: string, field: string, time
 
 /** @throws {@link InvalidHistory} if the history is malformed. */
 export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): void => {
-  const refuse = (index: number, reason: string): never => {
+  const fail = (index: number, reason: string): never => {
     throw new InvalidHistory({ what: "operation", index, reason })
   }
   operations.forEach((operation, index) => {
     const { invoked, outcome, process } = operation
     if (!OUTCOMES.includes(outcome?._tag)) {
-      refuse(index, `the outcome of ${process} is ${show(outcome)}; its _tag must be one of: ${OUTCOMES.join(", ")}`)
+      fail(index, `the outcome of ${process} is ${show(outcome)}; its _tag must be one of: ${OUTCOMES.join(", ")}`)
     }
-    const over = overAt(operation)
+    const completion = completedAt(operation)
     validateTime(index, process, "invoked", invoked)
     // No verdict depends on the time of a failure.
-    if (outcome._tag === "Ok" || over !== undefined) validateTime(index, process, "outcome.at", over)
-    if (over < invoked) {
-      refuse(index, `${process} invoked it at ${invoked}, but it completed earlier, at ${over}`)
+    if (outcome._tag === "Ok" || completion !== undefined) validateTime(index, process, "outcome.at", completion)
+    if (completion < invoked) {
+      fail(index, `${process} invoked it at ${invoked}, but it completed earlier, at ${completion}`)
     }
   })
   const last = new Map<string, RecordedOperation>()
@@ -342,15 +343,16 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
     const operation = operations[index]
     const before = last.get(operation.process)
     const isContinued = operation.isContinued === true && before?.invoked === operation.invoked &&
-      overAt(before) === overAt(operation)
+      completedAt(before) === completedAt(operation)
     // A process may invoke another operation after an indeterminate one.
     if (
-      before !== undefined && before.outcome._tag !== "Unknown" && overAt(before) > operation.invoked && !isContinued
+      before !== undefined && before.outcome._tag !== "Unknown" && completedAt(before) > operation.invoked &&
+      !isContinued
     ) {
-      refuse(
+      fail(
         index,
         `${operation.process} invoked it at ${operation.invoked}, while its previous operation was pending ` +
-          `(until ${overAt(before)}); use a separate process for each`,
+          `(until ${completedAt(before)}); use a separate process for each`,
       )
     }
     last.set(operation.process, operation)

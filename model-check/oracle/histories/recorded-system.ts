@@ -13,7 +13,7 @@ import { HistoryRecorder, type RecordedOperation } from "./recorded-operation.ts
  *
  * @category Recording histories
  */
-export type Serving<Operation extends { readonly _tag: string }, Result> = {
+export type OperationHandlers<Operation extends { readonly _tag: string }, Result> = {
   readonly [Tag in Operation["_tag"]]?: (
     operation: Extract<Operation, { readonly _tag: Tag }>,
   ) => Result | PromiseLike<Result> | Effect.Effect<Result, unknown>
@@ -68,7 +68,7 @@ export interface RecordedSystem<Operation, Result, Judge = unknown> {
 export const recorded = <
   Operation extends { readonly _tag: string },
   Result,
-  const S extends Serving<Operation, Result>,
+  const S extends OperationHandlers<Operation, Result>,
 >(
   object: JudgedObject<Operation, Result>,
   system: S,

@@ -4,7 +4,7 @@
  * @module
  */
 import type { During, TimeUnit } from "../../../src/history/sequential-object.ts"
-import { InvalidHistory, isCounted, overAt, type RecordedOperation, validateTime } from "./recorded-operation.ts"
+import { completedAt, InvalidHistory, isCounted, type RecordedOperation, validateTime } from "./recorded-operation.ts"
 
 const MILLISECONDS: { readonly [unit in TimeUnit]: number } = {
   seconds: 1_000,
@@ -14,12 +14,12 @@ const MILLISECONDS: { readonly [unit in TimeUnit]: number } = {
 }
 
 /** The clock readings at an operation's invocation and completion, if they were recorded. */
-const shown = (recorded: RecordedOperation, unit: TimeUnit | undefined): During | undefined => {
+const clockInterval = (recorded: RecordedOperation, unit: TimeUnit | undefined): During | undefined => {
   const { invoked, milliseconds, outcome } = recorded
   const until = outcome._tag === "Unknown" ? Infinity : milliseconds?.at
   if (milliseconds !== undefined && until !== undefined) return { from: milliseconds.invoked, until }
   if (unit === undefined || isCounted(recorded)) return undefined
-  return { from: invoked * MILLISECONDS[unit], until: overAt(recorded) * MILLISECONDS[unit] }
+  return { from: invoked * MILLISECONDS[unit], until: completedAt(recorded) * MILLISECONDS[unit] }
 }
 
 /**
@@ -33,7 +33,7 @@ export const timesOf = (
   unit: TimeUnit | undefined,
 ): ReadonlyMap<RecordedOperation, During> => {
   const times = operations.map((recorded, index) => {
-    const during = shown(recorded, unit)
+    const during = clockInterval(recorded, unit)
     if (during !== undefined) {
       validateTime(index, recorded.process, "milliseconds.invoked", during.from)
       validateTime(index, recorded.process, "milliseconds.at", during.until)
@@ -46,13 +46,13 @@ export const timesOf = (
     throw new InvalidHistory({ what: "operation", index, reason })
   })
   const byStart = times.toSorted((one, other) => one.recorded.invoked - other.recorded.invoked)
-  const byEnd = times.toSorted((one, other) => overAt(one.recorded) - overAt(other.recorded))
+  const byEnd = times.toSorted((one, other) => completedAt(one.recorded) - completedAt(other.recorded))
   const found = new Map<RecordedOperation, During>()
   let [next, latest] = [0, -Infinity]
   for (const { during: { from, until }, recorded } of byEnd) {
     for (
       let one = byStart[next];
-      one !== undefined && one.recorded.invoked <= overAt(recorded);
+      one !== undefined && one.recorded.invoked <= completedAt(recorded);
       one = byStart[++next]
     ) {
       latest = Math.max(latest, one.during.from)

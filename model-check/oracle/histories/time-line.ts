@@ -9,16 +9,17 @@ import { THEME, withColours } from "../../report/theme.ts"
 import { explain } from "./explanation.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"
-import { overAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The maximum number of operations to draw, besides the core. */
-const MOST = 250
+const MAX_OPERATIONS = 250
 /** Longer labels are truncated; the tooltip has the full text. */
-const LONGEST = 36
+const MAX_LABEL_LENGTH = 36
 
 const [CHARACTER, GAP, LANE, BAR, TOP] = [7.25, 16, 40, 26, 30]
 
-const cut = (text: string, most: number): string => text.length <= most ? text : `${text.slice(0, most - 1)}…`
+const truncate = (text: string, maxLength: number): string =>
+  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`
 
 /** The annotations of operations in the diagram. */
 interface Marks {
@@ -48,8 +49,8 @@ const shownOf = (
 ): ReadonlyArray<RecordedOperation> => {
   const inOrder = operations.toSorted((one, other) => one.invoked - other.invoked)
   const last = inOrder.findLastIndex((one) => core.has(one))
-  const from = Math.max(0, Math.min(last + MOST / 5 - MOST, inOrder.length - MOST))
-  return inOrder.filter((one, index) => (index >= from && index < from + MOST) || core.has(one))
+  const from = Math.max(0, Math.min(last + MAX_OPERATIONS / 5 - MAX_OPERATIONS, inOrder.length - MAX_OPERATIONS))
+  return inOrder.filter((one, index) => (index >= from && index < from + MAX_OPERATIONS) || core.has(one))
 }
 
 const STYLE = withColours(`
@@ -99,14 +100,14 @@ export const timeLine = <Operation, Result>(
   const shown = shownOf(verdict.verdict === "inconsistent" ? verdict.operations ?? operations : operations, marks)
   const processes = [...new Set(shown.map(({ process }) => process))]
     .toSorted((one, other) => one.localeCompare(other, "en", { numeric: true }))
-  const names = processes.map((process) => cut(process, 24))
+  const names = processes.map((process) => truncate(process, 24))
   const left = Math.ceil(maximum([0, ...names.map((name) => name.length)]) * CHARACTER) + 20
 
-  const labels = new Map(shown.map((one) => [one, cut(recordedText(one), LONGEST)]))
+  const labels = new Map(shown.map((one) => [one, truncate(recordedText(one), MAX_LABEL_LENGTH)]))
   const width = (one: RecordedOperation): number => (labels.get(one as never) ?? "").length * CHARACTER + 14
-  const times = [...new Set(shown.flatMap((one) => [one.invoked, overAt(one)]))]
+  const times = [...new Set(shown.flatMap((one) => [one.invoked, completedAt(one)]))]
     .filter((time) => time !== Infinity).toSorted((one, other) => one - other)
-  const ending = Map.groupBy(shown, overAt)
+  const ending = Map.groupBy(shown, completedAt)
   const x = new Map<number, number>()
   let at = left + 4
   for (const time of times) {
@@ -127,22 +128,22 @@ export const timeLine = <Operation, Result>(
   const bars = shown.map((one) => {
     const { invoked, outcome, process } = one
     const begin = start(one)
-    const end = outcome._tag === "Unknown" ? right : Math.max(begin + width(one), x.get(overAt(one)) as number)
+    const end = outcome._tag === "Unknown" ? right : Math.max(begin + width(one), x.get(completedAt(one)) as number)
     const y = TOP + processes.indexOf(process) * LANE
     const [isCore, isStuck] = [marks.core.has(one), marks.stuck.has(one)]
     const kind = ["op", outcome._tag.toLowerCase(), ...(isCore ? ["core"] : []), ...(isStuck ? ["stuck"] : [])].join(
       " ",
     )
     const place = marks.order.get(one)
-    const told = [
+    const tooltip = [
       `${process}: ${recordedText(one)}`,
-      `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "no response" : `completed at ${overAt(one)}`}`,
+      `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "no response" : `completed at ${completedAt(one)}`}`,
       ...(place === undefined ? [] : [`position ${place} in the order that was found`]),
       ...(isCore ? ["conflicts with the other red operations"] : []),
       ...(isStuck ? ["should come next, but cannot"] : []),
     ].join("\n")
     return [
-      `<g class="${kind}"><title>${escaped(told)}</title>`,
+      `<g class="${kind}"><title>${escaped(tooltip)}</title>`,
       `<rect class="bar" x="${begin}" y="${y}" width="${end - begin}" height="${BAR}" rx="4"/>`,
       `<text x="${begin + 7}" y="${y + 17}">${escaped(labels.get(one) as string)}</text>`,
       ...(place === undefined ? [] : [`<text class="place" x="${begin + 2}" y="${y - 3}">${place}</text>`]),

@@ -60,14 +60,14 @@ export const unfairness = (
     const weight = Object.hasOwn(weights, backend) ? weights[backend] as number : 0
     // The cumulative excess. The excess in a window is the difference between its ends.
     let excess = 0
-    let [most, least] = [{ excess: 0, at: 0 }, { excess: 0, at: 0 }]
+    let [highest, lowest] = [{ excess: 0, at: 0 }, { excess: 0, at: 0 }]
     choices.forEach((choice, at) => {
       excess += (choice === backend ? total : 0) - weight
-      if (excess > most.excess) most = { excess, at: at + 1 }
-      if (excess < least.excess) least = { excess, at: at + 1 }
+      if (excess > highest.excess) highest = { excess, at: at + 1 }
+      if (excess < lowest.excess) lowest = { excess, at: at + 1 }
     })
-    if (most.excess - least.excess <= Math.abs(worst.excess) * total) continue
-    const [from, to] = most.at < least.at ? [most, least] : [least, most]
+    if (highest.excess - lowest.excess <= Math.abs(worst.excess) * total) continue
+    const [from, to] = highest.at < lowest.at ? [highest, lowest] : [lowest, highest]
     worst = { backend, excess: (to.excess - from.excess) / total, from: from.at, to: to.at }
   }
   return worst

@@ -6,7 +6,7 @@
 import { encode } from "../../../src/model/encoding.ts"
 import { isPlain } from "../../../src/model/plain.ts"
 import { asJson } from "../../report/json.ts"
-import { isAnybody, isOneOf } from "./anybody.ts"
+import { isWildcard, matchesWildcard } from "./anybody.ts"
 
 /**
  * A value of a sum type as other tools write it: a tag and an optional payload. In a model it is
@@ -42,8 +42,8 @@ const isVariant = (whole: unknown, logged: Variant): boolean => {
 export const agrees = (value: unknown, logged: unknown): boolean =>
   logged instanceof Variant
     ? isVariant(value, logged)
-    : isAnybody(logged)
-    ? isOneOf(value, logged)
+    : isWildcard(logged)
+    ? matchesWildcard(value, logged)
     : logged instanceof Set || value instanceof Set
     ? areMembers(value, logged, "set")
     : isPlain(value) && isPlain(logged)

@@ -13,21 +13,21 @@ import type { PermutationBudget } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
 /** The budget for verifying symmetry exhaustively. A larger one would delay the verdict too long. */
-const ALL = { most: 10_000, isExhaustive: true }
+const EXHAUSTIVE = { most: 10_000, isExhaustive: true }
 
 type Lists = ReadonlyArray<ReadonlyArray<string>>
 
 /** Tracks the declared, inferred and refuted symmetries across traces. */
-export class AlikeNames {
+export class TraceSymmetry {
   readonly #compiled: CompiledModel
   readonly #declared: Lists
-  #guessed: Lists = []
+  #inferred: Lists = []
   /** Names that proved to be asymmetric. */
   readonly #different = new Set<string>()
   #proving: SymmetricModel | undefined
   #guessing: SymmetricModel | undefined
   /** The names that had to be treated as distinct although they are declared or appear symmetric, and why. */
-  refusal: string | undefined
+  asymmetry: string | undefined
 
   constructor(compiled: CompiledModel) {
     const { alike = [], symmetric = [] } = compiled.model
@@ -36,15 +36,15 @@ export class AlikeNames {
   }
 
   get #lists(): Lists {
-    return [...this.#declared, ...this.#guessed].map((list) => list.filter((name) => !this.#different.has(name)))
+    return [...this.#declared, ...this.#inferred].map((list) => list.filter((name) => !this.#different.has(name)))
       .filter(({ length }) => length > 1)
   }
 
   /** Infers undeclared symmetries from a few states. */
-  look(states: ReadonlyArray<CompiledState>): void {
-    if (this.#guessed.length > 0) return
-    this.#guessed = inferSymmetry(this.#compiled, states, this.#different.union(new Set(this.#declared.flat())))
-    if (this.#guessed.length > 0) this.#proving = this.#guessing = undefined
+  infer(states: ReadonlyArray<CompiledState>): void {
+    if (this.#inferred.length > 0) return
+    this.#inferred = inferSymmetry(this.#compiled, states, this.#different.union(new Set(this.#declared.flat())))
+    if (this.#inferred.length > 0) this.#proving = this.#guessing = undefined
   }
 
   /**
@@ -57,11 +57,11 @@ export class AlikeNames {
     const lists = this.#lists
     if (lists.length === 0) return undefined
     try {
-      return isProof ? this.#proving ??= this.#make(lists, ALL) : this.#guessing ??= this.#make(lists, SAMPLED)
+      return isProof ? this.#proving ??= this.#make(lists, EXHAUSTIVE) : this.#guessing ??= this.#make(lists, SAMPLED)
     } catch (error) {
       // Compiling already checks that the instances are closed under permutation.
       if (!isAsymmetry(error)) throw error
-      this.refuse(error)
+      this.exclude(error)
       return this.model(isProof)
     }
   }
@@ -80,24 +80,24 @@ export class AlikeNames {
       for (const made of [this.#proving, this.#guessing]) made?.compiled.admit(action, parameters)
     } catch (error) {
       if (!isAsymmetry(error)) throw error
-      this.refuse(error)
+      this.exclude(error)
     }
   }
 
   /** Records why symmetry cannot be used. */
-  doubt(error: Error): void {
-    this.refusal ??= error instanceof NotSymmetric
+  recordAsymmetry(error: Error): void {
+    this.asymmetry ??= error instanceof NotSymmetric
       ? `${error.names.join(", ")} (${error.asked.kind} ${error.asked.name}: ${error.reason})`
       : error.message
   }
 
   /** Stops using the names that broke symmetry. Returns false if no names were in use. */
-  refuse(error: Error): boolean {
+  exclude(error: Error): boolean {
     const names = this.#lists.flat()
     const different = error instanceof NotSymmetric ? error.names : names
-    if (different.some((name) => this.#declared.flat().includes(name))) this.doubt(error)
+    if (different.some((name) => this.#declared.flat().includes(name))) this.recordAsymmetry(error)
     for (const name of different) this.#different.add(name)
-    this.#guessed = this.#guessed.filter((list) => list.filter((name) => !this.#different.has(name)).length > 1)
+    this.#inferred = this.#inferred.filter((list) => list.filter((name) => !this.#different.has(name)).length > 1)
     this.#proving = this.#guessing = undefined
     return names.length > 0
   }

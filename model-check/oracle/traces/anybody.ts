@@ -10,25 +10,26 @@ import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
 /** Matches any name of a symmetry group. The group is identified by an index, so the wildcard mentions no name. */
-interface Anybody {
+interface Wildcard {
   readonly anyLike: number
 }
 
 /** The names that each wildcard matches. Keyed by identity, because a logged value may have the same shape. */
-const meant = new WeakMap<object, ReadonlySet<unknown>>()
+const matchedNames = new WeakMap<object, ReadonlySet<unknown>>()
 
-export const isAnybody = (logged: unknown): logged is Anybody =>
-  typeof logged === "object" && logged !== null && meant.has(logged)
+export const isWildcard = (logged: unknown): logged is Wildcard =>
+  typeof logged === "object" && logged !== null && matchedNames.has(logged)
 
 /** Whether a value matches a wildcard. */
-export const isOneOf = (value: unknown, anybody: Anybody): boolean => meant.get(anybody)?.has(value) === true
+export const matchesWildcard = (value: unknown, wildcard: Wildcard): boolean =>
+  matchedNames.get(wildcard)?.has(value) === true
 
 /** Whether a logged value contains a wildcard. */
-export const leavesOpen = (logged: unknown): boolean =>
-  isAnybody(logged) || (typeof logged === "object" && logged !== null && Object.values(logged).some(leavesOpen))
+export const hasWildcard = (logged: unknown): boolean =>
+  isWildcard(logged) || (typeof logged === "object" && logged !== null && Object.values(logged).some(hasWildcard))
 
 /** An event with wildcards in place of process names. */
-interface Open {
+interface WeakenedEvent {
   readonly event: TraceEvent
   /** The actions that it matches, if its action name mentions a replaced name. */
   readonly actions: ReadonlySet<string> | undefined
@@ -40,17 +41,21 @@ interface Open {
  * @param fixed - the names to keep.
  * @returns undefined if the event mentions no other name.
  */
-export const ofAnybody = (event: TraceEvent, names: SymmetricNames, told: ReadonlySet<number>): Open | undefined => {
-  const openLike = (name: number) => (names.group[name] as ReadonlyArray<number>).filter((other) => !told.has(other))
-  const isOpen = (name: number) => !told.has(name)
+export const withWildcards = (
+  event: TraceEvent,
+  names: SymmetricNames,
+  fixed: ReadonlySet<number>,
+): WeakenedEvent | undefined => {
+  const openLike = (name: number) => (names.group[name] as ReadonlyArray<number>).filter((other) => !fixed.has(other))
+  const isOpen = (name: number) => !fixed.has(name)
   let isNamed = false
   const general = (value: unknown): unknown => {
     const name = typeof value === "string" ? names.indices.get(value) : undefined
     if (name !== undefined && isOpen(name)) {
       isNamed = true
-      const anybody: Anybody = { anyLike: names.group[name]?.[0] as number }
-      meant.set(anybody, new Set(openLike(name).map((other) => names.names[other])))
-      return anybody
+      const wildcard: Wildcard = { anyLike: names.group[name]?.[0] as number }
+      matchedNames.set(wildcard, new Set(openLike(name).map((other) => names.names[other])))
+      return wildcard
     }
     if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value
     return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, general(part)]))

@@ -17,10 +17,10 @@ import type { Expected } from "./expected-event.ts"
 import { InvalidOrder } from "./log-order.ts"
 
 /** The epsilon for strict inequalities: an event precedes its clock's next tick. Multiples are exact below 2³³. */
-const MOMENT = 2 ** -20
+const EPSILON = 2 ** -20
 
 /** A system of difference constraints over numbered points in time. */
-class Times {
+class DifferenceConstraints {
   /** The least solution: the earliest time of each point. */
   readonly #least: Array<number> = []
   readonly #later: Array<Array<readonly [point: number, by: number]>> = []
@@ -39,7 +39,7 @@ class Times {
    * Adds the constraint `point ≥ than + by`, where `by` may be negative. Returns whether the system is still
    * satisfiable.
    */
-  isLater(than: number, point: number, by: number): boolean {
+  constrain(than: number, point: number, by: number): boolean {
     this.#later[than]?.push([point, by])
     const raised = [than]
     for (const from of raised) {
@@ -59,7 +59,7 @@ class Times {
 type Starts = { readonly [process: string]: number }
 
 /** The causal context of an event. */
-interface Known {
+interface EventContext {
   /** Its index in its log. */
   readonly event: number
   /** Its process, if the event identifies one. */
@@ -69,7 +69,7 @@ interface Known {
 }
 
 /** A clock reading, and the points in time between which the clock has that value. */
-interface Shown {
+interface ReadingInterval {
   readonly ticks: number
   readonly since: number
   readonly until: number
@@ -77,7 +77,7 @@ interface Shown {
 
 const BEGIN = (process: string) => `{"action":"begin","parameters":{"process":${JSON.stringify(process)}},"ticks":…}`
 
-const both = (one: Starts, other: Starts): Starts => {
+const mergeStarts = (one: Starts, other: Starts): Starts => {
   const more = Object.entries(other).filter(([process, count]) => count > (one[process] ?? 0))
   return more.length === 0 ? one : { ...one, ...Object.fromEntries(more) }
 }
@@ -85,24 +85,24 @@ const both = (one: Starts, other: Starts): Starts => {
 /** The clock readings of one trace, added in causal order. */
 export class ClockReadings {
   readonly #clocks: LoggedClocks
-  readonly #times = new Times()
+  readonly #times = new DifferenceConstraints()
   /** Whether the clocks are drift-free, and so equal real time up to their skew. */
-  readonly #isSet: boolean
+  readonly #isDriftFree: boolean
   /** For drift-free clocks, the point in time that corresponds to the first logged reading. */
   readonly #origin = this.#times.add()
   #first: number | undefined
   /** Per log, its last event. */
-  readonly #last = new Map<number, Known>()
-  readonly #sent = new Map<string, Known>()
+  readonly #last = new Map<number, EventContext>()
+  readonly #sent = new Map<string, EventContext>()
   /** The latest start or restart of each process. */
-  readonly #started = new Map<string, Known>()
+  readonly #started = new Map<string, EventContext>()
   /** The latest clock reading of each process. */
-  readonly #shown = new Map<string, Shown>()
+  readonly #lastReading = new Map<string, ReadingInterval>()
   #isRefuted = false
 
   constructor(clocks: LoggedClocks) {
     this.#clocks = clocks
-    this.#isSet = clocks.rate.min === 1 && clocks.rate.max === 1
+    this.#isDriftFree = clocks.rate.min === 1 && clocks.rate.max === 1
   }
 
   /**
@@ -112,45 +112,51 @@ export class ClockReadings {
    */
   add(log: number, expected: Expected): void {
     if (this.#isRefuted) return
-    const refusal = this.#refusal(log, expected)
-    if (refusal === undefined) return
-    expected.refusal = refusal
+    const contradiction = this.#contradiction(log, expected)
+    if (contradiction === undefined) return
+    expected.contradiction = contradiction
     this.#isRefuted = true
   }
 
-  #refusal(log: number, { event, reading }: Expected): string | undefined {
+  #contradiction(log: number, { event, reading }: Expected): string | undefined {
     const { action, parameters = {}, receives = [], sends = [], waited = false } = event
     const process = typeof action === "string" ? this.#clocks.processOf(action, parameters) : undefined
     const senders = receives.flatMap((message) => this.#sent.get(message) ?? [])
-    const known = this.#follows(this.#last.get(log), senders, process)
+    const context = this.#follows(this.#last.get(log), senders, process)
     if (process !== undefined && this.#clocks.isStart(action as string)) {
-      known.starts = { ...known.starts, [process]: (this.#started.get(process)?.starts[process] ?? 0) + 1 }
-      this.#started.set(process, known)
+      context.starts = { ...context.starts, [process]: (this.#started.get(process)?.starts[process] ?? 0) + 1 }
+      this.#started.set(process, context)
     }
-    this.#last.set(log, known)
-    for (const message of sends) this.#sent.set(message, known)
+    this.#last.set(log, context)
+    for (const message of sends) this.#sent.set(message, context)
     if (process !== undefined && !this.#started.has(process)) {
       const reason = `the start of ${process} is not logged; log it first: ${BEGIN(process)}`
-      throw new InvalidOrder({ log, event: known.event, reason })
+      throw new InvalidOrder({ log, event: context.event, reason })
     }
-    if (reading !== undefined && !this.#mayShow(reading.process, reading.ticks, known.time)) {
+    if (reading !== undefined && !this.#canRead(reading.process, reading.ticks, context.time)) {
       return `the clock of ${reading.process} cannot read ${reading.ticks} here, given the earlier readings: ${this.#rules}`
     }
-    return process === undefined || waited || senders.every((sender) => this.#isInTime(process, sender, known))
+    return process === undefined || waited || senders.every((sender) => this.#isInTime(process, sender, context))
       ? undefined
       : `a message to ${process} exceeded the maximum delay: ${this.#rules}`
   }
 
   /** Orders an event after its predecessor in the log and after the sends of its messages, and returns its context. */
-  #follows(before: Known | undefined, senders: ReadonlyArray<Known>, process: string | undefined): Known {
+  #follows(
+    before: EventContext | undefined,
+    senders: ReadonlyArray<EventContext>,
+    process: string | undefined,
+  ): EventContext {
     const time = this.#times.add()
-    if (before !== undefined) this.#times.isLater(before.time, time, 0)
-    for (const sender of senders) this.#times.isLater(sender.time, time, this.#ticks(this.#clocks.delay?.min ?? 0, -1))
+    if (before !== undefined) this.#times.constrain(before.time, time, 0)
+    for (const sender of senders) {
+      this.#times.constrain(sender.time, time, this.#ticks(this.#clocks.delay?.min ?? 0, -1))
+    }
     return {
       event: before === undefined ? 0 : before.event + 1,
       process,
       time,
-      starts: senders.reduce((starts, sender) => both(starts, sender.starts), before?.starts ?? {}),
+      starts: senders.reduce((starts, sender) => mergeStarts(starts, sender.starts), before?.starts ?? {}),
     }
   }
 
@@ -159,52 +165,52 @@ export class ClockReadings {
    */
   #ticks(count: number, rounding: -1 | 1): number {
     const { rate } = this.#clocks
-    return this.#isSet ? count : Math.max(0, count + rounding) * rate.min * rate.max
+    return this.#isDriftFree ? count : Math.max(0, count + rounding) * rate.min * rate.max
   }
 
   /**
    * Whether a message meets the maximum delay. One sent before the receiver started is exempt, because it is
    * retransmitted.
    */
-  #isInTime(process: string, sender: Known, receiver: Known): boolean {
+  #isInTime(process: string, sender: EventContext, receiver: EventContext): boolean {
     const { delay, isTimely, mayHoldUp, skew } = this.#clocks
     if (delay === undefined) return true
     if (mayHoldUp && (sender.process === undefined || isTimely?.(sender.process, process) !== true)) return true
-    const start = this.#started.get(process) as Known
-    const wasThere = sender.starts[process] === start.starts[process] ||
-      (this.#isSet && skew === 0 && this.#times.least(start.time) <= this.#times.least(sender.time))
-    return !wasThere || this.#times.isLater(receiver.time, sender.time, -this.#ticks(delay.max, 1))
+    const start = this.#started.get(process) as EventContext
+    const wasRunning = sender.starts[process] === start.starts[process] ||
+      (this.#isDriftFree && skew === 0 && this.#times.least(start.time) <= this.#times.least(sender.time))
+    return !wasRunning || this.#times.constrain(receiver.time, sender.time, -this.#ticks(delay.max, 1))
   }
 
   /** Whether a process's clock can read `ticks` at a point in time. */
-  #mayShow(process: string, ticks: number, time: number): boolean {
+  #canRead(process: string, ticks: number, time: number): boolean {
     const { skew } = this.#clocks
-    if (!this.#isSet) {
-      const shown = this.#goesOn(process, ticks)
-      return shown !== undefined && this.#times.isLater(shown.since, time, 0) &&
-        this.#times.isLater(time, shown.until, MOMENT)
+    if (!this.#isDriftFree) {
+      const interval = this.#advance(process, ticks)
+      return interval !== undefined && this.#times.constrain(interval.since, time, 0) &&
+        this.#times.constrain(time, interval.until, EPSILON)
     }
     const at = ticks - (this.#first ??= ticks)
-    return this.#times.isLater(this.#origin, time, at - skew) && this.#times.isLater(time, this.#origin, -at - skew)
+    return this.#times.constrain(this.#origin, time, at - skew) && this.#times.constrain(time, this.#origin, -at - skew)
   }
 
   /** The interval in which a clock reads `ticks`; undefined if it would have to run backwards or too fast. */
-  #goesOn(process: string, ticks: number): Shown | undefined {
+  #advance(process: string, ticks: number): ReadingInterval | undefined {
     const { rate } = this.#clocks
-    const last = this.#shown.get(process)
+    const last = this.#lastReading.get(process)
     if (last?.ticks === ticks) return last
     const passes = (from: number, to: number, ticks: number): boolean =>
-      this.#times.isLater(from, to, ticks * rate.min) && this.#times.isLater(to, from, -ticks * rate.max)
-    const shown = { ticks, since: this.#times.add(), until: this.#times.add() }
-    this.#shown.set(process, shown)
+      this.#times.constrain(from, to, ticks * rate.min) && this.#times.constrain(to, from, -ticks * rate.max)
+    const interval = { ticks, since: this.#times.add(), until: this.#times.add() }
+    this.#lastReading.set(process, interval)
     const follows = last === undefined ||
-      (last.ticks < ticks && passes(last.until, shown.since, ticks - last.ticks - 1))
-    return follows && passes(shown.since, shown.until, 1) ? shown : undefined
+      (last.ticks < ticks && passes(last.until, interval.since, ticks - last.ticks - 1))
+    return follows && passes(interval.since, interval.until, 1) ? interval : undefined
   }
 
   get #rules(): string {
     const { delay, rate, skew } = this.#clocks
-    const clocks = !this.#isSet
+    const clocks = !this.#isDriftFree
       ? `a clock advances by ${rate.min} to ${rate.max} ticks per tick of real time`
       : skew === 0
       ? "all clocks are equal"

@@ -8,16 +8,16 @@ import { Data, Option, Schema } from "effect"
 import { isEach, isParameter } from "../../../src/model/definition.ts"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { meant } from "../../../src/model/nearest.ts"
+import { typoCandidates } from "../../../src/model/nearest.ts"
 import { isPlain } from "../../../src/model/plain.ts"
-import { standingFor } from "../../../src/model/sampled.ts"
+import { sampledSchemaOf } from "../../../src/model/sampled.ts"
 import { show } from "../../../src/model/show.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import type { Variable, Variables } from "../../../src/model/variable.ts"
 import { at } from "../../report/trace.ts"
 import { showValue } from "../../report/value.ts"
 import { agrees, areMembers, hasMembers } from "./agreement.ts"
-import { leavesOpen } from "./anybody.ts"
+import { hasWildcard } from "./anybody.ts"
 import { type Domain, impossible } from "./logged-domain.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
@@ -55,19 +55,19 @@ export interface Difference {
 /** The logged value of one part of the state, as a predicate. */
 export interface Part {
   readonly path: ReadonlyArray<string>
-  readonly isSo: (value: unknown) => boolean
+  readonly matches: (value: unknown) => boolean
 }
 
-const refuse = (
+const unknownName = (
   path: ReadonlyArray<string>,
   what: string,
   name: string,
   known: ReadonlyArray<string>,
   of = "",
 ): InvalidEvent => {
-  const slips = meant(name, known)
-  const instead = slips.length > 0
-    ? `did you mean ${slips.join(" or ")}?`
+  const suggestions = typoCandidates(name, known)
+  const instead = suggestions.length > 0
+    ? `did you mean ${suggestions.join(" or ")}?`
     : `expected one of: ${known.join(", ") || "none"}`
   return new InvalidEvent({ path, reason: `unknown ${what} ${name}${of}; ${instead}` })
 }
@@ -76,16 +76,16 @@ const refuse = (
  * @param remedy - advice in parentheses, in case the value is intended.
  * @throws {@link InvalidEvent} if the logged value is outside the domain.
  */
-const refuseImpossible = (
+const validateInDomain = (
   domain: Domain,
   logged: unknown,
   path: ReadonlyArray<string>,
-  isNo: string,
+  expectation: string,
   remedy = "",
 ): void => {
   const instead = impossible(domain, logged)
   if (instead === undefined) return
-  throw new InvalidEvent({ path, reason: `${showValue(logged)} is not ${isNo}; ${instead}${remedy}` })
+  throw new InvalidEvent({ path, reason: `${showValue(logged)} is not ${expectation}; ${instead}${remedy}` })
 }
 
 /** Advice for a system that uses values beyond the few that its model enumerates. */
@@ -97,37 +97,37 @@ const partsOf = (
   logged: Values,
 ): ReadonlyArray<Part> => {
   /** @param label - the path without record keys, since all entries of a record have the same domain. */
-  const look = (
+  const visit = (
     variable: Variable,
     logged: unknown,
     path: ReadonlyArray<string>,
-    called: string,
+    label: string,
   ): ReadonlyArray<Part> => {
     const place = ["state", ...path]
     const { kind } = variable as { readonly kind?: string }
     const of = variable as any
     switch (kind) {
       case "record":
-        return within(new Map(of.keys.map((key: string | number) => [String(key), of.of])), "key", logged, path, called)
+        return within(new Map(of.keys.map((key: string | number) => [String(key), of.of])), "key", logged, path, label)
       case "struct":
-        return within(new Map(Object.entries(of.fields as Variables)), "field", logged, path, called)
+        return within(new Map(Object.entries(of.fields as Variables)), "field", logged, path, label)
       case "set":
       case "bag":
         if (!hasMembers(logged)) {
           const reason = `${path.join(".")} is a ${kind}; expected an array of its members, not ${show(logged)}`
           throw new InvalidEvent({ path: place, reason })
         }
-        for (const member of logged) refuseImpossible(of.elements, member, place, `a possible member of ${called}`)
-        return [{ path, isSo: (value) => areMembers(value, logged, kind) }]
+        for (const member of logged) validateInDomain(of.elements, member, place, `a possible member of ${label}`)
+        return [{ path, matches: (value) => areMembers(value, logged, kind) }]
       case "list":
         if (Array.isArray(logged)) {
-          logged.forEach((item) => refuseImpossible(of.items, item, place, `a possible item of ${called}`))
+          logged.forEach((item) => validateInDomain(of.items, item, place, `a possible item of ${label}`))
         }
-        return [{ path, isSo: (value) => agrees(value, logged) }]
+        return [{ path, matches: (value) => agrees(value, logged) }]
       default: {
-        refuseImpossible(of, logged, place, `a possible value of ${called}`)
+        validateInDomain(of, logged, place, `a possible value of ${label}`)
         const current = Schema.isSchema(of) ? migrateLogged(of.ast, logged) : logged
-        return [{ path, isSo: (value) => agrees(value, current) }]
+        return [{ path, matches: (value) => agrees(value, current) }]
       }
     }
   }
@@ -136,7 +136,7 @@ const partsOf = (
     what: string,
     logged: unknown,
     path: ReadonlyArray<string>,
-    called: string,
+    label: string,
   ): ReadonlyArray<Part> => {
     if (!isPlain(logged)) {
       const reason = `${path.join(".") || "the state"} is logged as ${show(logged)}; expected an object with some of ${
@@ -148,10 +148,10 @@ const partsOf = (
       const variable = known.get(name)
       if (variable === undefined) {
         const of = path.length === 0 ? "" : ` of ${path.join(".")}`
-        throw refuse(["state", ...path, name], what, name, [...known.keys()], of)
+        throw unknownName(["state", ...path, name], what, name, [...known.keys()], of)
       }
-      const below = what === "key" ? called : path.length === 0 ? name : `${called}.${name}`
-      return look(variable, part, [...path, name], below)
+      const below = what === "key" ? label : path.length === 0 ? name : `${label}.${name}`
+      return visit(variable, part, [...path, name], below)
     })
   }
   return within(new Map(Object.entries(variables)), "variable", logged, [], "")
@@ -168,7 +168,7 @@ const sampledArgument = (
   logged: unknown,
   path: ReadonlyArray<string>,
 ): Option.Option<unknown> => {
-  if (leavesOpen(logged)) return Option.none()
+  if (hasWildcard(logged)) return Option.none()
   if (Schema.is(schema)(logged)) return Option.some(logged)
   const read = Schema.decodeUnknownOption(Schema.toCodecJson(schema as Schema.Codec<unknown>))(logged)
   if (Option.isSome(read) || samples.some((sample) => agrees(sample, logged))) return read
@@ -185,7 +185,7 @@ const argumentDomain = ({ variables }: Model<any>, parameter: unknown): Domain |
   return keys.reduce(within, variables[variable] as any).elements
 }
 
-const isListOfTexts = (value: unknown): boolean =>
+const isStringArray = (value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => typeof item === "string")
 
 const isClock = (value: unknown): boolean =>
@@ -194,7 +194,7 @@ const isClock = (value: unknown): boolean =>
     : typeof value === "bigint" || Number.isFinite(value)
 
 /** Validates the shape of an event. A misspelt field would otherwise be ignored silently. */
-const refuseUnlikeEvent = (event: unknown): void => {
+const validateEventShape = (event: unknown): void => {
   if (!isPlain(event)) {
     throw new InvalidEvent({
       path: [],
@@ -202,18 +202,18 @@ const refuseUnlikeEvent = (event: unknown): void => {
     })
   }
   const unknown = Object.keys(event).find((name) => !FIELDS.some((field) => field === name))
-  if (unknown !== undefined) throw refuse([unknown], "field", unknown, FIELDS, " of an event")
-  const refuseUnless = (name: typeof FIELDS[number], isRight: (value: unknown) => boolean, what: string): void => {
+  if (unknown !== undefined) throw unknownName([unknown], "field", unknown, FIELDS, " of an event")
+  const validateField = (name: typeof FIELDS[number], isValid: (value: unknown) => boolean, what: string): void => {
     const value = event[name]
-    if (value === undefined || isRight(value)) return
+    if (value === undefined || isValid(value)) return
     throw new InvalidEvent({ path: [name], reason: `${name} of an event is ${show(value)}; expected ${what}` })
   }
-  refuseUnless("action", (action) => action === null || typeof action === "string", "the name of an action")
-  refuseUnless("parameters", isPlain, "an object with some of the arguments")
-  refuseUnless("sends", isListOfTexts, "a list of identifiers")
-  refuseUnless("receives", isListOfTexts, "a list of identifiers")
-  refuseUnless("ticks", Number.isSafeInteger, "a whole number")
-  refuseUnless("clock", isClock, "a number or a vector clock")
+  validateField("action", (action) => action === null || typeof action === "string", "the name of an action")
+  validateField("parameters", isPlain, "an object with some of the arguments")
+  validateField("sends", isStringArray, "a list of identifiers")
+  validateField("receives", isStringArray, "a list of identifiers")
+  validateField("ticks", Number.isSafeInteger, "a whole number")
+  validateField("clock", isClock, "a number or a vector clock")
 }
 
 /** A logged reading of a process's clock. */
@@ -232,7 +232,7 @@ export const modelOf = (model: Model<any>, event: TraceEvent | undefined): Model
   event?.ticks === undefined ? model : clockedModel(model) ?? model
 
 /** Drops an event's clock reading. The start of a process then is not a step. */
-export const atAnyTime = ({ actions }: Model<any>, { ticks, ...event }: TraceEvent): TraceEvent =>
+export const withoutReading = ({ actions }: Model<any>, { ticks, ...event }: TraceEvent): TraceEvent =>
   ticks !== undefined && event.action === "begin" && !Object.hasOwn(actions, "begin")
     ? { state: {}, ...event.sends && { sends: event.sends } }
     : event
@@ -257,7 +257,7 @@ export class Expected {
   /** The arguments whose domains are `sampled`. */
   readonly sampled: Values
   /** Why the event is impossible in every state, if it is. */
-  refusal: string | undefined
+  contradiction: string | undefined
   /** The actions that the event matches, if its action has a wildcard. */
   readonly #actions: ReadonlySet<string> | undefined
   /** The logged parts of the state. */
@@ -269,28 +269,38 @@ export class Expected {
    * @throws {@link InvalidEvent}
    */
   constructor(model: Model<any>, event: TraceEvent, actions?: ReadonlySet<string>) {
-    refuseUnlikeEvent(event)
+    validateEventShape(event)
     const { action = null, parameters = {}, state = {} } = event
     const sampled: { [name: string]: unknown } = {}
     if (action !== null) {
-      if (!Object.hasOwn(model.actions, action)) throw refuse(["action"], "action", action, Object.keys(model.actions))
+      if (!Object.hasOwn(model.actions, action)) {
+        throw unknownName(["action"], "action", action, Object.keys(model.actions))
+      }
       const known = Object.keys(model.actions[action]?.parameters ?? {})
       const unknown = Object.keys(parameters).find((name) => !known.includes(name))
-      if (unknown !== undefined) throw refuse(["parameters", unknown], "parameter", unknown, known, ` of ${action}`)
+      if (unknown !== undefined) {
+        throw unknownName(["parameters", unknown], "parameter", unknown, known, ` of ${action}`)
+      }
       for (const [name, argument] of Object.entries(parameters)) {
         const domain = argumentDomain(model, model.actions[action]?.parameters[name])
         if (domain === undefined) continue
-        const schema = standingFor(domain)
-        const isNo = `a possible value of the parameter ${name} of ${action}`
+        const schema = sampledSchemaOf(domain)
+        const expectation = `a possible value of the parameter ${name} of ${action}`
         const isList = Array.isArray(domain) && schema === undefined
-        refuseImpossible(schema ?? domain, argument, ["parameters", name], isNo, isList ? valuesOfTrace(name) : "")
+        validateInDomain(
+          schema ?? domain,
+          argument,
+          ["parameters", name],
+          expectation,
+          isList ? valuesOfTrace(name) : "",
+        )
         if (schema === undefined) continue
         const value = sampledArgument(schema, domain as ReadonlyArray<unknown>, argument, ["parameters", name])
         if (Option.isSome(value)) sampled[name] = value.value
       }
     } else if (Object.keys(parameters).length > 0) {
       throw new InvalidEvent({ path: ["parameters"], reason: "the event has parameters, but no action" })
-    } else if ([event.state, event.sends, event.receives].every((said) => said === undefined)) {
+    } else if ([event.state, event.sends, event.receives].every((field) => field === undefined)) {
       const reason = "the event is empty, so anything would match it; log its action, or part of the state"
       throw new InvalidEvent({ path: [], reason })
     }
@@ -307,7 +317,7 @@ export class Expected {
   }
 
   /** Whether the event may stand for several actions. */
-  get leavesActionOpen(): boolean {
+  get hasActionWildcard(): boolean {
     return this.#actions !== undefined
   }
 
@@ -321,9 +331,9 @@ export class Expected {
   differences(stateOf: () => PlainState): ReadonlyArray<Difference> {
     if (this.parts.length === 0) return []
     const state = stateOf()
-    return this.parts.flatMap(({ isSo, path }) => {
+    return this.parts.flatMap(({ matches, path }) => {
       const value = at(state, path)
-      return isSo(value) ? [] : [{ variable: path.join("."), value }]
+      return matches(value) ? [] : [{ variable: path.join("."), value }]
     })
   }
 }

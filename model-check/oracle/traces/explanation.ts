@@ -5,7 +5,7 @@
  */
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Expected, Reading } from "./expected-event.ts"
-import { isAsLogged, whereRead } from "./logged-state.ts"
+import { isAsLogged, withReading } from "./logged-state.ts"
 
 /** A step, with the clock reading that was logged before it. */
 export type ExplainedStep = CompiledStep & { readonly reading?: Reading | undefined }
@@ -38,14 +38,14 @@ export const stepsOf = (
   expected: Expected,
   enabled?: ReadonlyArray<CompiledStep>,
 ): ReadonlyArray<Pick<Explanation, "state" | "by">> => {
-  const { reading, refusal } = expected
-  if (refusal !== undefined) return []
-  const state = whereRead(compiled, reading, before)
-  const isSo = (state: CompiledState) => isAsLogged(compiled, expected, state)
-  if (!expected.isStep) return isSo(state) ? [{ state, by: undefined }] : []
+  const { reading, contradiction } = expected
+  if (contradiction !== undefined) return []
+  const state = withReading(compiled, reading, before)
+  const matches = (state: CompiledState) => isAsLogged(compiled, expected, state)
+  if (!expected.isStep) return matches(state) ? [{ state, by: undefined }] : []
   const isAction = (action: string, parameters: CompiledStep["parameters"]) => expected.isAction(action, parameters)
   const steps = (enabled ?? compiled.enabled(state, isAction))
-    .filter(({ action, parameters, state }) => isAction(action, parameters) && isSo(state))
+    .filter(({ action, parameters, state }) => isAction(action, parameters) && matches(state))
   // Stuttering steps, such as a duplicate delivery, come last: they are rarely the logged step.
   return Array.from(Map.groupBy(steps, (step) => isEqual(state, step.state)))
     .toSorted(([one], [other]) => Number(one) - Number(other))
@@ -55,10 +55,10 @@ export const stepsOf = (
 }
 
 /** The steps of an explanation after `from`, or from its start. */
-export const wayOf = (to: Explanation | undefined, from?: Explanation): ReadonlyArray<number | ExplainedStep> => {
-  const way: Array<number | ExplainedStep> = []
-  for (let at = to; at !== undefined && at !== from; at = at.before) if (at.by !== undefined) way.push(at.by)
-  return way.toReversed()
+export const pathOf = (to: Explanation | undefined, from?: Explanation): ReadonlyArray<number | ExplainedStep> => {
+  const path: Array<number | ExplainedStep> = []
+  for (let at = to; at !== undefined && at !== from; at = at.before) if (at.by !== undefined) path.push(at.by)
+  return path.toReversed()
 }
 
 /** Translates an explanation to another compilation of the same model. */
@@ -67,9 +67,9 @@ export const inModel = (
   from: CompiledModel,
   explanation: Explanation,
 ): Explanation => {
-  const way: Array<Explanation> = []
-  for (let at: Explanation | undefined = explanation; at !== undefined; at = at.before) way.push(at)
-  return way.reduceRight<Explanation | undefined>((before, at) => {
+  const path: Array<Explanation> = []
+  for (let at: Explanation | undefined = explanation; at !== undefined; at = at.before) path.push(at)
+  return path.reduceRight<Explanation | undefined>((before, at) => {
     const state = to.state(from.plain(at.state))
     return { ...at, state, by: typeof at.by === "object" ? { ...at.by, state } : at.by, before }
   }, undefined) as Explanation

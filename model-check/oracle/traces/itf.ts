@@ -31,28 +31,28 @@ const isVariant = (value: Values): value is { readonly tag: string; readonly val
   typeof value["tag"] === "string" && "value" in value && Object.keys(value).length === 2
 
 /** Whether a variant's payload is the unit value: an empty tuple, or Apalache's `UNIT`. */
-const isNothing = (value: unknown): boolean => {
+const isUnit = (value: unknown): boolean => {
   const { "#tup": tuple = value, tag } = Object(value) as Values
   return tag === "UNIT" || (Array.isArray(tuple) && tuple.length === 0)
 }
 
 /** Creates a decoder from ITF values to plain data. Sets become `Set`s, and maps with primitive keys become objects. */
-const reading = (json: JsonText) => {
+const decoder = (json: JsonText) => {
   const items = (value: unknown, path: JsonPath): ReadonlyArray<unknown> =>
     Array.isArray(value)
       ? value.map((item, index) => plain(item, [...path, index]))
-      : json.refuse(path, `${path.at(-1)} must be an array`)
+      : json.reject(path, `${path.at(-1)} must be an array`)
   const plain = (value: unknown, path: JsonPath): unknown => {
     if (typeof value !== "object" || value === null) return value
     if (Array.isArray(value)) return items(value, path)
     const { "#bigint": integer, "#map": map, "#set": set, "#tup": tuple, "#unserializable": unwritten } =
       value as Values
     if (unwritten !== undefined) {
-      json.refuse(path, `this value is not in the file: it stands for ${String(unwritten)}, which is infinite`)
+      json.reject(path, `this value is not in the file: it stands for ${String(unwritten)}, which is infinite`)
     }
     if (integer !== undefined) {
       if (!/^-?\d+$/.test(String(integer))) {
-        json.refuse([...path, "#bigint"], "#bigint must be the digits of an integer, as a string")
+        json.reject([...path, "#bigint"], "#bigint must be the digits of an integer, as a string")
       }
       return Number.isSafeInteger(Number(integer)) ? Number(integer) : BigInt(String(integer))
     }
@@ -62,13 +62,13 @@ const reading = (json: JsonText) => {
       const entries = items(map, [...path, "#map"]).map((entry, index) =>
         Array.isArray(entry) && entry.length === 2
           ? entry as unknown as readonly [unknown, unknown]
-          : json.refuse([...path, "#map", index], "#map must be an array of pairs")
+          : json.reject([...path, "#map", index], "#map must be an array of pairs")
       )
       return entries.every(([key]) => typeof key !== "object") ? Object.fromEntries(entries) : new Map(entries)
     }
     if (isVariant(value as Values)) {
       const { tag, value: of } = value as { readonly tag: string; readonly value: unknown }
-      return isNothing(of) ? new Variant(tag) : new Variant(tag, plain(of, [...path, "value"]))
+      return isUnit(of) ? new Variant(tag) : new Variant(tag, plain(of, [...path, "value"]))
     }
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part, [...path, key])]))
   }
@@ -90,15 +90,15 @@ const chosenFor = (parameters: object, chosen: unknown, plain: (value: unknown, 
  * @throws UnreadableHistory
  */
 export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<TraceEvent> => {
-  json.must(file)
-  const plain = reading(json)
+  json.validate(file)
+  const plain = decoder(json)
   const { loop, params = [], states } = json.value as {
     readonly loop?: number
     readonly params?: ReadonlyArray<string>
     readonly states: ReadonlyArray<Values>
   }
   if (loop !== undefined && !(loop >= 0 && loop < states.length)) {
-    json.refuse(["loop"], `loop must be the index of a state, but there is no state ${loop}`)
+    json.reject(["loop"], `loop must be the index of a state, but there is no state ${loop}`)
   }
   // Apalache puts constants into the first state.
   const isConstant = (name: string) => params.includes(name) && !Object.hasOwn(model.variables, name)
@@ -110,7 +110,7 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
       const path = ["states", index, whole]
       // Quint qualifies variable names with their modules.
       const name = whole.split("::").at(-1) as string
-      if (variables.has(name)) json.refuse(path, `two modules have a variable ${name}; rename one`)
+      if (variables.has(name)) json.reject(path, `two modules have a variable ${name}; rename one`)
       variables.set(name, plain(value, path))
     }
     // The first state is initial, so ignore the action that Quint reports for it.

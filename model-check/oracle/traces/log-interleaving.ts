@@ -14,7 +14,7 @@ import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
 import { type Explanation, stepsOf } from "./explanation.ts"
 import type { LoggedEvents, NextEvent } from "./logged-events.ts"
-import { readField, whereRead } from "./logged-state.ts"
+import { readField, withReading } from "./logged-state.ts"
 
 /** All fields. */
 const ALL = -1
@@ -65,9 +65,9 @@ export class LogInterleaving {
   readonly #events: LoggedEvents
   readonly #path: Array<Node> = []
   /** The subtree footprints of exhausted nodes, by state and log positions. */
-  readonly #left = new Map<string, ReadonlyArray<Footprint>>()
+  readonly #exhausted = new Map<string, ReadonlyArray<Footprint>>()
   /** Per set member, the action instances that take it as an argument. */
-  readonly #about = new Map<number, Array<Instance>>()
+  readonly #instancesByMember = new Map<number, Array<Instance>>()
   #bound = 0
   readonly #starts: Array<Explanation>
   readonly #remember: (explanation: Explanation) => void
@@ -86,8 +86,8 @@ export class LogInterleaving {
   }
 
   /** The number of states that were exhausted without explaining all events. */
-  get left(): number {
-    return this.#left.size
+  get exhausted(): number {
+    return this.#exhausted.size
   }
 
   /** Takes one search step. Returns a complete explanation, `none` if there is none, or undefined to continue. */
@@ -104,11 +104,11 @@ export class LogInterleaving {
     }
     const next = node.steps[log]?.[node.step++]
     if (next !== undefined) {
-      return node.tried.some(([state, later]) => !this.#isSeen(state, next.state, next.done, later))
+      return node.tried.some(([state, later]) => !this.#isDistinguished(state, next.state, next.done, later))
         ? undefined
         : this.#enter(next)
     }
-    this.#reconsider(node)
+    this.#addBacktrackPoints(node)
     node.log++
     node.step = 0
     node.tried = []
@@ -116,12 +116,12 @@ export class LogInterleaving {
   }
 
   #enter(explanation: Explanation): Explanation | undefined {
-    if (this.#events.isWhole(explanation.done)) return explanation
+    if (this.#events.isComplete(explanation.done)) return explanation
     const { done, state } = explanation
     const key = `${this.#compiled.fingerprint(state)}|${done.join()}`
-    const known = this.#left.get(key)
+    const known = this.#exhausted.get(key)
     if (known !== undefined) {
-      this.#takeUp(state, known)
+      this.#propagate(state, known)
       return undefined
     }
     this.#remember(explanation)
@@ -165,7 +165,7 @@ export class LogInterleaving {
   /** The footprints of a node's next events. The first call adds them to its accumulated footprints. */
   #ownOf(node: Node): ReadonlyArray<Footprint> {
     if (node.own === undefined) {
-      node.own = this.#look(node.explanation)
+      node.own = this.#footprintsOf(node.explanation)
       node.own.forEach((footprint, log) => add(node.all[log] as Footprint, footprint))
     }
     return node.own
@@ -175,12 +175,12 @@ export class LogInterleaving {
     const { all, explanation, key } = node
     this.#ownOf(node)
     this.#path.pop()
-    this.#left.set(key, all)
-    this.#takeUp(explanation.state, all)
+    this.#exhausted.set(key, all)
+    this.#propagate(explanation.state, all)
   }
 
   /** Propagates the footprints of an explored subtree to its parent. */
-  #takeUp(state: CompiledState, later: ReadonlyArray<Footprint>): void {
+  #propagate(state: CompiledState, later: ReadonlyArray<Footprint>): void {
     const node = this.#path.at(-1)
     if (node === undefined) return
     node.tried.push([state, later])
@@ -188,17 +188,17 @@ export class LogInterleaving {
   }
 
   /** Extends the backtrack set with the logs whose later events depend on the one just explored. */
-  #reconsider(node: Node): void {
+  #addBacktrackPoints(node: Node): void {
     const { all, explanation: { done, state }, log, logs, steps } = node
     const own = this.#ownOf(node)
     const taken = logs[log] as number
-    const isOpen = (other: number) => steps[other]?.length !== 0
+    const isEnabled = (other: number) => steps[other]?.length !== 0
     const others = [...steps.keys()].filter((other) =>
       other !== taken && !logs.includes(other) &&
       this.#isDependent(state, done, [taken, own[taken] as Footprint], [other, all[other] as Footprint])
     )
     // If a dependent log is blocked here, any enabled log may unblock it, so try them all.
-    const further = others.every(isOpen) ? others : [...steps.keys()].filter(isOpen)
+    const further = others.every(isEnabled) ? others : [...steps.keys()].filter(isEnabled)
     for (const other of further) if (!logs.includes(other)) logs.push(other)
   }
 
@@ -217,19 +217,19 @@ export class LogInterleaving {
     const written = now.writes.union(now.takes)
     const writtenLater = later.writes.union(later.takes)
     // An absent member cannot be removed earlier, unless another step adds it first.
-    const isThere = (field: number) => (state[field] ?? 0) !== 0
+    const isPresent = (field: number) => (state[field] ?? 0) !== 0
     return now.reads.intersection(later.writes).size > 0 ||
-      now.reads.intersection(later.takes).values().some(isThere) ||
+      now.reads.intersection(later.takes).values().some(isPresent) ||
       written.intersection(later.reads).size > 0 ||
       written.intersection(later.writes).size > 0 ||
       written.values().some((field) =>
-        isThere(field) && this.#isAwaited(field, other, done[other] as number, later.until)
+        isPresent(field) && this.#isAwaited(field, other, done[other] as number, later.until)
       ) ||
       writtenLater.values().some((field) => this.#isAbout(field, event))
   }
 
   /** Whether the subtree of one state accessed a field in which the other state differs. */
-  #isSeen(
+  #isDistinguished(
     one: CompiledState,
     other: CompiledState,
     done: ReadonlyArray<number>,
@@ -260,17 +260,19 @@ export class LogInterleaving {
     for (; this.#bound < instances.length; this.#bound++) {
       const instance = instances[this.#bound] as Instance
       for (const member of instance.members) {
-        const about = this.#about.get(member) ?? []
-        this.#about.set(member, about)
+        const about = this.#instancesByMember.get(member) ?? []
+        this.#instancesByMember.set(member, about)
         about.push(instance)
       }
     }
-    return this.#about.get(field)?.some(({ question: { asked } }) => event.isAction(asked.name, asked.parameters)) ===
+    return this.#instancesByMember.get(field)?.some(({ question: { asked } }) =>
+      event.isAction(asked.name, asked.parameters)
+    ) ===
       true
   }
 
   /** Per log, the footprint of its next event in a state. */
-  #look({ done, state }: Explanation): ReadonlyArray<Footprint> {
+  #footprintsOf({ done, state }: Explanation): ReadonlyArray<Footprint> {
     const { layout } = this.#compiled
     const own = done.map((count) => footprint(count))
     const events = this.#events.next(done)
@@ -287,10 +289,10 @@ export class LogInterleaving {
     for (
       const [read, concerned] of Map.groupBy(
         events,
-        ({ expected }) => whereRead(this.#compiled, expected.reading, state),
+        ({ expected }) => withReading(this.#compiled, expected.reading, state),
       )
     ) {
-      this.#lookAt(read, concerned, own)
+      this.#addFootprints(read, concerned, own)
     }
     // A reading writes its process's clock, so it conflicts only with other logs that have events of that process.
     for (const { expected: { reading }, log } of events) {
@@ -300,7 +302,7 @@ export class LogInterleaving {
   }
 
   /** Adds the footprints of some events in a state. */
-  #lookAt(state: CompiledState, events: ReadonlyArray<NextEvent>, own: ReadonlyArray<Footprint>): void {
+  #addFootprints(state: CompiledState, events: ReadonlyArray<NextEvent>, own: ReadonlyArray<Footprint>): void {
     const { layout, transitions } = this.#compiled
     const { instances, words } = this.#compiled.look(state)
     for (const number of instances) {

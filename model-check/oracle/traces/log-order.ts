@@ -90,7 +90,7 @@ const clockOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<Prefi
 }
 
 /** The highest Lamport timestamp that a machine has observed, with the message and event that brought it. */
-interface Heard {
+interface ObservedClock {
   readonly clock: number | bigint
   readonly message?: string
   readonly event: number
@@ -101,15 +101,15 @@ interface Heard {
  * observed.
  */
 const lamportOrder = (logs: Logs) => {
-  const heard = logs.map((): Heard => ({ clock: -Infinity, event: 0 }))
-  const sent = new Map<string, Heard>()
+  const observed = logs.map((): ObservedClock => ({ clock: -Infinity, event: 0 }))
+  const sent = new Map<string, ObservedClock>()
   return (log: number, event: number): void => {
     const { clock, receives = [], sends = [] } = (logs[log] as ReadonlyArray<TraceEvent>)[event] as TraceEvent
     for (const message of receives) {
       const { clock = -Infinity } = sent.get(message) ?? {}
-      if (clock > (heard[log] as Heard).clock) heard[log] = { clock, message, event }
+      if (clock > (observed[log] as ObservedClock).clock) observed[log] = { clock, message, event }
     }
-    const last = heard[log] as Heard
+    const last = observed[log] as ObservedClock
     if (clock !== undefined && typeof clock !== "object") {
       if (clock < last.clock) {
         throw new InvalidOrder({
@@ -118,9 +118,9 @@ const lamportOrder = (logs: Logs) => {
           reason: `${last.message} is received before it can have been sent`,
         })
       }
-      heard[log] = { clock, event }
+      observed[log] = { clock, event }
     }
-    for (const message of sends) sent.set(message, heard[log] as Heard)
+    for (const message of sends) sent.set(message, observed[log] as ObservedClock)
   }
 }
 
@@ -164,9 +164,9 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
   const done = logs.map(() => 0)
   const isNext = (log: number): boolean =>
     order[log]?.[done[log] as number]?.every(({ count, log: other }) => (done[other] as number) >= count) === true
-  const hear = lamportOrder(logs)
+  const validateClock = lamportOrder(logs)
   for (let log = logs.findIndex((_, log) => isNext(log)); log >= 0; log = logs.findIndex((_, log) => isNext(log))) {
-    for (; isNext(log); (done[log] as number)++) hear(log, done[log] as number)
+    for (; isNext(log); (done[log] as number)++) validateClock(log, done[log] as number)
   }
   // Clocks alone cannot form a cycle, so if the logs are stuck, one of them is waiting for a message.
   for (const [log, events] of logs.entries()) {

@@ -5,42 +5,42 @@
  */
 import { Result, Schema, SchemaAST } from "effect"
 import { values } from "../../../src/model/domain.ts"
-import { meant } from "../../../src/model/nearest.ts"
+import { typoCandidates } from "../../../src/model/nearest.ts"
 import { isPlain } from "../../../src/model/plain.ts"
 import { showValue } from "../../report/value.ts"
 import { agrees, hasMembers, Variant } from "./agreement.ts"
-import { isAnybody } from "./anybody.ts"
+import { isWildcard } from "./anybody.ts"
 
 /** The domain of a variable, of a set's members or of an argument: a Schema, or an array of values. */
 export type Domain = Schema.Top | ReadonlyArray<unknown>
 
 /** The maximum number of values to list in an error message. */
-const FEW = 12
+const MAX_LISTED = 12
 /** Larger domains are checked structurally, without enumerating them. */
-const LISTED = 1_024
+const MAX_ENUMERATED = 1_024
 
-interface Known {
+interface DomainCache {
   readonly values: ReadonlyArray<unknown> | undefined
   /** A cache of the primitives known to be in the domain. */
   readonly possible: Set<unknown>
 }
 
-const domains = new WeakMap<Domain, Known>()
+const domains = new WeakMap<Domain, DomainCache>()
 
-const knownOf = (domain: Domain): Known => {
+const cacheOf = (domain: Domain): DomainCache => {
   const known = domains.get(domain)
   if (known !== undefined) return known
   const all = Array.isArray(domain)
     ? domain
-    : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { most: LISTED }))
+    : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { most: MAX_ENUMERATED }))
   const found = { values: all, possible: new Set() }
   domains.set(domain, found)
   return found
 }
 
 /** Whether a logged value is structurally compatible with a Schema. */
-const mayBe = (ast: SchemaAST.AST, logged: unknown): boolean => {
-  if (logged instanceof Variant || isAnybody(logged)) return true
+const fitsSchema = (ast: SchemaAST.AST, logged: unknown): boolean => {
+  if (logged instanceof Variant || isWildcard(logged)) return true
   switch (ast._tag) {
     case "String":
     case "TemplateLiteral":
@@ -57,7 +57,7 @@ const mayBe = (ast: SchemaAST.AST, logged: unknown): boolean => {
     case "Literal":
       return agrees(ast.literal, logged)
     case "Union":
-      return ast.types.some((type) => mayBe(type, logged))
+      return ast.types.some((type) => fitsSchema(type, logged))
     case "Arrays":
       return hasMembers(logged)
     case "Objects": {
@@ -65,7 +65,7 @@ const mayBe = (ast: SchemaAST.AST, logged: unknown): boolean => {
       const isOpen = indexSignatures.length > 0 || propertySignatures.length === 0
       return isPlain(logged) && Object.entries(logged).every(([name, part]) => {
         const known = propertySignatures.find((signature) => signature.name === name)
-        return known === undefined ? isOpen : mayBe(known.type, part)
+        return known === undefined ? isOpen : fitsSchema(known.type, part)
       })
     }
     default:
@@ -97,11 +97,11 @@ const textsIn = (logged: unknown): ReadonlyArray<string> =>
  * @returns undefined if the value may be a member of the domain, or a part of one.
  */
 export const impossible = (domain: Domain, logged: unknown): string | undefined => {
-  const known = knownOf(domain)
+  const known = cacheOf(domain)
   if (known.possible.has(logged)) return undefined
   const ast = Array.isArray(domain) ? undefined : SchemaAST.toType((domain as Schema.Top).ast)
   const isPossible = known.values === undefined
-    ? ast === undefined || mayBe(ast, logged)
+    ? ast === undefined || fitsSchema(ast, logged)
     : known.values.some((value) => agrees(value, logged))
   if (isPossible) {
     if (typeof logged !== "object") known.possible.add(logged)
@@ -109,9 +109,11 @@ export const impossible = (domain: Domain, logged: unknown): string | undefined 
   }
   const all = known.values?.map(showValue)
   const texts = all ?? (ast === undefined ? [] : textsOf(ast))
-  const slips = all === undefined
-    ? textsIn(logged).filter((text) => !texts.includes(text)).flatMap((text) => meant(text, texts))
-    : meant(showValue(logged), all)
-  if (slips.length > 0) return `did you mean ${[...new Set(slips)].join(" or ")}?`
-  return all !== undefined && all.length <= FEW ? `expected one of: ${all.join(", ")}` : "it is outside the domain"
+  const suggestions = all === undefined
+    ? textsIn(logged).filter((text) => !texts.includes(text)).flatMap((text) => typoCandidates(text, texts))
+    : typoCandidates(showValue(logged), all)
+  if (suggestions.length > 0) return `did you mean ${[...new Set(suggestions)].join(" or ")}?`
+  return all !== undefined && all.length <= MAX_LISTED
+    ? `expected one of: ${all.join(", ")}`
+    : "it is outside the domain"
 }

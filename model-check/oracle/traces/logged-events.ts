@@ -5,7 +5,7 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
-import { ofAnybody } from "./anybody.ts"
+import { withWildcards } from "./anybody.ts"
 import { Expected } from "./expected-event.ts"
 import type { logOrder } from "./log-order.ts"
 
@@ -39,12 +39,12 @@ export class LoggedEvents {
   }
 
   /** The same events with wildcards for all symmetric names except `fixed`; undefined if that changes nothing. */
-  ofAnybody(model: Model<any>, names: SymmetricNames, told: ReadonlySet<number>): LoggedEvents | undefined {
+  withWildcards(model: Model<any>, names: SymmetricNames, fixed: ReadonlySet<number>): LoggedEvents | undefined {
     let isOther = false
     const open = this.#logs.map((events) =>
       events.map((expected) => {
         // An argument of a `sampled` parameter must be complete, so it cannot have wildcards.
-        const open = Object.keys(expected.sampled).length > 0 ? undefined : ofAnybody(expected.event, names, told)
+        const open = Object.keys(expected.sampled).length > 0 ? undefined : withWildcards(expected.event, names, fixed)
         isOther ||= open !== undefined
         return open === undefined ? expected : new Expected(model, open.event, open.actions)
       })
@@ -61,7 +61,7 @@ export class LoggedEvents {
   }
 
   /** The retained events of each log. */
-  get kept(): ReadonlyArray<ReadonlyArray<Expected>> {
+  get retained(): ReadonlyArray<ReadonlyArray<Expected>> {
     return this.#logs
   }
 
@@ -71,7 +71,7 @@ export class LoggedEvents {
   }
 
   /** Whether all are explained. */
-  isWhole(done: Done): boolean {
+  isComplete(done: Done): boolean {
     return this.since(done).every((count, log) => count === this.#logs[log]?.length)
   }
 
@@ -115,7 +115,7 @@ export class LoggedEvents {
   }
 
   /** For a single log: removes and returns the retained events after the first `count`. */
-  putOff(count: number): ReadonlyArray<Expected> {
+  defer(count: number): ReadonlyArray<Expected> {
     return this.#logs[0]?.splice(count) ?? []
   }
 }

@@ -33,7 +33,7 @@ export const readField = ({ layout }: CompiledModel, { path }: Reading): number 
   layout.valueField[slotsByPath(layout).get(JSON.stringify(path)) as number] as number
 
 /** The state with its clock set to the logged reading. */
-export const whereRead = (
+export const withReading = (
   compiled: CompiledModel,
   reading: Reading | undefined,
   state: CompiledState,
@@ -44,21 +44,21 @@ export const whereRead = (
 }
 
 /** A memoised predicate on one part of a state. */
-const partTest = ({ layout }: CompiledModel, slot: number, isSo: (value: unknown) => boolean): Test => {
-  const answers = new Map<number | string, boolean>()
-  const remembered = (what: number | string, value: () => unknown): boolean => {
-    const known = answers.get(what) ?? isSo(value())
-    answers.set(what, known)
+const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unknown) => boolean): Test => {
+  const cache = new Map<number | string, boolean>()
+  const memoised = (what: number | string, value: () => unknown): boolean => {
+    const known = cache.get(what) ?? matches(value())
+    cache.set(what, known)
     return known
   }
   const field = layout.valueField[slot] as number
   if (field >= 0) {
-    return (state) => remembered(state[field] as number, () => layout.value(field, state[field] as number))
+    return (state) => memoised(state[field] as number, () => layout.value(field, state[field] as number))
   }
   return (state) => {
     const members = (layout.elementFields[slot] as ReadonlyArray<number>)
       .flatMap((field) => Array<number>(state[field] ?? 0).fill(field))
-    return remembered(members.join(), () => members.map((field) => layout.elementOf(field)))
+    return memoised(members.join(), () => members.map((field) => layout.elementOf(field)))
   }
 }
 
@@ -67,9 +67,9 @@ export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: C
   const known = tests.get(expected)
   if (known?.of === compiled) return known.test(state)
   const slots = slotsByPath(compiled.layout)
-  const parts = expected.parts.map(({ isSo, path }): Test | undefined => {
+  const parts = expected.parts.map(({ matches, path }): Test | undefined => {
     const slot = slots.get(JSON.stringify(path))
-    return slot === undefined ? undefined : partTest(compiled, slot, isSo)
+    return slot === undefined ? undefined : partTest(compiled, slot, matches)
   })
   const isWhole = parts.every((part) => part !== undefined)
   const test: Test = (state) => {

@@ -12,7 +12,7 @@ import { showAction, showValue } from "../../report/value.ts"
 import type { Expected } from "./expected-event.ts"
 import { type Explanation, isEqual } from "./explanation.ts"
 import type { LoggedEvents } from "./logged-events.ts"
-import { whereRead } from "./logged-state.ts"
+import { withReading } from "./logged-state.ts"
 import { type NearestExplanation, STEPS } from "./trace-verdict.ts"
 
 /**
@@ -44,31 +44,33 @@ export const nearestExplanation = (
 }
 
 /** The maximum number of action instances to explain. */
-const FEW = 3
+const MAX_REASONS = 3
 
 /** Explains why a logged step is disabled: for the first few matching instances, the values that the action read. */
 const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expected): ReadonlyArray<string> => {
   const { model, transitions } = compiled
   const plain = compiled.plain(state)
-  const ways = transitions.instances.filter(({ question: { asked } }) =>
+  const candidates = transitions.instances.filter(({ question: { asked } }) =>
     expected.isAction(asked.name, asked.parameters)
   )
-  const isThere = ({ members }: Instance) => members.every((field) => (state[field] ?? 0) > 0)
-  const there = ways.filter(isThere)
+  const isPresent = ({ members }: Instance) => members.every((field) => (state[field] ?? 0) > 0)
+  const present = candidates.filter(isPresent)
   const { action, parameters: logged = {} } = expected.event
-  const since = (there.length > 0 ? there : ways).slice(0, FEW).map((way): readonly [step: string, read: string] => {
-    const { name, parameters } = way.question.asked
-    const absent = way.members.find((field) => (state[field] ?? 0) === 0)
-    const read = absent === undefined
-      ? readOf(model, name, plain, (view) => (model.actions[name] as Action<any>).run(view, parameters))
-      : `${compiled.layout.slots[compiled.layout.slotOf[absent] as number]?.name} has no ${
-        showValue(compiled.layout.elementOf(absent))
-      }`
-    return [showAction(name, parameters), read]
-  })
+  const since = (present.length > 0 ? present : candidates).slice(0, MAX_REASONS).map(
+    (candidate): readonly [step: string, read: string] => {
+      const { name, parameters } = candidate.question.asked
+      const absent = candidate.members.find((field) => (state[field] ?? 0) === 0)
+      const read = absent === undefined
+        ? readOf(model, name, plain, (view) => (model.actions[name] as Action<any>).run(view, parameters))
+        : `${compiled.layout.slots[compiled.layout.slotOf[absent] as number]?.name} has no ${
+          showValue(compiled.layout.elementOf(absent))
+        }`
+      return [showAction(name, parameters), read]
+    },
+  )
   for (const [name, parameter] of Object.entries(model.actions[String(action)]?.parameters ?? {})) {
     // The set has never had a matching member.
-    if (ways.length === 0 && isEach(parameter)) since.push(["", `${parameter.variable} has no such ${name}`])
+    if (candidates.length === 0 && isEach(parameter)) since.push(["", `${parameter.variable} has no such ${name}`])
   }
   const isOne = new Set(since.map(([, read]) => read)).size === 1
   return (isOne ? since.slice(0, 1) : since).flatMap(([step, read]) =>
@@ -85,9 +87,9 @@ const whyNot = (
   before: CompiledState,
   expected: Expected,
 ): Pick<NearestExplanation["next"][number], "instead" | "reasons"> => {
-  const { reading, refusal } = expected
-  if (refusal !== undefined) return { instead: [], reasons: [refusal] }
-  const state = whereRead(compiled, reading, before)
+  const { reading, contradiction } = expected
+  if (contradiction !== undefined) return { instead: [], reasons: [contradiction] }
+  const state = withReading(compiled, reading, before)
   const differences = (state: CompiledState) => expected.differences(() => compiled.plain(state))
   if (!expected.isStep) return { instead: [{ action: null, parameters: {}, differences: differences(state) }] }
   const same = compiled.enabled(state, (action, parameters) => expected.isAction(action, parameters))

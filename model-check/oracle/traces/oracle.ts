@@ -16,18 +16,18 @@ import type { Model } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/numbers.ts"
 import { show } from "../../../src/model/show.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
-import { AlikeNames } from "./alike-names.ts"
+import { TraceSymmetry } from "./alike-names.ts"
 import { ClockReadings } from "./clock-readings.ts"
-import { atAnyTime, clockedModel, Expected } from "./expected-event.ts"
+import { clockedModel, Expected, withoutReading } from "./expected-event.ts"
 import { logOrder } from "./log-order.ts"
 import { LoggedEvents } from "./logged-events.ts"
-import { TraceCoverage, type Unseen } from "./trace-coverage.ts"
+import { type CoverageGaps, TraceCoverage } from "./trace-coverage.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { TraceSearch } from "./trace-search.ts"
 import { type OracleOptions, type TraceVerdict, validate } from "./trace-verdict.ts"
 
 /** Whether an event has a clock reading. */
-const tellsClock = (event: TraceEvent | undefined): boolean => event?.ticks !== undefined
+const hasReading = (event: TraceEvent | undefined): boolean => event?.ticks !== undefined
 
 const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks && new ClockReadings(clocks)
 
@@ -67,7 +67,7 @@ export class Oracle {
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
   #compiled: CompiledModel
-  #alike: AlikeNames
+  #symmetry: TraceSymmetry
   /** The search for an explanation of the current trace. */
   #search: TraceSearch
   /** The clock readings of the current trace, if the model takes them. */
@@ -89,7 +89,7 @@ export class Oracle {
     this.#options = options
     this.#coverage = new TraceCoverage(model)
     this.#compiled = new CompiledModel(model)
-    this.#alike = new AlikeNames(this.#compiled)
+    this.#symmetry = new TraceSymmetry(this.#compiled)
     this.#search = this.#searchOf(new LoggedEvents([[]]))
     this.#readings = readingsOf(model)
   }
@@ -98,7 +98,7 @@ export class Oracle {
   begin(): void {
     this.#isClocked = undefined
     this.#clocked?.begin()
-    this.#begin(new LoggedEvents([[]]))
+    this.#start(new LoggedEvents([[]]))
   }
 
   /**
@@ -114,10 +114,10 @@ export class Oracle {
 
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
-    if (events.length > 0) this.#isClocked ??= tellsClock(events[0])
+    if (events.length > 0) this.#isClocked ??= hasReading(events[0])
     if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.recordAll(events)
     return this.#search.record(
-      this.#told(events).map((event) => {
+      this.#normalise(events).map((event) => {
         const expected = new Expected(this.#model, event)
         this.#admit(expected)
         this.#readings?.add(0, expected)
@@ -139,13 +139,13 @@ export class Oracle {
         reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
-    this.#isClocked = logs.some((log) => log.some(tellsClock))
+    this.#isClocked = logs.some((log) => log.some(hasReading))
     if (this.#isClocked && this.#forClocks !== undefined) return this.#forClocks.judge(...logs)
     const events = new LoggedEvents(
-      logs.map((log) => this.#told(log).map((event) => new Expected(this.#model, event))),
+      logs.map((log) => this.#normalise(log).map((event) => new Expected(this.#model, event))),
       logOrder(logs),
     )
-    this.#begin(events)
+    this.#start(events)
     for (const { expected, log } of this.#readings === undefined ? [] : events.inOrder()) {
       this.#readings?.add(log, expected)
     }
@@ -153,21 +153,21 @@ export class Oracle {
   }
 
   /** Whether clock readings can be ignored: ticks may be unlogged, and no process reads its clock. */
-  get #leavesTimeOpen(): boolean {
+  get #ignoresReadings(): boolean {
     const { unlogged = 0, unloggedActions = [] } = this.#options
     return unlogged > 0 && unloggedActions.includes("tick") &&
       clockedModel(this.#model)?.clocks?.areRead === false
   }
 
-  #told(events: ReadonlyArray<TraceEvent>): ReadonlyArray<TraceEvent> {
+  #normalise(events: ReadonlyArray<TraceEvent>): ReadonlyArray<TraceEvent> {
     const isOpen = this.#isClocked === true && this.#model.clocks === undefined
-    return isOpen ? events.map((event) => atAnyTime(this.#model, event)) : events
+    return isOpen ? events.map((event) => withoutReading(this.#model, event)) : events
   }
 
   /** The oracle for traces with clock readings, if the model has a variant for them. */
   get #forClocks(): Oracle | undefined {
     const model = clockedModel(this.#model)
-    if (model === undefined || this.#leavesTimeOpen) return undefined
+    if (model === undefined || this.#ignoresReadings) return undefined
     const { unloggedActions, ...options } = this.#options
     // That variant has no `tick` action: only readings advance time.
     const known = unloggedActions?.filter((action) => Object.hasOwn(model.actions, action))
@@ -178,9 +178,9 @@ export class Oracle {
    * The actions and milestones that no trace has covered so far. An inconsistent trace counts only as far as its
    * explanation is unique.
    */
-  get unseen(): Unseen {
+  get unseen(): CoverageGaps {
     const { state } = this.#coverage
-    this.#coverage.go(this.#search.way)
+    this.#coverage.replay(this.#search.path)
     const { unseen } = this.#coverage
     // Restore the state, because later events may make the search backtrack.
     this.#coverage.state = state
@@ -192,25 +192,25 @@ export class Oracle {
     }
   }
 
-  #begin(events: LoggedEvents): void {
-    this.#coverage.go(this.#search.way)
-    this.#search.forget()
+  #start(events: LoggedEvents): void {
+    this.#coverage.replay(this.#search.path)
+    this.#search.clearVisited()
     if (this.#compiled.layout.memory.exceeded) {
       this.#compiled = new CompiledModel(this.#model)
-      this.#alike = new AlikeNames(this.#compiled)
+      this.#symmetry = new TraceSymmetry(this.#compiled)
     }
-    events.kept.flat().forEach((expected) => this.#admit(expected))
+    events.retained.flat().forEach((expected) => this.#admit(expected))
     this.#search = this.#searchOf(events)
     this.#readings = readingsOf(this.#model)
   }
 
   /** Registers logged arguments that are not among the model's samples. */
   #admit({ event, sampled }: Expected): void {
-    if (typeof event.action === "string") this.#alike.admit(event.action, sampled)
+    if (typeof event.action === "string") this.#symmetry.admit(event.action, sampled)
   }
 
   #searchOf(events: LoggedEvents): TraceSearch {
-    const [alike, compiled, coverage, options] = [this.#alike, this.#compiled, this.#coverage, this.#options]
-    return new TraceSearch({ alike, compiled, coverage, options }, events)
+    const [symmetry, compiled, coverage, options] = [this.#symmetry, this.#compiled, this.#coverage, this.#options]
+    return new TraceSearch({ symmetry, compiled, coverage, options }, events)
   }
 }

@@ -41,22 +41,22 @@ interface Step {
 const ALL = -1
 const UNKNOWN: Runs = { counts: [], open: new Set([ALL]) }
 /** Pruning is abandoned beyond these numbers of runs per participant, and of sums. */
-const MOST_RUNS = 200
-const MOST_SUMS = 2 ** 18
+const MAX_RUNS = 200
+const MAX_SUMS = 2 ** 18
 
 /**
  * Encodes Parikh vectors as mixed-radix numbers, one digit per action. The bases are large enough that sums never
  * carry.
  */
-class Digits {
+class MixedRadix {
   /** One more than the greatest number. */
   size = 1
   readonly #places = new Map<number, { readonly unit: number; readonly base: number }>()
 
   /** Adds a digit for an action whose count is at most `max`. */
-  add(action: number, most: number): void {
-    this.#places.set(action, { unit: this.size, base: most + 1 })
-    this.size *= most + 1
+  add(action: number, max: number): void {
+    this.#places.set(action, { unit: this.size, base: max + 1 })
+    this.size *= max + 1
   }
 
   /** Encodes a vector; undefined if a count exceeds its maximum. */
@@ -92,12 +92,12 @@ export class ParikhBounds {
     const common = new Map<number, number>()
     const own = new Map<number, Map<number, number>>()
     // A new kind of step may extend the participants' runs, so it invalidates the cache.
-    if (needed.filter((expected) => this.#kinds.add(expected)).length > 0) this.#forget()
+    if (needed.filter((expected) => this.#kinds.add(expected)).length > 0) this.#invalidate()
     for (const expected of needed) {
       const { kind, owner } = this.#kinds.ofEvent(expected)
       if (!this.#needed.has(kind)) {
         this.#needed.add(kind)
-        this.#forget()
+        this.#invalidate()
       }
       const counts = owner === undefined ? common : own.get(owner) ?? new Map<number, number>()
       if (owner !== undefined) own.set(owner, counts)
@@ -118,20 +118,20 @@ export class ParikhBounds {
       )
   }
 
-  #forget(): void {
+  #invalidate(): void {
     this.#runs.clear()
   }
 
   /** A 64-bit hash per participant of the facts that mention only it, then one of the facts that mention none. */
   #keys(state: CompiledState): ReadonlyArray<string> {
     const { keyBase, keyHi, keyLo } = this.#compiled.layout
-    const nobody = this.#facts.names.names.length
-    const [lo, hi] = [new Int32Array(nobody + 1), new Int32Array(nobody + 1)]
+    const shared = this.#facts.names.names.length
+    const [lo, hi] = [new Int32Array(shared + 1), new Int32Array(shared + 1)]
     for (let field = 0; field < state.length; field++) {
       const number = state[field] as number
       const about = this.#facts.namesInFact(field, number)
       if (about.length > 1) continue
-      const [name = nobody, key] = [about[0], (keyBase[field] as number) + number]
+      const [name = shared, key] = [about[0], (keyBase[field] as number) + number]
       ;(lo[name] as number) ^= keyLo[key] as number
       ;(hi[name] as number) ^= keyHi[key] as number
     }
@@ -152,7 +152,7 @@ export class ParikhBounds {
       const instance = transitions.instances[number] as Instance
       const found = this.#kinds.ofInstance(number)
       if (found === "changed") {
-        this.#forget()
+        this.#invalidate()
         return [{ action: ALL, isOpen: true, writes: [] }]
       }
       if (found === undefined || !isWanted(found.kind)) continue
@@ -212,36 +212,36 @@ export class ParikhBounds {
         counts.set(Array.from(longer, (count) => count.join()).toSorted().join(";"), longer)
       }
     }
-    const runs = counts.size > MOST_RUNS ? UNKNOWN : { counts: [...counts.values()], open }
+    const runs = counts.size > MAX_RUNS ? UNKNOWN : { counts: [...counts.values()], open }
     this.#runs.set(key, runs)
     return runs
   }
 }
 
 /** Participants with the same requirements: the runs of each, and the required counts of the steps that name them. */
-interface Crowd {
+interface ParticipantGroup {
   readonly counts: ReadonlyArray<ReadonlyArray<Counts>>
   readonly own: Counts
 }
 
 /** Subset sum: whether one run per participant can be chosen so that the counts add up to the required ones. */
-const isSum = (crowds: ReadonlyArray<Crowd>, common: Counts): boolean => {
+const isSum = (groups: ReadonlyArray<ParticipantGroup>, common: Counts): boolean => {
   /** The maximum total count of an action over some participants. */
-  const most = (names: ReadonlyArray<ReadonlyArray<Counts>>, action: number): number =>
+  const maxCount = (names: ReadonlyArray<ReadonlyArray<Counts>>, action: number): number =>
     names.reduce((sum, runs) => sum + maximum(runs.map((run) => run.get(action) ?? 0)), 0)
-  const everybody = crowds.flatMap(({ counts }) => counts)
-  const digits = new Digits()
-  common.forEach((_, action) => digits.add(action, most(everybody, action)))
+  const allRuns = groups.flatMap(({ counts }) => counts)
+  const digits = new MixedRadix()
+  common.forEach((_, action) => digits.add(action, maxCount(allRuns, action)))
   const { size } = digits
   const wanted = digits.of(common)
   if (wanted === undefined) return false
   // Each bit is a sum that can be reached.
   let sums = 1n
-  for (const { counts, own } of crowds) {
-    const digits = new Digits()
-    common.forEach((_, action) => digits.add(action, most(everybody, action)))
-    own.forEach((_, action) => digits.add(action, most(counts, action)))
-    if (digits.size > MOST_SUMS) return true
+  for (const { counts, own } of groups) {
+    const digits = new MixedRadix()
+    common.forEach((_, action) => digits.add(action, maxCount(allRuns, action)))
+    own.forEach((_, action) => digits.add(action, maxCount(counts, action)))
+    if (digits.size > MAX_SUMS) return true
     const isNeeded = (action: number) => common.has(action) || own.has(action)
     for (const runs of counts) {
       const numbers = new Set(

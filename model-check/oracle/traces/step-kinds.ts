@@ -11,11 +11,11 @@ import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import { json } from "./agreement.ts"
-import { leavesOpen } from "./anybody.ts"
+import { hasWildcard } from "./anybody.ts"
 import type { Expected } from "./expected-event.ts"
 
 /** No name. */
-const NOBODY = -1
+const NO_NAME = -1
 
 /** A kind of step. Kinds that differ only in a symmetric name share a number. */
 export interface StepKind {
@@ -66,9 +66,9 @@ export class StepKinds {
   }
 
   /** The kind of the step that an event is about. */
-  ofEvent({ event: { action, parameters = {} }, leavesActionOpen }: Expected): StepKind {
+  ofEvent({ event: { action, parameters = {} }, hasActionWildcard }: Expected): StepKind {
     const whole = this.#kindOf(action)
-    if (leavesActionOpen) return { kind: whole.kind, owner: undefined }
+    if (hasActionWildcard) return { kind: whole.kind, owner: undefined }
     return this.#coarse.has(whole.kind) ? whole : this.#kindOf([action, parameters])
   }
 
@@ -83,24 +83,24 @@ export class StepKinds {
     const { question: { asked: { name, parameters } } } = this.#compiled.transitions.instances[number] as Instance
     const whole = this.#kindOf(name)
     if (this.#coarse.has(whole.kind)) return this.#known[number] = whole
-    const meant = [...this.#patterns.get(name)?.values() ?? []]
+    const matching = [...this.#patterns.get(name)?.values() ?? []]
       .filter(({ expected }) => expected.isAction(name, parameters))
-    if (meant.length > 1) {
+    if (matching.length > 1) {
       this.#coarse.add(whole.kind)
       this.#known = []
       return "changed"
     }
-    const kind = meant[0]?.kind
+    const kind = matching[0]?.kind
     this.#known[number] = kind ?? -1
     return kind
   }
 
-  #kindOf(said: unknown): StepKind {
-    const text = this.#names.signature(NOBODY, said, "")
+  #kindOf(pattern: unknown): StepKind {
+    const text = this.#names.signature(NO_NAME, pattern, "")
     const kind = this.#numbers.get(text) ?? this.#numbers.size
     this.#numbers.set(text, kind)
     // A pattern with a wildcard has no owner.
-    const [owner] = leavesOpen(said) ? [] : this.#names.occurringIn(said)
+    const [owner] = hasWildcard(pattern) ? [] : this.#names.occurringIn(pattern)
     return { kind, owner }
   }
 }

@@ -9,7 +9,7 @@
  * @module
  */
 import { encode } from "../../../src/model/encoding.ts"
-import { type Instances, knownInstances } from "../../../src/model/instance.ts"
+import { type InstanceConverter, knownInstances } from "../../../src/model/instance.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledState } from "../../engine/step/compiled-model.ts"
@@ -19,21 +19,21 @@ import type { Done } from "./logged-events.ts"
 
 type Logs = ReadonlyArray<ReadonlyArray<Expected>>
 
-const logged: Instances = (instance) =>
+const logged: InstanceConverter = (instance) =>
   instance instanceof Variant
     ? { of: "a variant", plain: { ...instance }, revive: () => instance }
     : knownInstances(instance)
 
 /** The parts of an event that constrain the step and the state. */
-const said = ({ event: { action, parameters, state }, leavesActionOpen }: Expected): unknown => [
-  leavesActionOpen ? null : action,
+const constraintsOf = ({ event: { action, parameters, state }, hasActionWildcard }: Expected): unknown => [
+  hasActionWildcard ? null : action,
   parameters,
   state,
 ]
 
 /** The symmetric names that an event mentions. */
-export const toldIn = (names: SymmetricNames, expected: Expected): ReadonlyArray<number> =>
-  names.occurringIn(said(expected), logged)
+export const namesMentioned = (names: SymmetricNames, expected: Expected): ReadonlyArray<number> =>
+  names.occurringIn(constraintsOf(expected), logged)
 
 /** Tracks which names are interchangeable after each prefix of the events. */
 export class Symmetry {
@@ -52,7 +52,9 @@ export class Symmetry {
     this.#model = model
     const { group, names } = model.names
     // With several logs, messages and clocks determine the order, so they must be compared too.
-    const whole = logs.map((log) => log.map(logs.length === 1 ? said : ({ event }) => ({ ...event, time: undefined })))
+    const whole = logs.map((log) =>
+      log.map(logs.length === 1 ? constraintsOf : ({ event }) => ({ ...event, time: undefined }))
+    )
     const mentions = whole.map((log) => log.map((event) => model.names.occurringIn(event, logged)))
     const owners = mentions.map((log) => {
       const [owner, ...others] = new Set(log.flat())

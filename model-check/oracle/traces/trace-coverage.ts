@@ -6,14 +6,14 @@
 import type { Model } from "../../../src/model/model.ts"
 import { CompiledModel, type CompiledState } from "../../engine/step/compiled-model.ts"
 import type { ExplainedStep } from "./explanation.ts"
-import { whereRead } from "./logged-state.ts"
+import { withReading } from "./logged-state.ts"
 
 /**
  * The coverage gaps of the validated traces: the parts of the model that the traced tests do not exercise.
  *
  * @category Trace validation
  */
-export interface Unseen {
+export interface CoverageGaps {
   readonly actions: ReadonlyArray<string>
   /**
    * The coverage goals that were not reached, such as a process receiving a message: see
@@ -35,18 +35,18 @@ export class TraceCoverage {
   }
 
   /** Replays initial states and steps. */
-  go(way: ReadonlyArray<number | Omit<ExplainedStep, "state">>): void {
-    for (const by of way) {
+  replay(path: ReadonlyArray<number | Omit<ExplainedStep, "state">>): void {
+    for (const by of path) {
       if (typeof by === "number") this.state = this.#compiled.initial(by)
       else {
         this.#actions.add(by.action)
-        const before = whereRead(this.#compiled, by.reading, this.state)
+        const before = withReading(this.#compiled, by.reading, this.state)
         this.state = this.#compiled.step(before, by.action, by.parameters) as CompiledState
       }
     }
   }
 
-  get unseen(): Unseen {
+  get unseen(): CoverageGaps {
     const { model: { actions, milestones = [] }, transitions } = this.#compiled
     return {
       actions: Object.keys(actions).filter((name) => !this.#actions.has(name)),

@@ -8,10 +8,10 @@ import { stepLines } from "../../report/trace.ts"
 import { showAction, showValue } from "../../report/value.ts"
 import { modelOf } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
-import { type Instead, STEPS, type TraceVerdict } from "./trace-verdict.ts"
+import { type AllowedStep, STEPS, type TraceVerdict } from "./trace-verdict.ts"
 
 /** The maximum number of alternative steps to list. */
-const MOST = 8
+const MAX_LISTED = 8
 
 /** Formats an event. */
 export const eventText = ({ action = null, parameters = {}, state = {} }: TraceEvent): string =>
@@ -20,7 +20,7 @@ export const eventText = ({ action = null, parameters = {}, state = {} }: TraceE
     ...Object.entries(state).map(([name, value]) => `${name} = ${showValue(value)}`),
   ].join(", ")
 
-const insteadText = ({ action, differences, parameters }: Instead): string => {
+const allowedStepText = ({ action, differences, parameters }: AllowedStep): string => {
   const state = differences.map(({ value, variable }) => `${variable} = ${showValue(value)}`).join(", ")
   return action === null ? state : showAction(action, parameters) + (state && `, and then ${state}`)
 }
@@ -79,7 +79,7 @@ export const explainTrace = (
   }
   const { explained, interchangeable, nearest: [explanation] } = verdict
   const { next = [], trace = { steps: [] } } = explanation ?? {}
-  const instead = [...new Set(next.flatMap(({ instead }) => instead.map(insteadText)))]
+  const instead = [...new Set(next.flatMap(({ instead }) => instead.map(allowedStepText)))]
   const steps = stepLines(modelOf(model, next[0]?.event), trace).slice(1)
   return [
     `No behaviour explains ${next.length === 1 ? "this event" : "any of these events"}, ${bounded(unlogged)}:`,
@@ -93,8 +93,8 @@ export const explainTrace = (
     ...next.flatMap(({ reasons = [] }) => reasons).map((reason) => `${reason}.`),
     ...(instead.length === 0 ? ["The model allows no further step."] : [
       "The model allows instead:",
-      ...instead.slice(0, MOST).map((text) => `  ${text}`),
-      ...(instead.length > MOST ? [`  and ${instead.length - MOST} others`] : []),
+      ...instead.slice(0, MAX_LISTED).map((text) => `  ${text}`),
+      ...(instead.length > MAX_LISTED ? [`  and ${instead.length - MAX_LISTED} others`] : []),
     ]),
     ...interchangeable.map((names) =>
       `These names are symmetric, so it does not matter which of them acted: ${names.join(", ")}.`

@@ -10,7 +10,7 @@ import { isPlain } from "../../../src/model/plain.ts"
 import { JsonText, validator } from "../formats/json-text.ts"
 import { TextValues, type WrittenValue } from "../formats/text-values.ts"
 import { UnreadableHistory } from "../formats/unreadable-history.ts"
-import { atAnyTime, Expected, InvalidEvent, modelOf } from "./expected-event.ts"
+import { Expected, InvalidEvent, modelOf, withoutReading } from "./expected-event.ts"
 import { itfEvents } from "./itf.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
@@ -92,7 +92,7 @@ const exactClock = (clock: unknown): unknown =>
     : clock
 
 /** The length limit for ITF, where the whole file is one value. */
-const LONGEST_ITF = 2 ** 28
+const MAX_ITF_LENGTH = 2 ** 28
 
 /**
  * A streaming parser for trace files, in JSON Lines or in the ITF format of Apalache and Quint. A JSON Lines file need
@@ -124,7 +124,7 @@ export class TraceReader {
     this.#format = format
     const isClocked = model.withLoggedClocks !== undefined || model.clocks !== undefined
     this.#fields = isClocked ? FIELDS : FIELDS.filter((name) => !CLOCKED.has(name))
-    this.#values = format === "itf" ? new TextValues("json", LONGEST_ITF) : new TextValues("json")
+    this.#values = format === "itf" ? new TextValues("json", MAX_ITF_LENGTH) : new TextValues("json")
   }
 
   /** The line of each event. */
@@ -148,8 +148,8 @@ export class TraceReader {
    * @returns the events that it completes.
    * @throws UnreadableHistory, with the line and the column.
    */
-  readText(piece: string): ReadonlyArray<TraceEvent> {
-    return this.#values.read(piece).flatMap((written) => this.#events(written))
+  readText(chunk: string): ReadonlyArray<TraceEvent> {
+    return this.#values.read(chunk).flatMap((written) => this.#events(written))
   }
 
   /**
@@ -172,20 +172,22 @@ export class TraceReader {
     if (this.#format === "itf") {
       const events = itfEvents(json, this.#model)
       const { length } = (json.value as { readonly states: ReadonlyArray<unknown> }).states
-      return events.map((event, index) => this.#known(json, event, index < length ? ["states", index] : ["loop"]))
+      return events.map((event, index) =>
+        this.#validateEvent(json, event, index < length ? ["states", index] : ["loop"])
+      )
     }
-    json.mustNotMisspell(this.#fields)
-    json.must((value) => line(this.#compared(value)))
-    for (const compared of ["parameters", "state"]) json.mustBeSafe([compared])
+    json.validateSpelling(this.#fields)
+    json.validate((value) => line(this.#compared(value)))
+    for (const compared of ["parameters", "state"]) json.validateSafeIntegers([compared])
     const value = json.value as Values
-    this.#refuseMisplaced(json, value)
+    this.#validateExtraFields(json, value)
     const event = Object.fromEntries(
       this.#fields.filter((name) => Object.hasOwn(value, name)).map((
         name,
       ) => [name, name === "clock" ? exactClock(value[name]) : value[name]]),
     )
     const { ticks } = value
-    return [this.#known(json, typeof ticks === "number" ? { ...event, ticks } : event, [])]
+    return [this.#validateEvent(json, typeof ticks === "number" ? { ...event, ticks } : event, [])]
   }
 
   /** Prepares a line for schema validation: drops unreserved clock fields, and masks a bigint clock. */
@@ -196,28 +198,28 @@ export class TraceReader {
   }
 
   /** Rejects misplaced arguments and variables, and unknown objects. Other fields that loggers add are ignored. */
-  #refuseMisplaced(json: JsonText, event: Values): void {
+  #validateExtraFields(json: JsonText, event: Values): void {
     const { parameters = {} } = this.#model.actions[String(event["action"])] ?? {}
     for (const [name, value] of Object.entries(event)) {
       if (this.#fields.includes(name)) continue
-      if (Object.hasOwn(parameters, name)) json.refuse([name], `${name} is an argument: put it into "parameters"`)
-      if (Object.hasOwn(this.#model.variables, name)) json.refuse([name], `${name} is a variable: put it into "state"`)
+      if (Object.hasOwn(parameters, name)) json.reject([name], `${name} is an argument: put it into "parameters"`)
+      if (Object.hasOwn(this.#model.variables, name)) json.reject([name], `${name} is a variable: put it into "state"`)
       if (typeof value === "object" && value !== null) {
-        json.refuse([name], `unknown field ${name} of an event; expected one of: ${this.#fields.join(", ")}`)
+        json.reject([name], `unknown field ${name} of an event; expected one of: ${this.#fields.join(", ")}`)
       }
     }
   }
 
   /** Validates an event against the model, and records its line. */
-  #known(json: JsonText, event: TraceEvent, within: ReadonlyArray<string | number>): TraceEvent {
+  #validateEvent(json: JsonText, event: TraceEvent, within: ReadonlyArray<string | number>): TraceEvent {
     try {
       this.#lines.push(json.lineOf(within))
       const model = modelOf(this.#model, event)
-      return new Expected(model, model.clocks === undefined ? atAnyTime(model, event) : event).event
+      return new Expected(model, model.clocks === undefined ? withoutReading(model, event) : event).event
     } catch (error) {
       if (!(error instanceof InvalidEvent)) throw error
       // An ITF state holds its variables directly, without a `state` field.
-      return json.refuse([...within, ...error.path.slice(within.length === 0 ? 0 : 1)], error.reason)
+      return json.reject([...within, ...error.path.slice(within.length === 0 ? 0 : 1)], error.reason)
     }
   }
 }

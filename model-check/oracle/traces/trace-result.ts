@@ -9,7 +9,7 @@ import type { Model } from "../../../src/model/model.ts"
 import { asJson } from "../../report/json.ts"
 import { TraceJson } from "../../report/result-schema.ts"
 import { modelOf } from "./expected-event.ts"
-import type { Unseen } from "./trace-coverage.ts"
+import type { CoverageGaps } from "./trace-coverage.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -79,7 +79,7 @@ export const traceResult = (
   model: Model<any>,
   about: Pick<TraceResult, "files" | "as" | "events" | "seconds">,
   verdict: TraceVerdict,
-  unseen: Unseen,
+  unseen: CoverageGaps,
   lineOf: (log: number, index: number) => number,
 ): TraceResult => {
   if (verdict.verdict !== "inconsistent") return { ...about, ...verdict, unseen }

@@ -11,40 +11,40 @@ import { LimitReached } from "../../engine/memory.ts"
 import { TooManyPermutations } from "../../engine/reduce/equivariance.ts"
 import { isAsymmetry, type SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
-import type { AlikeNames } from "./alike-names.ts"
+import type { TraceSymmetry } from "./alike-names.ts"
 import type { Expected } from "./expected-event.ts"
-import { type Explanation, inModel, stepsOf, wayOf } from "./explanation.ts"
+import { type Explanation, inModel, pathOf, stepsOf } from "./explanation.ts"
 import { LogInterleaving } from "./log-interleaving.ts"
 import type { LoggedEvents } from "./logged-events.ts"
 import { isAsLogged } from "./logged-state.ts"
 import { nearestExplanation } from "./nearest-explanation.ts"
 import { ParikhBounds } from "./parikh-bounds.ts"
 import { STATES } from "./patience.ts"
-import { Symmetry, toldIn } from "./symmetry.ts"
+import { namesMentioned, Symmetry } from "./symmetry.ts"
 import type { TraceCoverage } from "./trace-coverage.ts"
 import { type OracleOptions, STEPS, type TraceVerdict } from "./trace-verdict.ts"
 
 /** The maximum number of longest partial explanations to retain. */
-const NEAREST = 3
+const MAX_NEAREST = 3
 /** The estimated size of an explanation and its visited-set entry, excluding the state. */
-const EXPLANATION = 500
+const EXPLANATION_BYTES = 500
 /** The number of steps between deadline checks while merging logs. */
-const LOOK_EVERY = 64
+const DEADLINE_INTERVAL = 64
 /** The number of exhausted states after which merging falls back to the search with symmetry reduction. */
-const MERGED = 5_000
+const MAX_MERGE_STATES = 5_000
 /** The estimated size of a node of the merge. */
-const NODE = 4_000
+const NODE_BYTES = 4_000
 /** The sets of names to replace with wildcards, in the order in which they are tried. */
-const OPENINGS = ["everybody", "others"] as const
+const WEAKENINGS = ["everybody", "others"] as const
 /** Symmetry reduction is abandoned once events have broken the symmetry more often than this. */
-const MOST_TOLD_APART = 16
+const MAX_SYMMETRY_BREAKS = 16
 
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((sum, number) => sum + number, 0)
 
 /** The state that is shared across traces. */
-export interface Judging {
+export interface SearchContext {
   readonly compiled: CompiledModel
-  readonly alike: AlikeNames
+  readonly symmetry: TraceSymmetry
   readonly options: OracleOptions
   /** Replays the steps that have turned out to be the only explanation. */
   readonly coverage: TraceCoverage
@@ -55,7 +55,7 @@ export class TraceSearch {
   /** The original compilation, and the one in use, which may be compiled for symmetry. */
   readonly #model: CompiledModel
   #compiled: CompiledModel
-  readonly #alike: AlikeNames
+  readonly #traceSymmetry: TraceSymmetry
   readonly #coverage: TraceCoverage
   readonly #unlogged: number
   readonly #unloggedActions: ReadonlyArray<string> | undefined
@@ -67,9 +67,9 @@ export class TraceSearch {
   /** The explanation being extended; undefined once the search is exhausted. */
   #current: Explanation | undefined
   /** The stack of unexplored alternatives. */
-  #others: Array<Explanation> = []
+  #stack: Array<Explanation> = []
   /** The visited set: the largest remaining budget of unlogged steps, by state and log positions. */
-  readonly #tried = new Map<string, number>()
+  readonly #visited = new Map<string, number>()
   /** The longest partial explanations so far. */
   #nearest: Array<Explanation> = []
   #verdict: TraceVerdict | undefined
@@ -79,33 +79,33 @@ export class TraceSearch {
   /** Pruning by counting, for a single log without unlogged steps. It tightens as the longest explanation grows. */
   #bounds: ParikhBounds | undefined
   /** Whether an explanation was pruned under symmetry reduction. */
-  #hasLeftOut = false
+  #hasPruned = false
   /** Whether symmetry is verified exhaustively. Otherwise it is only a heuristic, and cannot justify a rejection. */
   #isProof = true
   /** The number of times that new events have broken the symmetry. */
-  #toldApart = 0
+  #symmetryBreaks = 0
   /** The number of visited states at which the search next tries to enable reductions. */
-  #patience = STATES
+  #escalateAt = STATES
   /** Whether it has tried since the last settled event. */
-  #hasLooked = false
+  #hasEscalated = false
   /** Events of a single log that are deferred until the earlier ones are explained. */
-  #later: ReadonlyArray<Expected> = []
+  #deferred: ReadonlyArray<Expected> = []
   /** The original events, while the search runs on events weakened with wildcards. */
   #logged: LoggedEvents | undefined
   /** An upper bound on the number of explainable events, from refuting the weakened events. */
-  #most = Infinity
+  #maxExplained = Infinity
   /** The weakenings left to try: wildcards for all names, then for all but those of the hard event. */
-  #worthOpening: ReadonlyArray<"everybody" | "others"> = OPENINGS
+  #weakenings: ReadonlyArray<"everybody" | "others"> = WEAKENINGS
 
   /** The elapsed search time, and the memory charged for explanations. */
   #spent = 0
   #held = 0
 
-  constructor({ alike, compiled, coverage, options }: Judging, events: LoggedEvents) {
+  constructor({ symmetry, compiled, coverage, options }: SearchContext, events: LoggedEvents) {
     const { bytes = 2 ** 30, milliseconds = Infinity, unlogged = 0, unloggedActions } = options
     this.#model = compiled
     this.#compiled = compiled
-    this.#alike = alike
+    this.#traceSymmetry = symmetry
     this.#coverage = coverage
     this.#unlogged = unlogged
     this.#unloggedActions = unloggedActions
@@ -120,14 +120,14 @@ export class TraceSearch {
   }
 
   /** The steps of the current explanation that the coverage has not seen yet. */
-  get way(): ReturnType<typeof wayOf> {
-    return wayOf(this.#current, this.#base)
+  get path(): ReturnType<typeof pathOf> {
+    return pathOf(this.#current, this.#base)
   }
 
   /** Adds events to a single log, and continues the search. */
   record(expected: ReadonlyArray<Expected>): TraceVerdict {
     if (this.#verdict !== undefined) return this.#verdict
-    this.#take(expected)
+    this.#append(expected)
     return this.#search()
   }
 
@@ -144,32 +144,34 @@ export class TraceSearch {
   readonly #mayBeUnlogged = (action: string): boolean => this.#unloggedActions?.includes(action) !== false
 
   /** Appends events to a single log, and restarts if they break the symmetry. */
-  #take(expected: ReadonlyArray<Expected>): void {
+  #append(expected: ReadonlyArray<Expected>): void {
     if (expected.length > 0) {
-      this.#worthOpening = OPENINGS
-      this.#most = Infinity
+      this.#weakenings = WEAKENINGS
+      this.#maxExplained = Infinity
     }
     for (const event of expected) this.#events.add(event)
     if (this.#symmetry === undefined) return
     const names = this.#names
-    const isToldApart = expected.some((event) => names === undefined || toldIn(names.names, event).length > 0)
-    if (!isToldApart && names?.compiled === this.#compiled) return
+    const breaksSymmetry = expected.some((event) =>
+      names === undefined || namesMentioned(names.names, event).length > 0
+    )
+    if (!breaksSymmetry && names?.compiled === this.#compiled) return
     // Count the restarts: too many cost more than symmetry reduction saves.
-    this.#toldApart++
+    this.#symmetryBreaks++
     const [explained, compiled] = [this.#current, this.#compiled]
-    this.#tellApart()
+    this.#resetSymmetry()
     if (explained === undefined || explained === this.#current || compiled !== this.#compiled) return
     // The previous explanation is still the most likely to extend, so try it first.
-    if (this.#current !== undefined) this.#others.push(this.#current)
+    if (this.#current !== undefined) this.#stack.push(this.#current)
     this.#current = explained
   }
 
   /** Restarts the search after the settled prefix. */
   #restart(): void {
-    this.forget()
+    this.clearVisited()
     this.#nearest = []
-    this.#others = this.#starts().toReversed()
-    this.#current = this.#others.pop()
+    this.#stack = this.#starts().toReversed()
+    this.#current = this.#stack.pop()
   }
 
   #starts(): Array<Explanation> {
@@ -183,8 +185,8 @@ export class TraceSearch {
   }
 
   /** Clears the visited set, and releases its memory. */
-  forget(): void {
-    this.#tried.clear()
+  clearVisited(): void {
+    this.#visited.clear()
     this.#compiled.layout.memory.give(this.#held)
     this.#held = 0
   }
@@ -194,19 +196,21 @@ export class TraceSearch {
    */
   #merge(): TraceVerdict | undefined {
     const { memory } = this.#compiled.layout
-    const began = performance.now()
-    let looked = 0
+    const startedAt = performance.now()
+    let steps = 0
     try {
       const merged = new LogInterleaving(this.#compiled, this.#events, this.#starts(), (explanation) => {
-        memory.take(NODE)
-        this.#held += NODE
+        memory.take(NODE_BYTES)
+        this.#held += NODE_BYTES
         this.#remember(explanation)
       })
-      while (merged.left < MERGED) {
-        if (++looked % LOOK_EVERY === 0 && performance.now() - began > this.#milliseconds) return this.#unknown("time")
+      while (merged.exhausted < MAX_MERGE_STATES) {
+        if (++steps % DEADLINE_INTERVAL === 0 && performance.now() - startedAt > this.#milliseconds) {
+          return this.#unknown("time")
+        }
         const found = merged.next()
         if (found === undefined) continue
-        this.#others = []
+        this.#stack = []
         this.#current = found === "none" ? undefined : found
         return found === "none" ? this.#verdict = this.#inconsistent() : { verdict: "consistent", unlogged: 0 }
       }
@@ -214,78 +218,78 @@ export class TraceSearch {
       if (!(error instanceof LimitReached)) throw error
       return this.#unknown("memory")
     }
-    this.#spent = performance.now() - began
+    this.#spent = performance.now() - startedAt
     this.#restart()
     return undefined
   }
 
   /** Searches, and restarts whenever names prove to be asymmetric. */
   #search(): TraceVerdict {
-    const began = performance.now() - this.#spent
+    const startedAt = performance.now() - this.#spent
     try {
-      for (let isAnew = false;; isAnew = true) {
+      for (let mustRestart = false;; mustRestart = true) {
         try {
-          if (isAnew) this.#tellApart(true)
-          return this.#explain(began)
+          if (mustRestart) this.#resetSymmetry(true)
+          return this.#explain(startedAt)
         } catch (error) {
           if (error instanceof TooManyPermutations && this.#isProof) {
             this.#isProof = false
-            this.#alike.doubt(error)
-          } else if (!isAsymmetry(error) || !this.#alike.refuse(error)) throw error
+            this.#traceSymmetry.recordAsymmetry(error)
+          } else if (!isAsymmetry(error) || !this.#traceSymmetry.exclude(error)) throw error
         }
       }
     } catch (error) {
       if (!(error instanceof LimitReached)) throw error
       return this.#unknown("memory")
     } finally {
-      this.#spent = performance.now() - began
+      this.#spent = performance.now() - startedAt
     }
   }
 
   /** Follows explanations until one of them explains all events, or none is left. */
-  #explain(began: number): TraceVerdict {
+  #explain(startedAt: number): TraceVerdict {
     for (;;) {
       const current = this.#current
-      if (current === undefined && this.#symmetry !== undefined && !this.#isProof) this.#doWithoutNames()
+      if (current === undefined && this.#symmetry !== undefined && !this.#isProof) this.#disableSymmetry()
       else if (current === undefined) {
         if (this.#logged === undefined) return this.#verdict = this.#inconsistent()
-        this.#most = this.#explained
-        this.#nameAgain(this.#logged)
-      } else if (this.#logged !== undefined && this.#events.isWhole(current.done)) {
-        this.#worthOpening = this.#worthOpening.slice(1)
-        this.#nameAgain(this.#logged, true)
-      } else if (this.#explained >= this.#most) {
+        this.#maxExplained = this.#explained
+        this.#restoreEvents(this.#logged)
+      } else if (this.#logged !== undefined && this.#events.isComplete(current.done)) {
+        this.#weakenings = this.#weakenings.slice(1)
+        this.#restoreEvents(this.#logged, true)
+      } else if (this.#explained >= this.#maxExplained) {
         return this.#verdict = this.#inconsistent()
-      } else if (this.#events.isWhole(current.done)) {
-        const later = this.#later
-        this.#later = []
+      } else if (this.#events.isComplete(current.done)) {
+        const later = this.#deferred
+        this.#deferred = []
         if (later.length === 0) return { verdict: "consistent", unlogged: this.#unlogged }
-        this.#take(later)
+        this.#append(later)
         // A different event may be the hard one now.
-        this.#patience = this.#tried.size + STATES
-      } else if (performance.now() - began > this.#milliseconds) {
+        this.#escalateAt = this.#visited.size + STATES
+      } else if (performance.now() - startedAt > this.#milliseconds) {
         return this.#unknown("time")
       } else this.#follow(current)
     }
   }
 
   /** Repeats a failed search without symmetry reduction, because the symmetry was not verified. */
-  #doWithoutNames(): void {
-    this.#toldApart = Infinity
+  #disableSymmetry(): void {
+    this.#symmetryBreaks = Infinity
     this.#events = this.#logged ?? this.#events
     this.#logged = undefined
-    this.#tellApart(true)
+    this.#resetSymmetry(true)
   }
 
   #unknown(reached: "time" | "memory"): TraceVerdict {
     // Keep it out of the coverage: it is partial, and its names may be permuted.
     this.#current = undefined
-    const { refusal } = this.#alike
+    const { asymmetry } = this.#traceSymmetry
     return this.#verdict = {
       verdict: "unknown",
       unlogged: this.#unlogged,
       reached,
-      ...(refusal !== undefined && { notAlike: refusal }),
+      ...(asymmetry !== undefined && { notAlike: asymmetry }),
     }
   }
 
@@ -293,18 +297,18 @@ export class TraceSearch {
     this.#remember(explanation)
     // The Parikh bounds tighten over time, so test states when they are popped rather than pushed.
     const isLate = this.#bounds !== undefined
-    for (const next of this.#next(explanation).toReversed()) if (isLate || this.#isNew(next)) this.#others.push(next)
-    const next = isLate ? this.#nextNew() : this.#others.pop()
+    for (const next of this.#next(explanation).toReversed()) if (isLate || this.#isNew(next)) this.#stack.push(next)
+    const next = isLate ? this.#nextNew() : this.#stack.pop()
     this.#current = next
     // Only a single log is streamed. Multiple logs are held in memory anyway, so settling them gains nothing.
-    const isOnly = this.#others.length === 0 && !this.#hasLeftOut && this.#events.isSingle &&
+    const isOnly = this.#stack.length === 0 && !this.#hasPruned && this.#events.isSingle &&
       this.#logged === undefined
     if (isOnly && next !== undefined && sum(next.done) > this.#explained) this.#settle(next)
-    else if (this.#tried.size > this.#patience) this.#look()
+    else if (this.#visited.size > this.#escalateAt) this.#escalate()
   }
 
   #nextNew(): Explanation | undefined {
-    for (let next = this.#others.pop(); next !== undefined; next = this.#others.pop()) {
+    for (let next = this.#stack.pop(); next !== undefined; next = this.#stack.pop()) {
       if (this.#isNew(next)) return next
     }
     return undefined
@@ -314,7 +318,7 @@ export class TraceSearch {
   #remember(explanation: Explanation): void {
     const more = sum(explanation.done) - sum(this.#nearest[0]?.done ?? [-1])
     if (more > 0) this.#nearest = []
-    if (more >= 0 && this.#nearest.length < NEAREST) this.#nearest.push(explanation)
+    if (more >= 0 && this.#nearest.length < MAX_NEAREST) this.#nearest.push(explanation)
   }
 
   /** The extensions of an explanation, most likely first. */
@@ -326,7 +330,9 @@ export class TraceSearch {
     })
     const unlogged = left === 0
       ? []
-      : this.#compiled.enabled(state, this.#mayBeUnlogged).filter((step) => left > 1 || this.#mayGoOn(done, step.state))
+      : this.#compiled.enabled(state, this.#mayBeUnlogged).filter((step) =>
+        left > 1 || this.#mayContinue(done, step.state)
+      )
     return [
       ...explained,
       ...unlogged.map((step) => ({ state: step.state, done, left: left - 1, by: step, before: explanation })),
@@ -334,7 +340,7 @@ export class TraceSearch {
   }
 
   /** Whether some next event may match in a state, if no further unlogged step is allowed. */
-  #mayGoOn(done: ReadonlyArray<number>, state: CompiledState): boolean {
+  #mayContinue(done: ReadonlyArray<number>, state: CompiledState): boolean {
     return this.#events.next(done).some(({ expected }) =>
       expected.isStep || isAsLogged(this.#compiled, expected, state)
     )
@@ -345,73 +351,75 @@ export class TraceSearch {
     // The plain key uses absolute log positions, which stay valid when events are dropped.
     const key = this.#symmetry?.key(state, this.#events.since(done)) ??
       `${this.#compiled.fingerprint(state)}|${done.join()}`
-    const isNew = (this.#tried.get(key) ?? -1) < left
+    const isNew = (this.#visited.get(key) ?? -1) < left
     if (isNew) this.#enter(key, left, state)
     const last = this.#nearest[0]?.done ?? this.#events.first
     if (isNew && this.#bounds?.allow(state, this.#events.steps(done, last)) !== false) return true
-    if (this.#symmetry !== undefined) this.#hasLeftOut = true
+    if (this.#symmetry !== undefined) this.#hasPruned = true
     return false
   }
 
   #enter(key: string, left: number, state: CompiledState): void {
     const { memory } = this.#compiled.layout
     const { held } = memory
-    memory.entry(this.#tried, EXPLANATION + state.byteLength)
+    memory.entry(this.#visited, EXPLANATION_BYTES + state.byteLength)
     this.#held += memory.held - held
-    this.#tried.set(key, left)
+    this.#visited.set(key, left)
   }
 
   /** Commits to a unique explanation, and discards the search state before it. */
   #settle(explanation: Explanation): void {
-    this.#coverage.go(wayOf(explanation, this.#base))
+    this.#coverage.replay(pathOf(explanation, this.#base))
     this.#base = explanation
     // Drop events in batches, because each drop takes time linear in the length of the log.
     const { done } = explanation
-    if (2 * sum(this.#events.since(done)) >= sum(this.#events.kept.map(({ length }) => length))) this.#events.drop(done)
-    this.forget()
+    if (2 * sum(this.#events.since(done)) >= sum(this.#events.retained.map(({ length }) => length))) {
+      this.#events.drop(done)
+    }
+    this.clearVisited()
     this.#assume()
     this.#current = this.#base
-    this.#patience = STATES
-    this.#hasLooked = false
+    this.#escalateAt = STATES
+    this.#hasEscalated = false
     let last: Explanation | undefined = explanation
     for (let steps = 0; steps < STEPS; steps++) last = last?.before
     if (last !== undefined) last.before = undefined
   }
 
   /** Speeds up a slow search: infers symmetry from a few visited states, and defers the events after the hard one. */
-  #look(): void {
-    const isFirst = !this.#hasLooked
-    this.#hasLooked = true
-    this.#patience *= 4
-    if (this.#logged !== undefined) return this.#nameAgain(this.#logged)
+  #escalate(): void {
+    const isFirst = !this.#hasEscalated
+    this.#hasEscalated = true
+    this.#escalateAt *= 4
+    if (this.#logged !== undefined) return this.#restoreEvents(this.#logged)
     if (isFirst) {
-      const steps = wayOf(this.#nearest[0]).filter((by) => typeof by !== "number")
-      this.#alike.look(
+      const steps = pathOf(this.#nearest[0]).filter((by) => typeof by !== "number")
+      this.#traceSymmetry.infer(
         [steps[steps.length >> 1], steps.at(-1)].flatMap((step) => step === undefined ? [] : [step.state]),
       )
     }
     const hard = sum(this.#events.since(this.#nearest[0]?.done ?? this.#events.first)) + 1
-    const isEarly = this.#events.isSingle && hard < (this.#events.kept[0] as ReadonlyArray<Expected>).length
-    if (isEarly) this.#later = [...this.#events.putOff(hard), ...this.#later]
-    if (this.#names !== undefined && !this.#leaveOpen() && (isFirst || isEarly)) this.#tellApart()
+    const isEarly = this.#events.isSingle && hard < (this.#events.retained[0] as ReadonlyArray<Expected>).length
+    if (isEarly) this.#deferred = [...this.#events.defer(hard), ...this.#deferred]
+    if (this.#names !== undefined && !this.#weakenEvents() && (isFirst || isEarly)) this.#resetSymmetry()
   }
 
   /**
    * Switches to events with wildcards for symmetric names, at most until the next escalation. Returns whether it did.
    */
-  #leaveOpen(): boolean {
-    const [whom] = this.#worthOpening
-    if (whom === undefined || !this.#events.isSingle || this.#most < Infinity) return false
+  #weakenEvents(): boolean {
+    const [weakening] = this.#weakenings
+    if (weakening === undefined || !this.#events.isSingle || this.#maxExplained < Infinity) return false
     const names = this.#names?.names
-    const last = this.#events.kept[0]?.at(-1)
+    const last = this.#events.retained[0]?.at(-1)
     if (names === undefined || last === undefined) return false
-    const told = new Set(whom === "everybody" ? [] : toldIn(names, last))
-    if (whom === "others" && told.size === 0) return false
-    const open = this.#events.ofAnybody(this.#compiled.model, names, told)
+    const fixed = new Set(weakening === "everybody" ? [] : namesMentioned(names, last))
+    if (weakening === "others" && fixed.size === 0) return false
+    const open = this.#events.withWildcards(this.#compiled.model, names, fixed)
     if (open === undefined) return false
     this.#logged = this.#events
     this.#events = open
-    this.#tellApart(true)
+    this.#resetSymmetry(true)
     return true
   }
 
@@ -420,26 +428,26 @@ export class TraceSearch {
    *
    * @param isExplained - whether the weakened events were consistent. If so, a milder weakening is tried first.
    */
-  #nameAgain(logged: LoggedEvents, isExplained = false): void {
+  #restoreEvents(logged: LoggedEvents, isExplained = false): void {
     this.#logged = undefined
     this.#events = logged
-    if (!isExplained || !this.#leaveOpen()) this.#tellApart(true)
+    if (!isExplained || !this.#weakenEvents()) this.#resetSymmetry(true)
   }
 
   /** The model compiled for symmetry; undefined if no names are symmetric, or events break the symmetry too often. */
   get #names(): SymmetricModel | undefined {
     // Every clock reading names its process, so symmetry would not help.
-    return this.#toldApart > MOST_TOLD_APART || this.#model.model.clocks !== undefined
+    return this.#symmetryBreaks > MAX_SYMMETRY_BREAKS || this.#model.model.clocks !== undefined
       ? undefined
-      : this.#alike.model(this.#isProof)
+      : this.#traceSymmetry.model(this.#isProof)
   }
 
   /** Recomputes the symmetry and restarts, since pruned states may matter once names are distinguished. */
-  #tellApart(isAnew = false): void {
+  #resetSymmetry(mustRestart = false): void {
     // Settled events no longer constrain the symmetry.
     this.#events.drop(this.#base?.done ?? this.#events.first)
     const names = this.#names
-    if (names === undefined && this.#symmetry === undefined && !isAnew) return
+    if (names === undefined && this.#symmetry === undefined && !mustRestart) return
     this.#assume(names)
     this.#restart()
   }
@@ -450,9 +458,9 @@ export class TraceSearch {
     if (compiled !== this.#compiled) this.#base &&= inModel(compiled, this.#compiled, this.#base)
     this.#compiled = compiled
     const unlogged = this.#unlogged === 0 ? [] : Object.keys(compiled.model.actions).filter(this.#mayBeUnlogged)
-    this.#symmetry = names && new Symmetry(names, this.#events.kept, unlogged)
+    this.#symmetry = names && new Symmetry(names, this.#events.retained, unlogged)
     this.#bounds = names && this.#unlogged === 0 && this.#events.isSingle ? new ParikhBounds(names) : undefined
-    this.#hasLeftOut = false
+    this.#hasPruned = false
   }
 
   #inconsistent(): TraceVerdict {

@@ -30,14 +30,14 @@ export interface OracleOptions {
 export const validate = (options: OracleOptions): void => {
   withKnownKeys("the options of an Oracle", options, ["unlogged", "unloggedActions", "milliseconds", "bytes"])
   const { bytes = 1, milliseconds = 1, unlogged = 0 } = options
-  const refuse = (name: string, value: unknown, what: string): never => {
+  const fail = (name: string, value: unknown, what: string): never => {
     throw new InvalidDefinition({ reason: `${name} is ${show(value)}; expected ${what}` })
   }
   if (!(unlogged === Infinity || (Number.isInteger(unlogged) && unlogged >= 0))) {
-    refuse("unlogged", unlogged, "a non-negative integer")
+    fail("unlogged", unlogged, "a non-negative integer")
   }
   for (const [name, value] of Object.entries({ bytes, milliseconds })) {
-    if (!(value > 0)) refuse(name, value, "a positive number")
+    if (!(value > 0)) fail(name, value, "a positive number")
   }
 }
 
@@ -49,7 +49,7 @@ export const STEPS = 12
  *
  * @category Trace validation
  */
-export interface Instead {
+export interface AllowedStep {
   /** The action; `null` if the event only observes the state. */
   readonly action: string | null
   readonly parameters: { readonly [name: string]: unknown }
@@ -71,7 +71,7 @@ export interface NearestExplanation {
     /** The 0-based indices of its log and of the event. */
     readonly log: number
     readonly index: number
-    readonly instead: ReadonlyArray<Instead>
+    readonly instead: ReadonlyArray<AllowedStep>
     /** If its action is disabled: the values that the action read, for a few matching arguments. */
     readonly reasons?: ReadonlyArray<string>
   }>

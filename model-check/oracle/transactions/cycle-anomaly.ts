@@ -36,7 +36,7 @@ const nameOf = (cycle: ReadonlyArray<Dependency>, phenomenon: CyclePhenomenon): 
 }
 
 /** @param isReason - whether the text is part of a justification. Nested justifications are omitted for brevity. */
-const inWords = ({ after, before, from, kind, succession, to }: Dependency, isReason: boolean): string => {
+const dependencyText = ({ after, before, from, kind, succession, to }: Dependency, isReason: boolean): string => {
   const version = before ?? after
   const { isList = false, name } = version?.key ?? {}
   const [value, next] = [JSON.stringify(before?.value), JSON.stringify(after?.value)]
@@ -44,7 +44,9 @@ const inWords = ({ after, before, from, kind, succession, to }: Dependency, isRe
   const otherwise = isReason ? [] : succession?.otherwise ?? []
   const because = otherwise.length === 0
     ? ""
-    : ` (${value} preceded ${next}; otherwise: ${direct(otherwise).map((reason) => inWords(reason, true)).join("; ")})`
+    : ` (${value} preceded ${next}; otherwise: ${
+      direct(otherwise).map((reason) => dependencyText(reason, true)).join("; ")
+    })`
   switch (kind) {
     case "write-write":
       return `T${from} ${did} ${value} to ${name} before T${to} ${did} ${next}${because}`
@@ -85,6 +87,6 @@ export const cycleAnomaly = (
     name: nameOf(cycle, phenomenon),
     phenomenon: cycle.some(({ kind }) => kind === "real-time") ? `${phenomenon}-realtime` : phenomenon,
     transactions: cycle.map(({ from }) => transactions[from] as RecordedTransaction),
-    explanation: cycle.map((dependency) => inWords(dependency, false)).join("; "),
+    explanation: cycle.map((dependency) => dependencyText(dependency, false)).join("; "),
   }
 }

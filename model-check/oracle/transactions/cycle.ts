@@ -93,7 +93,7 @@ export const components = (
 }
 
 /** After scanning this many arcs, only one cycle is sought in each remaining component. */
-const PATIENCE = 20_000_000
+const MAX_SCANNED_ARCS = 20_000_000
 
 /**
  * Short node-disjoint cycles as arc labels, chosen greedily, shortest first. Arcs from a junction have length 0. In a
@@ -120,7 +120,7 @@ export const shortCycles = (
   const distance = new Int32Array(nodes)
   const arcTo = new Int32Array(nodes)
   const tailOf = new Int32Array(nodes)
-  let left = PATIENCE
+  let left = MAX_SCANNED_ARCS
 
   /** The arcs of a shortest cycle through `start`, and their source nodes. */
   const through = (start: number) => {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { VersionOrder } from "./version-order.ts"
-import { NOBODY, type Version } from "./version.ts"
+import { NO_WRITER, type Version } from "./version.ts"
 
 /**
  * The reason that one transaction precedes another:
@@ -58,7 +58,7 @@ function* overwriting(
 ): Iterable<Dependency> {
   const because = succession === undefined ? {} : { succession }
   const { readers, writer } = before
-  if (writer !== to && writer !== NOBODY) yield { kind: "write-write", from: writer, to, before, after, ...because }
+  if (writer !== to && writer !== NO_WRITER) yield { kind: "write-write", from: writer, to, before, after, ...because }
   for (const from of readers) if (from !== to) yield { kind: "read-write", from, to, before, after, ...because }
 }
 
@@ -78,7 +78,7 @@ export const dependencyGraph = (transactions: number, orders: ReadonlyArray<Vers
       if (after !== undefined) {
         for (const dependency of overwriting(before, after.writer, after)) dependencies.push(dependency)
       }
-      if (writer === NOBODY) continue
+      if (writer === NO_WRITER) continue
       for (const to of readers) dependencies.push({ kind: "write-read", from: writer, to, before, after: undefined })
     }
     if (others.length === 0) continue

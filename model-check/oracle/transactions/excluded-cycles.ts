@@ -59,7 +59,7 @@ export const excludedCycles = (
  *
  * @param latestFirst - all transactions, in the reverse of the order that breaks ties.
  */
-export const placesOf = (
+export const topologicalRanks = (
   level: IsolationLevel,
   graph: DependencyGraph,
   latestFirst: ReadonlyArray<number>,

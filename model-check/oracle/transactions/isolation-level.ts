@@ -37,7 +37,7 @@ export const levels = [
 export type IsolationLevel = typeof levels[number]
 
 /** Whether a level is at least as strong as another. */
-export const promises = (level: IsolationLevel, other: IsolationLevel): boolean =>
+export const guarantees = (level: IsolationLevel, other: IsolationLevel): boolean =>
   levels.indexOf(level) >= levels.indexOf(other)
 
 /** The levels up to and including this one, weakest first. */

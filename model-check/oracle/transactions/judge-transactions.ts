@@ -16,7 +16,7 @@ import type { Anomaly, AnomalyName } from "./anomaly.ts"
 import { cycleAnomaly } from "./cycle-anomaly.ts"
 import { type Dependency, dependencyGraph } from "./dependency-graph.ts"
 import { excludedCycles } from "./excluded-cycles.ts"
-import { type IsolationLevel, levels, levelsUpTo, promises } from "./isolation-level.ts"
+import { guarantees, type IsolationLevel, levels, levelsUpTo } from "./isolation-level.ts"
 import { cycleInAnyOrder } from "./missing-order.ts"
 import { observe } from "./observed-anomalies.ts"
 import { withRealTime } from "./real-time.ts"
@@ -61,12 +61,12 @@ const needsOrder = (level: IsolationLevel, { others }: VersionOrder): boolean =>
     }
     return false
   }
-  return others.length > 1 && promises(level, "snapshot-isolation") &&
+  return others.length > 1 && guarantees(level, "snapshot-isolation") &&
     (level === "snapshot-isolation" || others.some(isRead))
 }
 
 /** One anomaly of each name, skipping cycles that share a transaction with an earlier one. */
-const told = (
+const distinctAnomalies = (
   transactions: ReadonlyArray<RecordedTransaction>,
   cycles: Iterable<ReadonlyArray<Dependency>>,
 ): ReadonlyArray<Anomaly> => {
@@ -96,7 +96,7 @@ const verdictOn = (
   if (anomalies.length > 0) return { verdict: "inconsistent", anomalies }
   const orders = keys.map((key) => versionOrder(key, committed, level))
   const data = dependencyGraph(transactions.length, orders)
-  const graph = promises(level, "strict-serializable-per-key")
+  const graph = guarantees(level, "strict-serializable-per-key")
     ? withRealTime(data, transactions, committed, level === "strict-serializable-per-key")
     : data
   const unordered = orders.filter((order) => needsOrder(level, order))
@@ -104,7 +104,7 @@ const verdictOn = (
   if (cycle === undefined) return { verdict: "unknown", reached: "time" }
   if (cycle.length === 0) return { verdict: "consistent" }
   const worstFirst = levelsUpTo(level).flatMap((level) => excludedCycles(level, graph))
-  return { verdict: "inconsistent", anomalies: told(transactions, [...worstFirst, cycle]) }
+  return { verdict: "inconsistent", anomalies: distinctAnomalies(transactions, [...worstFirst, cycle]) }
 }
 
 /**

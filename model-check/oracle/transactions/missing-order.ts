@@ -13,27 +13,27 @@
  * @module
  */
 import { type Dependency, type DependencyGraph, succeeding, type Succession } from "./dependency-graph.ts"
-import { excludedCycles, isExcluded, placesOf } from "./excluded-cycles.ts"
+import { excludedCycles, isExcluded, topologicalRanks } from "./excluded-cycles.ts"
 import type { IsolationLevel } from "./isolation-level.ts"
 import { firstOf, lastOf, type VersionOrder } from "./version-order.ts"
 import type { Version } from "./version.ts"
 
 type Cycle = ReadonlyArray<Dependency>
 
-const isSupposed = ({ succession }: Dependency): boolean =>
+const isHypothesis = ({ succession }: Dependency): boolean =>
   succession !== undefined && succession.otherwise === undefined
 
 /** Shortens a cycle by transitivity: the hypotheses A before B and B before C become A before C. */
-const summed = (cycle: Cycle): Cycle => {
+const contracted = (cycle: Cycle): Cycle => {
   const start = cycle.findIndex(({ kind }) => kind !== "write-write")
   const left = start < 0 ? [...cycle] : [...cycle.slice(start), ...cycle.slice(0, start)]
   const sums: Array<Dependency> = []
   for (let dependency = left.shift(); dependency !== undefined; dependency = left.shift()) {
     const { before, succession } = dependency
     const end = left.findIndex((next) => next.kind !== "write-write" || next.before?.key !== before?.key)
-    const furthest = left.slice(0, end < 0 ? left.length : end).findLastIndex(isSupposed)
+    const furthest = left.slice(0, end < 0 ? left.length : end).findLastIndex(isHypothesis)
     const { after, succession: last, to } = left[furthest] ?? dependency
-    if (succession === undefined || last === undefined || !isSupposed(dependency)) sums.push(dependency)
+    if (succession === undefined || last === undefined || !isHypothesis(dependency)) sums.push(dependency)
     else {
       sums.push({ ...dependency, to, after, succession: { ...succession, first: last.first } })
       left.splice(0, furthest + 1)
@@ -51,9 +51,9 @@ const opposite = ({ first, last }: Succession, otherwise: Cycle): Succession => 
 
 /** If a cycle rests on exactly one hypothesis, the negation of that hypothesis. */
 const refutation = (level: IsolationLevel, cycle: Cycle): ReadonlyArray<Succession> => {
-  const sums = summed(cycle)
+  const sums = contracted(cycle)
   const otherwise = isExcluded(level, sums) ? sums : cycle
-  const [succession, ...others] = otherwise.filter(isSupposed).flatMap(({ succession }) => succession ?? [])
+  const [succession, ...others] = otherwise.filter(isHypothesis).flatMap(({ succession }) => succession ?? [])
   return succession === undefined || others.length > 0 ? [] : [opposite(succession, otherwise)]
 }
 
@@ -70,7 +70,7 @@ export const cycleInAnyOrder = (
   graph: DependencyGraph,
   orders: ReadonlyArray<VersionOrder>,
   latestFirst: ReadonlyArray<number>,
-  isOver: () => boolean,
+  isTimedOut: () => boolean,
 ): Cycle | undefined => {
   /** The derived and assumed orderings, oldest first, each with the assumptions that it rests on. */
   const known = new Map<Succession, ReadonlySet<Succession>>()
@@ -83,7 +83,7 @@ export const cycleInAnyOrder = (
   /**
    * Replaces the latest assumption behind a cycle with its negation. Returns false if the cycle rests on no assumption.
    */
-  const giveUp = (cycle: Cycle): boolean => {
+  const retract = (cycle: Cycle): boolean => {
     const reasons = restingOn(cycle)
     const wrong = [...known.keys()].findLast((succession) => reasons.has(succession))
     if (wrong === undefined) return false
@@ -91,30 +91,30 @@ export const cycleInAnyOrder = (
     known.set(opposite(wrong, cycle), reasons.difference(new Set([wrong])))
     return true
   }
-  while (!isOver()) {
-    const places = placesOf(level, withAll(known.keys()), latestFirst)
-    if (places === undefined) {
+  while (!isTimedOut()) {
+    const ranks = topologicalRanks(level, withAll(known.keys()), latestFirst)
+    if (ranks === undefined) {
       for (const cycle of excludedCycles(level, withAll(known.keys()))) {
         // An earlier retraction may already have broken this cycle.
         const isKnown = cycle.every(({ succession }) => succession === undefined || known.has(succession))
-        if (isKnown && !giveUp(cycle)) return cycle
+        if (isKnown && !retract(cycle)) return cycle
       }
       continue
     }
     if (orders.length === 0) return []
-    const placeOf = ({ writer }: Version): number => places[writer] as number
+    const rankOf = ({ writer }: Version): number => ranks[writer] as number
     const knownAfter = Map.groupBy(known.keys(), ({ last }) => last)
-    const supposed = orders.flatMap(({ others }) => {
-      const chains = others.toSorted((one, other) => placeOf(one) - placeOf(other))
+    const hypotheses = orders.flatMap(({ others }) => {
+      const chains = others.toSorted((one, other) => rankOf(one) - rankOf(other))
       return chains.slice(1).map((first, at) => ({ last: lastOf(chains[at] as Version), first, otherwise: undefined }))
     }).filter(({ first, last }) => knownAfter.get(last)?.some((other) => other.first === first) !== true)
-    const attempts = excludedCycles(level, withAll([...known.keys(), ...supposed]))
+    const attempts = excludedCycles(level, withAll([...known.keys(), ...hypotheses]))
     if (attempts.length === 0) return []
     const refutations = attempts.flatMap((cycle) => refutation(level, cycle))
     for (const succession of refutations) known.set(succession, restingOn(succession.otherwise ?? []))
     if (refutations.length > 0) continue
     for (const attempt of attempts) {
-      const succession = attempt.find(isSupposed)?.succession
+      const succession = attempt.find(isHypothesis)?.succession
       if (succession === undefined) continue
       const taken = { ...succession, otherwise: [] }
       known.set(taken, new Set([taken]))

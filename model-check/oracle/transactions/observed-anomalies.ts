@@ -9,9 +9,9 @@
  */
 import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { Anomaly, AnomalyName, Phenomenon } from "./anomaly.ts"
-import { type IsolationLevel, promises } from "./isolation-level.ts"
+import { guarantees, type IsolationLevel } from "./isolation-level.ts"
 import type { RecordedTransaction, TransactionValue } from "./recorded-transaction.ts"
-import { NOBODY, type Version, type VersionedKey, type VersionRead } from "./version.ts"
+import { NO_WRITER, type Version, type VersionedKey, type VersionRead } from "./version.ts"
 
 /** The findings of examining each key separately. */
 export interface Observed {
@@ -37,7 +37,7 @@ const excerpt = (values: ReadonlyArray<TransactionValue>, place: number): string
 }
 
 /** Formats the result of a read. */
-const seen = ({ values, version: { key } }: VersionRead): string =>
+const readText = ({ values, version: { key } }: VersionRead): string =>
   key.isList ? excerpt(values, values.length - 1) : show(values[0] ?? null)
 
 const wrote = ({ key }: Version): string => key.isList ? "appended" : "wrote"
@@ -48,12 +48,12 @@ export const observe = (
   keys: ReadonlyArray<VersionedKey>,
   level: IsolationLevel,
 ): Observed => {
-  const isClean = promises(level, "read-committed")
-  const hasSnapshots = promises(level, "snapshot-isolation")
+  const isClean = guarantees(level, "read-committed")
+  const hasSnapshots = guarantees(level, "snapshot-isolation")
   const committed = Uint8Array.from(transactions, ({ outcome }) => outcome._tag === "Ok" ? 1 : 0)
   const hasFailed = (writer: number): boolean => transactions[writer]?.outcome._tag === "Failed"
   const anomalies = new Map<AnomalyName, Anomaly>()
-  const tell = (name: AnomalyName, involved: ReadonlyArray<number>, explanation: string): void => {
+  const report = (name: AnomalyName, involved: ReadonlyArray<number>, explanation: string): void => {
     if (anomalies.has(name)) return
     anomalies.set(name, {
       name,
@@ -64,11 +64,11 @@ export const observe = (
   }
 
   /** Resolves a value to its version, and reports garbage reads and aborted reads. */
-  const look = (key: VersionedKey, read: VersionRead, value: TransactionValue): Version | undefined => {
+  const resolve = (key: VersionedKey, read: VersionRead, value: TransactionValue): Version | undefined => {
     const version = key.versions.get(value)
     const { reader } = read
     if (version === undefined) {
-      tell(
+      report(
         "garbage read",
         [reader],
         `T${reader} read ${show(value)} from ${key.name}, which no transaction wrote`,
@@ -76,7 +76,7 @@ export const observe = (
     } else if (isClean) {
       const { writer } = version
       if (hasFailed(writer)) {
-        tell(
+        report(
           "aborted read",
           [writer, reader],
           `T${writer} ${wrote(version)} ${show(value)} to ${key.name} and was aborted, and T${reader} read it`,
@@ -91,7 +91,7 @@ export const observe = (
     if (!isClean) {
       // Dirty reads may include values that were rolled back, which reveal nothing about the committed order.
       for (const read of key.reads) {
-        read.values = read.values.filter((value) => committed[key.versions.get(value)?.writer ?? NOBODY] !== 0)
+        read.values = read.values.filter((value) => committed[key.versions.get(value)?.writer ?? NO_WRITER] !== 0)
       }
     }
     let [longest] = key.reads
@@ -99,11 +99,11 @@ export const observe = (
     for (const read of key.reads) if (read.values.length > longest.values.length) longest = read
     let before: Version | undefined
     for (const [place, value] of longest.values.entries()) {
-      const version = look(key, longest, value)
+      const version = resolve(key, longest, value)
       if (version === undefined) continue
       const { ownBefore, writer } = version
       if (version.place >= 0) {
-        tell(
+        report(
           "duplicate write",
           [writer, longest.reader],
           `T${writer} appended ${show(value)} to ${key.name} once, and T${longest.reader} read it twice`,
@@ -112,7 +112,7 @@ export const observe = (
       }
       version.place = place
       if (ownBefore !== undefined && ownBefore.place < 0) {
-        tell(
+        report(
           "incompatible orders",
           [writer, longest.reader],
           `T${writer} appended ${show(ownBefore.value)} to ${key.name} before ${show(value)}, and ` +
@@ -120,7 +120,7 @@ export const observe = (
         )
       }
       if (isClean && before !== undefined && hasFailed(before.writer) && !hasFailed(writer)) {
-        tell(
+        report(
           "dirty update",
           [before.writer, writer],
           `T${before.writer} appended ${show(before.value)} to ${key.name} and was aborted, and T${writer} appended ` +
@@ -134,8 +134,8 @@ export const observe = (
       read.version = (last === undefined ? undefined : key.versions.get(last)) ?? key.initial
       const place = read.values.findIndex((value, place) => value !== longest.values[place])
       if (place < 0) continue
-      for (const value of read.values) look(key, read, value)
-      tell(
+      for (const value of read.values) resolve(key, read, value)
+      report(
         "incompatible orders",
         [read.reader, longest.reader],
         `T${read.reader} read ${excerpt(read.values, place)} from ${key.name}, and T${longest.reader} read ` +
@@ -148,7 +148,7 @@ export const observe = (
     for (const read of key.reads) {
       const [value] = read.values
       if (value === undefined) continue
-      const version = look(key, read, value)
+      const version = resolve(key, read, value)
       if (version === undefined) continue
       read.version = version
       if (read.revision === undefined) continue
@@ -168,25 +168,27 @@ export const observe = (
     const { key, ownAfter, writer } = version
     if (own === undefined) version.readers.push(reader)
     if (own !== undefined && version !== own) {
-      tell(
+      report(
         "internal inconsistency",
         [reader],
-        `T${reader} ${wrote(own)} ${show(own.value)} to ${key.name}, and then read ${seen(read)}`,
+        `T${reader} ${wrote(own)} ${show(own.value)} to ${key.name}, and then read ${readText(read)}`,
       )
     } else if (isClean && writer !== reader && ownAfter !== undefined) {
-      tell(
+      report(
         "intermediate read",
         [writer, reader],
         `T${writer} ${wrote(version)} ${show(version.value)} and later ${show(ownAfter.value)} to ${key.name}, and ` +
-          `T${reader} read ${seen(read)} in between`,
+          `T${reader} read ${readText(read)} in between`,
       )
     }
     if (!hasSnapshots || own !== undefined || previous === undefined || previous.reader !== reader) return
     if (previous.version !== version) {
-      tell(
+      report(
         "non-repeatable read",
         [reader],
-        `T${reader} read ${seen(previous)} from ${key.name}, and then ${seen(read)}, without writing to it in between`,
+        `T${reader} read ${readText(previous)} from ${key.name}, and then ${
+          readText(read)
+        }, without writing to it in between`,
       )
     }
   }
@@ -200,10 +202,10 @@ export const observe = (
       const read = key.reads[at] as VersionRead
       const isSeen = key.isList ? version.place >= 0 && version.place < read.values.length : read.version === version
       if (!isSeen) continue
-      tell(
+      report(
         "internal inconsistency",
         [writer],
-        `T${writer} read ${seen(read)} from ${key.name} before it ${wrote(version)} ${show(value)} to it`,
+        `T${writer} read ${readText(read)} from ${key.name} before it ${wrote(version)} ${show(value)} to it`,
       )
     }
     const read = key.reads[reads - 1]
@@ -211,10 +213,10 @@ export const observe = (
     const other = updates.get(read.version)
     if (other === undefined) updates.set(read.version, version)
     else {
-      tell(
+      report(
         "lost update",
         [other.writer, writer],
-        `T${other.writer} and T${writer} both read ${seen(read)} from ${key.name}; then T${other.writer} ${
+        `T${other.writer} and T${writer} both read ${readText(read)} from ${key.name}; then T${other.writer} ${
           wrote(other)
         } ` +
           `${show(other.value)} to it and T${writer} ${show(value)}, neither seeing the other's write`,

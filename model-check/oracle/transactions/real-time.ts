@@ -10,7 +10,7 @@ import type { Dependency, DependencyGraph } from "./dependency-graph.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
 /** A subset of the transactions by index, and the commit flags of all. */
-interface Among {
+interface TransactionSubset {
   readonly transactions: ReadonlyArray<RecordedTransaction>
   readonly committed: Uint8Array
   readonly numbers: ReadonlyArray<number>
@@ -20,7 +20,7 @@ interface Among {
 const addRealTime = (
   dependencies: Array<Dependency>,
   first: number,
-  { committed, numbers, transactions }: Among,
+  { committed, numbers, transactions }: TransactionSubset,
 ): number => {
   let nodes = first
   const depend = (kind: Dependency["kind"], from: number, to: number): void => {
@@ -31,14 +31,14 @@ const addRealTime = (
     const { outcome } = of(index)
     return outcome._tag === "Ok" ? [{ at: outcome.at, index }] : []
   }).toSorted((one, other) => one.at - other.at)
-  const beginnings = numbers.filter((index) => committed[index] === 1)
+  const starts = numbers.filter((index) => committed[index] === 1)
     .toSorted((one, other) => of(one).invoked - of(other).invoked)
   let next = 0
   /** The junction of the latest end. */
   let latest: number | undefined
   let latestAt = -Infinity
   const completed = new Map<string, { readonly at: number; readonly index: number }>()
-  for (const index of beginnings) {
+  for (const index of starts) {
     const { invoked, outcome, process } = of(index)
     // Equal times leave transactions concurrent, unless they are of one process.
     const previous = completed.get(process)

@@ -78,10 +78,10 @@ const step = byTag("a step", steps)
  */
 export const transactionLine = (written: WrittenValue): TimedOperation => {
   const json = new JsonText(written)
-  json.mustNotMisspell(["process", "steps", "invoked", "outcome"])
-  json.must(shape)
+  json.validateSpelling(["process", "steps", "invoked", "outcome"])
+  json.validate(shape)
   const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
-  steps.forEach((_, index) => json.must(step, ["steps", index]))
+  steps.forEach((_, index) => json.validate(step, ["steps", index]))
   // Go serialises a nil slice as null.
   const operation = steps.map((step) => step._tag === "ReadList" ? { ...step, values: step.values ?? [] } : step)
   return { process: String(process), operation, ...outcomeIn(json) }

@@ -14,7 +14,7 @@ import type { RecordedTransaction, TransactionStep, TransactionValue } from "./r
 import { transactionLine } from "./transaction-lines.ts"
 
 /** The names of Elle's micro-operations: `[:append x 1]`, `[:r x [1]]`, `[:w x 1]`. */
-const does: { readonly [name: string]: "Append" | "Write" | "Read" } = {
+const STEP_KINDS: { readonly [name: string]: "Append" | "Write" | "Read" } = {
   append: "Append",
   w: "Write",
   write: "Write",
@@ -24,18 +24,18 @@ const does: { readonly [name: string]: "Append" | "Write" | "Read" } = {
 
 /** An Elle micro-operation. `[:r x nil]` may read a list or a register, so a key's type is known only after parsing. */
 interface ElleStep {
-  readonly does: "Append" | "Write" | "Read"
+  readonly kind: "Append" | "Write" | "Read"
   readonly key: string
   readonly value: unknown
 }
 
 /** Formats the part of a step that its invocation and completion must share: everything but the values read. */
-const requestOf = ({ does, key, value }: ElleStep): string =>
-  does === "Read" ? `read ${key}` : `${does.toLowerCase()} ${show(value)} to ${key}`
+const requestOf = ({ kind, key, value }: ElleStep): string =>
+  kind === "Read" ? `read ${key}` : `${kind.toLowerCase()} ${show(value)} to ${key}`
 
 const isSameRequest = (one: ElleStep, other: ElleStep | undefined): boolean =>
-  one.does === other?.does && one.key === other.key &&
-  (one.does === "Read" || encode(one.value) === encode(other.value))
+  one.kind === other?.kind && one.key === other.key &&
+  (one.kind === "Read" || encode(one.value) === encode(other.value))
 
 /** Parses the steps of Elle's transactions, and infers which keys are lists. */
 class ElleSteps {
@@ -58,8 +58,8 @@ class ElleSteps {
   }
 
   #event(operation: JepsenOperation): HistoryEvent {
-    const { process, refuse, type } = operation
-    if (process === "") refuse("process", NO_PROCESS)
+    const { process, reject, type } = operation
+    if (process === "") reject("process", NO_PROCESS)
     const invoked = this.#pending.get(process)
     this.#pending.delete(process)
     if (type === "fail") return { process, _tag: "Failed" }
@@ -72,12 +72,12 @@ class ElleSteps {
     // The recorder rejects a completion without an invocation.
     if (invoked !== undefined) {
       if (invoked.length !== steps.length) {
-        refuse("value", `the transaction was invoked with ${invoked.length} steps, but completed with ${steps.length}`)
+        reject("value", `the transaction was invoked with ${invoked.length} steps, but completed with ${steps.length}`)
       }
       const at = invoked.findIndex((step, index) => !isSameRequest(step, steps[index]))
       if (at >= 0) {
         const [request, response] = [invoked, steps].map((all) => requestOf(all[at] as ElleStep))
-        refuse("value", `step ${at + 1} was invoked as "${request}", but completed as "${response}"`)
+        reject("value", `step ${at + 1} was invoked as "${request}", but completed as "${response}"`)
       }
     }
     return { process, _tag: "Ok", result: steps }
@@ -88,9 +88,9 @@ class ElleSteps {
    * previous one, so the earliest such time is assumed.
    */
   #completion(operation: JepsenOperation): TimedOperation {
-    const { refuse, type } = operation
+    const { reject, type } = operation
     if (type === "invoke") {
-      refuse("type", "the history starts with a completion, so it must have no :invoke; is its beginning missing?")
+      reject("type", "the history starts with a completion, so it must have no :invoke; is its beginning missing?")
     }
     const at = 2 * ++this.#completions
     const process = operation.process === "" ? `#${this.#completions}` : operation.process
@@ -105,26 +105,26 @@ class ElleSteps {
     return { process, operation: steps, invoked, outcome }
   }
 
-  #steps({ refuse, value }: JepsenOperation): ReadonlyArray<ElleStep> {
-    if (!Array.isArray(value)) refuse("value", "a transaction must be a list of steps, like [[:append x 1] [:r y nil]]")
+  #steps({ reject, value }: JepsenOperation): ReadonlyArray<ElleStep> {
+    if (!Array.isArray(value)) reject("value", "a transaction must be a list of steps, like [[:append x 1] [:r y nil]]")
     return (value as ReadonlyArray<unknown>).map((step): ElleStep => {
       const [name, key, value] = Array.isArray(step) && step.length === 3 ? step : []
-      const what = does[String(name).replace(/^:/, "")]
+      const what = STEP_KINDS[String(name).replace(/^:/, "")]
       if (what === undefined) {
-        return refuse(
+        return reject(
           "value",
           `${show(step)} is not a transaction step; expected [:append x 1], [:r x nil] or [:w x 1]`,
         )
       }
-      const known = { does: what, key: this.#nameOf(key), value }
+      const known = { kind: what, key: this.#nameOf(key), value }
       if (what === "Append" || Array.isArray(value)) this.#lists.add(known.key)
       return known
     })
   }
 
   /** Converts a micro-operation to a {@link TransactionStep}. */
-  step({ does, key, value }: ElleStep): TransactionStep {
-    if (does !== "Read") return { _tag: does, key, value: this.#valueOf(value) }
+  step({ kind, key, value }: ElleStep): TransactionStep {
+    if (kind !== "Read") return { _tag: kind, key, value: this.#valueOf(value) }
     // A single value that is read from a list stays a read of a register, which the judge rejects by its key.
     return this.#lists.has(key) && (value === null || Array.isArray(value))
       ? { _tag: "ReadList", key, values: (value ?? []).map((value) => this.#valueOf(value)) }
@@ -199,8 +199,8 @@ export class TransactionReader {
    *
    * @throws UnreadableHistory
    */
-  readText(piece: string): void {
-    this.#recording.readText(piece)
+  readText(chunk: string): void {
+    this.#recording.readText(chunk)
   }
 
   /**

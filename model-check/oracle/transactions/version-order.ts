@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type IsolationLevel, promises } from "./isolation-level.ts"
+import { guarantees, type IsolationLevel } from "./isolation-level.ts"
 import type { Version, VersionedKey } from "./version.ts"
 
 /** The committed versions of a key. */
@@ -58,7 +58,7 @@ export const versionOrder = (key: VersionedKey, committed: Uint8Array, level: Is
   }
   // A transaction's writes to a key are installed atomically, so they are adjacent.
   for (const version of versions) if (version.ownAfter !== undefined) follow(version, version.ownAfter)
-  if (promises(level, "snapshot-isolation")) {
+  if (guarantees(level, "snapshot-isolation")) {
     // First committer wins: no other write to the key lies between a transaction's snapshot and its commit.
     for (const version of versions) {
       const read = key.reads[version.reads - 1]

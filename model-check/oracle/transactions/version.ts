@@ -7,7 +7,7 @@ import { InvalidHistory } from "../histories/recorded-operation.ts"
 import type { RecordedTransaction, TransactionValue } from "./recorded-transaction.ts"
 
 /** The writer of each key's initial version. */
-export const NOBODY = -1
+export const NO_WRITER = -1
 
 /** The state of a key after one write. */
 export interface Version {
@@ -56,7 +56,7 @@ const versionedKey = (name: string, isList: boolean) => {
   const key = { name, isList, versions: new Map<TransactionValue, Version>(), reads: new Array<VersionRead>() }
   const initial: Version = {
     key: key as unknown as VersionedKey,
-    writer: NOBODY,
+    writer: NO_WRITER,
     value: null,
     revision: undefined,
     ownBefore: undefined,

@@ -6,7 +6,7 @@
  */
 import { enumerate } from "../../../src/model/domain.ts"
 import { encode } from "../../../src/model/encoding.ts"
-import { standingFor } from "../../../src/model/sampled.ts"
+import { sampledSchemaOf } from "../../../src/model/sampled.ts"
 import type { Named } from "../../../src/system/blueprint.ts"
 import type { Ghosts } from "../../../src/system/ghost.ts"
 import type { AnyProcess, Fields } from "../../../src/system/process.ts"
@@ -52,7 +52,7 @@ const isSymbolicData = (value: unknown): boolean =>
 
 const choicesOf = (domain: unknown, of: string): ReadonlyArray<Choice> => {
   if (symbolicOf(domain) === undefined && !(Array.isArray(domain) && isSymbolicData(domain))) {
-    if (standingFor(domain) !== undefined) refuse(`the sampled ${of}`, "list its values")
+    if (sampledSchemaOf(domain) !== undefined) refuse(`the sampled ${of}`, "list its values")
     return enumerate(domain as ReadonlyArray<unknown>, of).map((value) => ({ value }))
   }
   return Array.from(membersOfAll(partsOf(domain), false).values(), ({ template }) => {

@@ -3,20 +3,20 @@
  *
  * @module
  */
-import type { ToldProtocol } from "../../suite-definition/protocol-page.ts"
+import type { ProtocolNarration } from "../../suite-definition/protocol-page.ts"
 
 /** The server that receives a request in a step, if any. */
 export const chosenIn = ({ after, before }: { readonly after: any; readonly before: any }): string | undefined =>
   Object.keys(after.load).find((backend) => after.load[backend] > before.load[backend])
 
 /** The number of requests that a server has received in the current window. */
-export const hasHad = ({ served }: any, backend: string): string => String(served[backend] ?? "–")
+export const requestsReceived = ({ served }: any, backend: string): string => String(served[backend] ?? "–")
 
 /** The lanes, state columns and sentences for any load balancer. */
-export const balancerLook = {
+export const balancerStyle = {
   parties: {
     names: ({ load }) => Object.keys(load),
-    concerned: (happening) => [happening.args["backend"] ?? chosenIn(happening)].flatMap((backend) => backend ?? []),
+    concerned: (event) => [event.args["backend"] ?? chosenIn(event)].flatMap((backend) => backend ?? []),
   },
   look: ({ load, status }, backend) =>
     status?.[backend] === "absent"
@@ -30,8 +30,8 @@ export const balancerLook = {
   state: { "active requests": ({ load }, backend) => String(load[backend]) },
   words: {
     start: "The servers are ready.",
-    request: (happening) => {
-      const chosen = chosenIn(happening)
+    request: (event) => {
+      const chosen = chosenIn(event)
       return chosen === undefined ? "A request is rejected." : `A request is routed to ${chosen}.`
     },
     release: ({ args }) => `${args["backend"]} completes a request.`,
@@ -52,7 +52,7 @@ export const balancerLook = {
     accounted: "the balancer's counts match the actual load",
     leastLoaded: "the least loaded server is selected",
   },
-} as const satisfies ToldProtocol & {
+} as const satisfies ProtocolNarration & {
   readonly claims: { readonly [property: string]: string }
   readonly looks: { readonly [look: string]: string }
 }

@@ -8,10 +8,12 @@ import { type Backend, backends, type Balancer, type Membership } from "../../..
 import { names } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/action.ts"
 import type { Pairwise } from "../../suite-definition/witness.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 
 /** Overrides of a suite's default environment. */
-export interface Surroundings<S extends Membership, C> extends Timing, Partial<Omit<LoadBalancing<S, C>, "window">> {
+export interface BalancerScenario<S extends Membership, C>
+  extends Timing, Partial<Omit<LoadBalancing<S, C>, "window">>
+{
   readonly window?: LoadBalancing<S, C>["window"] | undefined
   /** Replacements for the balancer's functions, to seed a bug. */
   readonly change?: Partial<Balancer<S, C>> | ((balancer: Balancer<S, C>) => Partial<Balancer<S, C>>)
@@ -24,18 +26,18 @@ export const weighted = (weights: number | ReadonlyArray<number>): ReadonlyArray
     : backends(Object.fromEntries(weights.map((weight, index) => [`b${index + 1}`, weight])))
 
 /**
- * The row constructors of a balancer's suite; see {@link claims}.
+ * The row constructors of a balancer's suite; see {@link configurationRows}.
  *
  * @param definitionOf - the balancer and its backends, with these constants.
  * @param all - all properties of the balancer.
  */
 export const balancing = <K, S extends Membership, C>(
   definitionOf: (constants: K) => LoadBalancing<S, C>,
-  all: ReadonlyArray<Claim<BalancedSystem, K, Surroundings<S, C>>>,
+  all: ReadonlyArray<PropertySource<BalancedSystem, K, BalancerScenario<S, C>>>,
 ) =>
-  claims(
-    (constants: K, { change = {}, ...surroundings }: Surroundings<S, C>): BalancedSystem => {
-      const { balancer, ...given } = { ...definitionOf(constants), ...surroundings } as LoadBalancing<S, C>
+  configurationRows(
+    (constants: K, { change = {}, ...scenario }: BalancerScenario<S, C>): BalancedSystem => {
+      const { balancer, ...given } = { ...definitionOf(constants), ...scenario } as LoadBalancing<S, C>
       return loadBalancing({
         ...given,
         balancer: { ...balancer, ...typeof change === "function" ? change(balancer) : change },

@@ -4,13 +4,13 @@
  * @module
  */
 import { accounted } from "../../../spec/balance/counting.ts"
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import {
   alwaysWithinBound,
-  everybodyHasKeys,
+  assignedWithinBound,
+  everyBackendHasKeys,
   firstClockwise,
-  givenWithinBound,
-  onlyItsKeysMove,
+  minimalDisruption,
 } from "../../../spec/balance/hashing.ts"
 import { backends, consistentHashing, hashOf } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
@@ -39,25 +39,35 @@ const { claiming, violating } = balancing(
     keys: names("k", keys),
     inFlight,
   }),
-  [chosenWell, { accounted, onlyItsKeysMove, everybodyHasKeys, nobodyStarves }, (balanced, { percent }) => ({
-    givenWithinBound: givenWithinBound(balanced, percent),
+  [balancerProperties, {
+    accounted,
+    onlyItsKeysMove: minimalDisruption,
+    everybodyHasKeys: everyBackendHasKeys,
+    nobodyStarves: noBackendStarves,
+  }, (balanced, { percent }) => ({
+    givenWithinBound: assignedWithinBound(balanced, percent),
     alwaysWithinBound: alwaysWithinBound(balanced, percent),
   })],
 )
 
 /** Without a bound. */
 const withoutBound = { balancer: consistentHashing({ points: POINTS }) }
-const unbounded = claiming({ ...withoutBound, events: ["fail", "die", "join"] }, chosenWell, {
+const unbounded = claiming({ ...withoutBound, events: ["fail", "die", "join"] }, balancerProperties, {
   accounted,
-  onlyItsKeysMove,
-  everybodyHasKeys,
+  onlyItsKeysMove: minimalDisruption,
+  everybodyHasKeys: everyBackendHasKeys,
   firstClockwise,
 })
 
 /** Bounded loads, while backends join, leave, become unhealthy and crash. */
-const bounded = claiming({ events: ["fail", "die", "join"] }, chosenWell, { accounted }, (balanced, { percent }) => ({
-  givenWithinBound: givenWithinBound(balanced, percent),
-}))
+const bounded = claiming(
+  { events: ["fail", "die", "join"] },
+  balancerProperties,
+  { accounted },
+  (balanced, { percent }) => ({
+    givenWithinBound: assignedWithinBound(balanced, percent),
+  }),
+)
 
 const base = { backends: 3, keys: 3, inFlight: 4, percent: 125 }
 
@@ -75,7 +85,7 @@ export const consistentHashingSuite: Suite = suite({
     holds(
       "all-keys-asked",
       { ...base, keys: 12, inFlight: 1, percent: 100 },
-      claiming(withoutBound, { nobodyStarves }),
+      claiming(withoutBound, { nobodyStarves: noBackendStarves }),
       4,
       16,
       2,
@@ -97,8 +107,8 @@ export const consistentHashingSuite: Suite = suite({
       change: ({ choose }) => ({
         choose: (state, request) => {
           const loads = Object.values(state.connections)
-          const most = Math.ceil(loads.reduce((sum, load) => sum + load, 0) / loads.length)
-          const candidates = request.candidates.filter(({ name }) => (state.connections[name] as number) < most)
+          const capacity = Math.ceil(loads.reduce((sum, load) => sum + load, 0) / loads.length)
+          const candidates = request.candidates.filter(({ name }) => (state.connections[name] as number) < capacity)
           return choose(state, { ...request, candidates }, null)
         },
       }),

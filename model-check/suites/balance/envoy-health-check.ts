@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { asProbed, probedByEnvoy } from "../../../spec/balance/envoy-health-check.ts"
+import { envoyHealthProperties, probedByEnvoy } from "../../../spec/balance/envoy-health-check.ts"
 import { type EnvoyHealthCheck, envoyHealthCheck, healthCheck } from "../../../src/balance/index.ts"
 import type { Model } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -20,17 +20,17 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Probe results are arbitrary. */
-const anything = (constants: Constants): Model<any> => {
+const arbitraryResults = (constants: Constants): Model<any> => {
   const probed = probedByEnvoy(envoyHealthCheck(constants), constants)
-  return probed.model(asProbed(probed))
+  return probed.model(envoyHealthProperties(probed))
 }
 
 const broken =
-  (claim: string, change: (constants: Constants, check: EnvoyHealthCheck) => Partial<EnvoyHealthCheck>) =>
+  (property: string, change: (constants: Constants, check: EnvoyHealthCheck) => Partial<EnvoyHealthCheck>) =>
   (constants: Constants): Model<any> => {
     const check = envoyHealthCheck(constants)
     const probed = probedByEnvoy({ ...check, ...change(constants, check) }, constants)
-    return showing(probed, asProbed(probed), claim)
+    return showing(probed, envoyHealthProperties(probed), property)
   }
 
 /** An unexpected response counts as an ordinary failure, as in HAProxy. */
@@ -69,7 +69,7 @@ export const envoyHealthCheckSuite: Suite = suite({
   source: "The documentation of Envoy: health checking",
   constants,
   configurations: [
-    holds("counted", base, anything, 16, 49, 4),
+    holds("counted", base, arbitraryResults, 16, 49, 4),
     violated("sabotage-counts-answers", base, countsAnswers, "obeyed", 2),
     violated("sabotage-hasty", base, hasty, "patient", 2),
     violated("sabotage-late", base, late, "prompt", 3),

@@ -20,7 +20,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const among = (
+const modelOf = (
   { backends: count, inFlight, mayFail }: Constants,
   balancer: typeof leastConnections | typeof roundRobin,
   failures?: number,
@@ -37,16 +37,16 @@ const among = (
 }
 
 /** Round robin, which includes the broken backend. */
-const inTurn = (constants: Constants): Model<any> => among(constants, roundRobin)
+const withRoundRobin = (constants: Constants): Model<any> => modelOf(constants, roundRobin)
 
 /** A backend is ejected after two consecutive failures. */
-const ejected = (constants: Constants): Model<any> => among(constants, leastConnections, 2)
+const ejected = (constants: Constants): Model<any> => modelOf(constants, leastConnections, 2)
 
 /** Least connections, which always finds the broken backend idle. */
-const blackHole = (constants: Constants): Model<any> => among(constants, leastConnections)
+const blackHole = (constants: Constants): Model<any> => modelOf(constants, leastConnections)
 
 /** A backend is ejected only after three consecutive failures. */
-const ejectedLate = (constants: Constants): Model<any> => among(constants, leastConnections, 3)
+const ejectedLate = (constants: Constants): Model<any> => modelOf(constants, leastConnections, 3)
 
 /** The suite `failing-fast`. */
 export const failingFastSuite: Suite = suite({
@@ -57,7 +57,7 @@ export const failingFastSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 20, Load balancing in the datacenter",
   constants,
   configurations: [
-    holds("round-robin", { backends: 2, inFlight: 3, mayFail: 1 }, inTurn, 8, 13, 6),
+    holds("round-robin", { backends: 2, inFlight: 3, mayFail: 1 }, withRoundRobin, 8, 13, 6),
     holds("ejected", { backends: 3, inFlight: 3, mayFail: 2 }, ejected, 28, 75, 7),
     violated("black-hole", { backends: 3, inFlight: 3, mayFail: 5 }, blackHole, "fewFail", 6),
     violated("ejected-late", { backends: 3, inFlight: 3, mayFail: 2 }, ejectedLate, "fewFail", 3),

@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { chosenWell, nobodyStarves, proportionally } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { backends, type Balancer, haproxyRounds, roundRobin } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
@@ -28,16 +28,16 @@ const { claiming, violating } = balancing(
     inFlight: 1,
     window: "anybody",
   }),
-  [chosenWell, { proportionally, nobodyStarves }],
+  [balancerProperties, { proportionally, nobodyStarves: noBackendStarves }],
 )
 
 /** No membership or health changes. */
-const stable = claiming({}, chosenWell, { proportionally, nobodyStarves })
+const stable = claiming({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one is scheduled up to one interval ahead, behind those that are already due.
  */
-const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves })
+const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
 
 /** Checks only proportional shares, under the given backend events. */
 const sharesAlone = (...events: ReadonlyArray<"fail">) => claiming({ events }, { proportionally })
@@ -55,13 +55,27 @@ export const haproxyRoundRobinSuite: Suite = suite({
     holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable, 1569, 3139, 236),
     holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable, 801, 1603, 168),
     holds("drained-2-1-0", { weights: [2, 1, 0], scale: 16 }, stable, 289, 579, 100),
-    holds("sick-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["fail", "die"] }, chosenWell), 216, 1151, 14),
-    holds("joining-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["join"] }, chosenWell), 468, 1873, 16),
+    holds(
+      "sick-2-1",
+      { weights: [2, 1], scale: 1 },
+      claiming({ events: ["fail", "die"] }, balancerProperties),
+      216,
+      1151,
+      14,
+    ),
+    holds(
+      "joining-2-1",
+      { weights: [2, 1], scale: 1 },
+      claiming({ events: ["join"] }, balancerProperties),
+      468,
+      1873,
+      16,
+    ),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin, 1530, 6121, 19),
     fuzzed(
       "anything-5",
       { weights: [5, 3, 2, 1, 1], scale: 16 },
-      claiming({ events: ["fail", "die", "join"] }, chosenWell),
+      claiming({ events: ["fail", "die", "join"] }, balancerProperties),
       { walks: 30, depth: 100 },
       "unhealthy + removed",
     ),

@@ -51,31 +51,31 @@ const checked = (
   })
 
 /** Probes and requests succeed or fail arbitrarily. */
-const anything = (constants: Constants): Model<any> => {
+const arbitraryResults = (constants: Constants): Model<any> => {
   const system = checked(constants)
   return system.model(healthy(system))
 }
 
 /** The claim that there is always a candidate, for a balancer that never panics. */
-const nobodyLeft = (constants: Constants): Model<any> => {
+const noCandidates = (constants: Constants): Model<any> => {
   const system = checked(constants)
   return system.model({ neverRefused: system.always((s) => !s.refused) })
 }
 
 /** The claim that only available backends are selected, for a balancer that panics. */
-const sickChosen = (constants: Constants): Model<any> => {
+const unhealthySelected = (constants: Constants): Model<any> => {
   const system = checked(constants)
-  const calm = healthy({ ...system, definition: { ...system.definition, panic: 0 } })
-  return showing(system, calm, "onlyAble")
+  const withoutPanic = healthy({ ...system, definition: { ...system.definition, panic: 0 } })
+  return showing(system, withoutPanic, "onlyAble")
 }
 
 const broken = (
-  claim: string,
+  property: string,
   change: (constants: Constants) => { readonly check?: HealthCheck; readonly ejection?: OutlierEjection },
 ) =>
 (constants: Constants): Model<any> => {
   const system = checked(constants, change(constants))
-  return showing(system, healthy(system), claim)
+  return showing(system, healthy(system), property)
 }
 
 /** One failed probe marks a backend unhealthy, regardless of the threshold. */
@@ -90,7 +90,7 @@ const notInARow = broken("patient", ({ fall, rise }) => ({
 const late = broken("prompt", ({ fall, rise }) => ({ check: healthCheck({ fall: fall + 1, rise }) }))
 
 /** An unhealthy backend is never checked for recovery. */
-const forGood = broken("prompt", ({ fall, rise }) => ({
+const neverRecovers = broken("prompt", ({ fall, rise }) => ({
   check: (health, succeeded) => health.healthy ? healthCheck({ fall, rise })(health, succeeded) : health,
 }))
 
@@ -149,15 +149,18 @@ export const healthCheckSuite: Suite = suite({
     progress: routes,
   },
   configurations: [
-    holds("two", { ...three, backends: 2, rise: 2 }, anything, 10052, 61125, 26),
-    holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, anything, 2412, 13941, 17),
-    covering(holds("three", { ...three, failures: 1 }, anything, 40680, 328201, 24), "failedProbes + ejection + panic"),
-    violated("nobody-left", { ...three, panic: 0 }, nobodyLeft, "neverRefused", 7),
-    violated("sick-chosen", three, sickChosen, "onlyAble", 5),
+    holds("two", { ...three, backends: 2, rise: 2 }, arbitraryResults, 10052, 61125, 26),
+    holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, arbitraryResults, 2412, 13941, 17),
+    covering(
+      holds("three", { ...three, failures: 1 }, arbitraryResults, 40680, 328201, 24),
+      "failedProbes + ejection + panic",
+    ),
+    violated("nobody-left", { ...three, panic: 0 }, noCandidates, "neverRefused", 7),
+    violated("sick-chosen", three, unhealthySelected, "onlyAble", 5),
     violated("sabotage-hasty", three, hasty, "patient", 1),
     violated("sabotage-not-in-a-row", three, notInARow, "patient", 3),
     violated("sabotage-late", three, late, "prompt", 2),
-    violated("sabotage-for-good", three, forGood, "prompt", 3),
+    violated("sabotage-for-good", three, neverRecovers, "prompt", 3),
     violated("sabotage-no-floor", three, noFloor, "floor", 10),
     violated("sabotage-unforgiving", three, unforgiving, "forCause", 12),
     violated("sabotage-slow-ejection", three, slowEjection, "ejectedAtOnce", 8),

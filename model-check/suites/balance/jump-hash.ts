@@ -5,8 +5,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
-import { everybodyHasKeys, onlyItsKeysMove } from "../../../spec/balance/hashing.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
+import { everyBackendHasKeys, minimalDisruption } from "../../../spec/balance/hashing.ts"
 import { type LoadBalancingVariables } from "../../../spec/balance/load-balancing.ts"
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
 import { type Model, names, type State, variant } from "../../../src/index.ts"
@@ -47,7 +47,7 @@ const { claiming, violating } = balancing(
     inFlight: 1,
     events: ["fail", "die", "join"],
   }),
-  [chosenWell, { onlyItsKeysMove, everybodyHasKeys }],
+  [balancerProperties, { onlyItsKeysMove: minimalDisruption, everybodyHasKeys: everyBackendHasKeys }],
 )
 
 const lastLeaves = ({ model, ...row }: Row<Constants>): Row<Constants> => ({
@@ -70,16 +70,29 @@ export const jumpHashSuite: Suite = suite({
     holds(
       "sick-4",
       { ...base, backends: 4 },
-      claiming({ events: ["fail", "die"] }, chosenWell, { onlyItsKeysMove, everybodyHasKeys }),
+      claiming({ events: ["fail", "die"] }, balancerProperties, {
+        onlyItsKeysMove: minimalDisruption,
+        everybodyHasKeys: everyBackendHasKeys,
+      }),
       81,
       853,
       6,
     ),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 20, 2),
     lastLeaves(
       covering(
-        holds("anything-3", base, claiming({}, chosenWell, { onlyItsKeysMove, everybodyHasKeys }), 332, 3615, 11),
+        holds(
+          "anything-3",
+          base,
+          claiming({}, balancerProperties, {
+            onlyItsKeysMove: minimalDisruption,
+            everybodyHasKeys: everyBackendHasKeys,
+          }),
+          332,
+          3615,
+          11,
+        ),
         "unhealthy + removed",
       ),
     ),

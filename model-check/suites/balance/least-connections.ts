@@ -6,7 +6,7 @@
  */
 import { Schema } from "effect"
 import { accounted, leastLoaded } from "../../../spec/balance/counting.ts"
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { type LoadBalancingVariables } from "../../../spec/balance/load-balancing.ts"
 import { backends, leastConnections } from "../../../src/balance/index.ts"
 import { type Language, type Model, variant } from "../../../src/index.ts"
@@ -25,17 +25,17 @@ type Constants = ConstantsOf<typeof constants>
 
 const { claiming, violating } = balancing(
   ({ inFlight, weights }: Constants) => ({ balancer: leastConnections, backends: weighted(weights), inFlight }),
-  [chosenWell, { accounted, leastLoaded, nobodyStarves }],
+  [balancerProperties, { accounted, leastLoaded, nobodyStarves: noBackendStarves }],
 )
 
-const stable = claiming({}, chosenWell, { accounted, leastLoaded })
-const anything = claiming({ events: ["fail", "die", "join"] }, chosenWell, { accounted, leastLoaded })
+const stable = claiming({}, balancerProperties, { accounted, leastLoaded })
+const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, { accounted, leastLoaded })
 
 /**
  * The balancer is not notified when a backend crashes with active requests. The backend looks busy after it recovers,
  * and receives nothing more.
  */
-const silentDeath = (constants: Constants): Model<any> =>
+const unreportedCrash = (constants: Constants): Model<any> =>
   variant(
     claiming({ events: ["die"] }, { accounted })(constants),
     "least connections, a death that nobody tells of",
@@ -65,19 +65,19 @@ export const leastConnectionsSuite: Suite = suite({
     holds("stable-1-1-1", { weights: [1, 1, 1], inFlight: 5 }, stable, 26, 88, 7),
     holds("stable-2-1", { weights: [2, 1], inFlight: 6 }, stable, 15, 39, 9),
     covering(
-      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, anything, 1740, 16719, 12),
+      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, allEvents, 1740, 16719, 12),
       "unhealthy + removed",
     ),
-    holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, anything, 952, 8727, 12),
+    holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, allEvents, 952, 8727, 12),
     holds(
       "fair-dice-1-1-1",
       { weights: [1, 1, 1], inFlight: 1 },
-      claiming({ fairDice: true }, { nobodyStarves }),
+      claiming({ fairDice: true }, { nobodyStarves: noBackendStarves }),
       4,
       7,
       2,
     ),
-    violated("silent-death", base, silentDeath, "accounted", 2),
+    violated("silent-death", base, unreportedCrash, "accounted", 2),
     // The random choice can be the same forever.
     violating("same-for-ever", base, "nobodyStarves", 2, {}),
     // Completions are not counted, so past requests look active.

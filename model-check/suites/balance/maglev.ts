@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import {
   evenTable,
-  everybodyHasKeys,
-  fewPlacesMove,
-  onlyItsKeysMove,
-  takenInTurn,
+  everyBackendHasKeys,
+  fewSlotsMove,
+  minimalDisruption,
+  slotsClaimedInTurn,
 } from "../../../spec/balance/hashing.ts"
 import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, hashOf, maglev } from "../../../src/balance/index.ts"
@@ -29,12 +29,12 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const whole = (balanced: BalancedSystem, { moved, size }: Constants) => ({
-  ...chosenWell(balanced),
+const allProperties = (balanced: BalancedSystem, { moved, size }: Constants) => ({
+  ...balancerProperties(balanced),
   evenTable: evenTable(balanced),
-  everybodyHasKeys: everybodyHasKeys(balanced),
-  fewPlacesMove: fewPlacesMove(balanced, size, moved),
-  takenInTurn: takenInTurn(balanced),
+  everybodyHasKeys: everyBackendHasKeys(balanced),
+  fewPlacesMove: fewSlotsMove(balanced, size, moved),
+  takenInTurn: slotsClaimedInTurn(balanced),
 })
 
 const { claiming, violating } = balancing(
@@ -45,7 +45,7 @@ const { claiming, violating } = balancing(
     inFlight: 1,
     events: ["fail"],
   }),
-  [whole, { onlyItsKeysMove }],
+  [allProperties, { onlyItsKeysMove: minimalDisruption }],
 )
 
 const base = { backends: 3, keys: 16, size: 31, moved: 0 }
@@ -61,11 +61,18 @@ export const maglevSuite: Suite = suite({
   pairwise: backendEvents,
   configurations: [
     covering(
-      holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, whole), 1613, 20421, 11),
+      holds(
+        "anything-3",
+        { ...base, moved: 1 },
+        claiming({ events: ["fail", "join"] }, allProperties),
+        1613,
+        20421,
+        11,
+      ),
       "unhealthy + removed",
     ),
-    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, whole), 767, 7661, 10),
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 20, 2),
+    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, allProperties), 767, 7661, 10),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 20, 2),
     // The claim that only the keys of an added or removed backend move.
     violating("others-move", base, "onlyItsKeysMove", 1, { events: ["fail", "join"] }),
     // The claim that even fewer slots change owner.
@@ -90,7 +97,7 @@ export const maglevSuite: Suite = suite({
           const [first = ""] = next.candidates
           return {
             backend,
-            state: { ...next, table: next.table.map((owner, place) => place % 2 === 0 ? first : owner) },
+            state: { ...next, table: next.table.map((owner, slot) => slot % 2 === 0 ? first : owner) },
           }
         },
       }),
@@ -104,9 +111,9 @@ export const maglevSuite: Suite = suite({
           const table = next.table.map((): string | undefined => undefined)
           next.table.forEach((_, turn) => {
             const name = next.candidates[turn % next.candidates.length] as string
-            let place = hashOf(name) % table.length
-            while (table[place] !== undefined) place = (place + 1) % table.length
-            table[place] = name
+            let slot = hashOf(name) % table.length
+            while (table[slot] !== undefined) slot = (slot + 1) % table.length
+            table[slot] = name
           })
           return { backend, state: { ...next, table: table as ReadonlyArray<string> } }
         },

@@ -6,7 +6,7 @@
  */
 import { accounted, leastLoaded } from "../../../spec/balance/counting.ts"
 import { fullestAvoided } from "../../../spec/balance/distribution.ts"
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, type CountingState, powerOfTwoChoices } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -19,15 +19,15 @@ const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maxi
 
 type Constants = ConstantsOf<typeof constants>
 
-const whole = (balanced: BalancedSystem, { inFlight }: Constants) => ({
-  ...chosenWell(balanced),
+const allProperties = (balanced: BalancedSystem, { inFlight }: Constants) => ({
+  ...balancerProperties(balanced),
   accounted: accounted(balanced),
   fullestAvoided: fullestAvoided(balanced, inFlight),
 })
 
 const { claiming, violating } = balancing(
   ({ backends, inFlight }: Constants) => ({ balancer: powerOfTwoChoices, backends: weighted(backends), inFlight }),
-  [whole, { leastLoaded, nobodyStarves }],
+  [allProperties, { leastLoaded, nobodyStarves: noBackendStarves }],
 )
 
 const all = ({ members }: CountingState) => backends(Object.fromEntries(members.map((name) => [name, 1])))
@@ -45,19 +45,33 @@ export const powerOfTwoChoicesSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("anything-2", { ...base, inFlight: 4 }, claiming({ events: ["fail", "die", "join"] }, whole), 245, 1781, 9),
+    holds(
+      "anything-2",
+      { ...base, inFlight: 4 },
+      claiming({ events: ["fail", "die", "join"] }, allProperties),
+      245,
+      1781,
+      9,
+    ),
     covering(
       holds(
         "anything-3",
         { ...base, backends: 3 },
-        claiming({ events: ["fail", "die", "join"] }, whole),
+        claiming({ events: ["fail", "die", "join"] }, allProperties),
         854,
         8121,
         10,
       ),
       "unhealthy + removed",
     ),
-    holds("fair-dice-3", { backends: 3, inFlight: 1 }, claiming({ fairDice: true }, { nobodyStarves }), 4, 13, 2),
+    holds(
+      "fair-dice-3",
+      { backends: 3, inFlight: 1 },
+      claiming({ fairDice: true }, { nobodyStarves: noBackendStarves }),
+      4,
+      13,
+      2,
+    ),
     // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),
     // The random choice can be the same forever.

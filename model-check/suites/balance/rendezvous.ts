@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { chosenWell, nobodyStarves } from "../../../spec/balance/fairness.ts"
-import { everybodyHasKeys, highestScore, onlyItsKeysMove } from "../../../spec/balance/hashing.ts"
-import { backends, hashOf, mixed, rendezvous } from "../../../src/balance/index.ts"
+import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
+import { everyBackendHasKeys, highestScore, minimalDisruption } from "../../../spec/balance/hashing.ts"
+import { backends, fmix32, hashOf, rendezvous } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
@@ -25,10 +25,14 @@ const { claiming, violating } = balancing(
     inFlight: 1,
     events: ["fail", "die", "join"],
   }),
-  [chosenWell, { onlyItsKeysMove, everybodyHasKeys, highestScore }],
+  [balancerProperties, { onlyItsKeysMove: minimalDisruption, everybodyHasKeys: everyBackendHasKeys, highestScore }],
 )
 
-const anything = claiming({}, chosenWell, { onlyItsKeysMove, everybodyHasKeys, highestScore })
+const allEvents = claiming({}, balancerProperties, {
+  onlyItsKeysMove: minimalDisruption,
+  everybodyHasKeys: everyBackendHasKeys,
+  highestScore,
+})
 
 const base = { backends: 3, keys: 12 }
 
@@ -42,10 +46,10 @@ export const rendezvousSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything-3", base, anything, 332, 3733, 9), "unhealthy + removed"),
-    holds("anything-4", { backends: 4, keys: 16 }, anything, 3230, 44861, 12),
+    covering(holds("anything-3", base, allEvents, 332, 3733, 9), "unhealthy + removed"),
+    holds("anything-4", { backends: 4, keys: 16 }, allEvents, 3230, 44861, 12),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves }), 4, 16, 2),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 16, 2),
     // The hash modulo the backend count selects the backend, so almost all keys move on each change.
     violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
       change: {
@@ -76,7 +80,8 @@ export const rendezvousSuite: Suite = suite({
           state,
           backend: candidates.map(({ name }) =>
             name
-          ).toSorted((one, other) => mixed(hashOf(key) ^ hashOf(one)) - mixed(hashOf(key) ^ hashOf(other)))[0] ?? null,
+          ).toSorted((one, other) => fmix32(hashOf(key) ^ hashOf(one)) - fmix32(hashOf(key) ^ hashOf(other)))[0] ??
+            null,
         }),
       },
     }),

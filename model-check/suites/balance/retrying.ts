@@ -23,7 +23,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Clients that retry when they time out. */
-const impatient = ({ cancels, clients, more, retries }: Constants): Model<any> => {
+const unbudgeted = ({ cancels, clients, more, retries }: Constants): Model<any> => {
   const system = retrying({ clients: names("c", clients), retries, cancels })
   return system.model({ noStorm: system.noStorm(more) })
 }
@@ -56,10 +56,10 @@ export const retryingSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing cascading failures",
   constants,
   configurations: [
-    holds("cancelled", { clients: 3, retries: 1, cancels: true, more: 0 }, impatient, 8, 37, 4),
+    holds("cancelled", { clients: 3, retries: 1, cancels: true, more: 0 }, unbudgeted, 8, 37, 4),
     holds("budget", { ...base, retries: 2, more: 1 }, budgeted, 48, 225, 6),
     holds("budget-half", base, bounded(50, 200), 192, 893, 11),
-    violated("doubled", { ...base, clients: 3, retries: 1, more: 2 }, impatient, "noStorm", 6),
+    violated("doubled", { ...base, clients: 3, retries: 1, more: 2 }, unbudgeted, "noStorm", 6),
     violated("budget-is-used", { ...base, retries: 2 }, budgeted, "noStorm", 2),
     violated("budget-is-no-sum", base, bounded(50, 150), "loadAtRetry", 5),
     violated("budget-of-all", { ...base, clients: 3 }, bounded(100, 300), "loadAtRetry", 4),

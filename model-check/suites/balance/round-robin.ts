@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { chosenWell, evenly, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, roundRobin, type RoundRobinState } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
@@ -24,12 +24,13 @@ const { claiming, violating } = balancing(
     inFlight,
     window: "itself",
   }),
-  [chosenWell, { evenly, nobodyStarves }],
+  [balancerProperties, { evenly, nobodyStarves: noBackendStarves }],
 )
 
-const fair = (...events: ReadonlyArray<"fail" | "die">) => claiming({ events }, chosenWell, { evenly, nobodyStarves })
+const fair = (...events: ReadonlyArray<"fail" | "die">) =>
+  claiming({ events }, balancerProperties, { evenly, nobodyStarves: noBackendStarves })
 const joining = (absent: ReadonlyArray<string>, ...events: ReadonlyArray<"fail" | "die" | "join">) =>
-  claiming({ events, absent }, chosenWell, { evenly })
+  claiming({ events, absent }, balancerProperties, { evenly })
 
 const all = ({ members }: State) => backends(Object.fromEntries(members.map((name) => [name, 1])))
 

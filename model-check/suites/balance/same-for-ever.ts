@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { ToldConfiguration } from "../../suite-definition/protocol-page.ts"
+import type { ConfigurationDescription } from "../../suite-definition/protocol-page.ts"
 
 /** The story of an unfair random choice. */
-export const sameForEver: ToldConfiguration = {
+export const unfairRandomStory: ConfigurationDescription = {
   fails: "The random choice never varies",
   story: {
     id: "same-for-ever",

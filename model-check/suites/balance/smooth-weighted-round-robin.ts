@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { chosenWell, nobodyStarves, proportionally } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import {
   type Balancer,
   roundRobin,
@@ -32,16 +32,16 @@ const { claiming, violating } = balancing(
     inFlight: 1,
     window: "anybody",
   }),
-  [chosenWell, { proportionally, nobodyStarves }],
+  [balancerProperties, { proportionally, nobodyStarves: noBackendStarves }],
 )
 
 /** No membership or health changes. */
-const stable = claiming({}, chosenWell, { proportionally, nobodyStarves })
+const stable = claiming({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one starts without credit, and a waiting one gains credit with each request.
  */
-const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves })
+const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
 
 /** Backends become unhealthy and recover, with the claim that the shares hold immediately afterwards. */
 const sharesAfterRecovery = claiming({ events: ["fail"] }, { proportionally })
@@ -51,8 +51,11 @@ const totalOfAll = (balancer: Balancer<State, null>, total: number): Partial<Bal
   choose: (state, request) => {
     const { backend, state: { current, members } } = balancer.choose(state, request, null)
     if (backend === null) return { backend, state }
-    const sick = total - request.candidates.reduce((sum, { weight }) => sum + weight, 0)
-    return { backend, state: { members, current: { ...current, [backend]: current[backend] as number - sick } } }
+    const unhealthyWeight = total - request.candidates.reduce((sum, { weight }) => sum + weight, 0)
+    return {
+      backend,
+      state: { members, current: { ...current, [backend]: current[backend] as number - unhealthyWeight } },
+    }
   },
 })
 
@@ -71,13 +74,33 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     holds("stable-7-5-3-1", { weights: [7, 5, 3, 1] }, stable, 512, 1025, 62),
     holds("drained-2-1-0", { weights: [2, 1, 0] }, stable, 18, 37, 10),
     holds("equal-1-1-1", { weights: [1, 1, 1] }, sharesAfterRecovery, 737, 3686, 16),
-    holds("sick-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["fail", "die"] }, chosenWell), 1563, 10932, 22),
-    holds("joining-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["join"] }, chosenWell), 12530, 62651, 48),
+    holds(
+      "sick-2-1-1",
+      { weights: [2, 1, 1] },
+      claiming({ events: ["fail", "die"] }, balancerProperties),
+      1563,
+      10932,
+      22,
+    ),
+    holds(
+      "joining-2-1-1",
+      { weights: [2, 1, 1] },
+      claiming({ events: ["join"] }, balancerProperties),
+      12530,
+      62651,
+      48,
+    ),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin, 1197, 4789, 23),
-    fuzzed("anything-5", { weights: [5, 3, 2, 1, 1] }, claiming({ events: ["fail", "die", "join"] }, chosenWell), {
-      walks: 30,
-      depth: 100,
-    }, "unhealthy + removed"),
+    fuzzed(
+      "anything-5",
+      { weights: [5, 3, 2, 1, 1] },
+      claiming({ events: ["fail", "die", "join"] }, balancerProperties),
+      {
+        walks: 30,
+        depth: 100,
+      },
+      "unhealthy + removed",
+    ),
     violated("after-recovery-2-1-1", { weights: [2, 1, 1] }, sharesAfterRecovery, "proportionally", 17),
     // The selected backend's credit is reset to zero, instead of being reduced by the total weight.
     violating("sabotage-forgiving", { weights: [3, 2] }, "proportionally", 24, {
@@ -108,10 +131,10 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     violating("sabotage-blind", { weights: [2, 1, 1] }, "onlyHealthy", 2, {
       change: {
         choose: (state, request) => {
-          const owed = state.members.toSorted((one: string, other: string) =>
+          const byCredit = state.members.toSorted((one: string, other: string) =>
             (state.current[other] ?? 0) - (state.current[one] ?? 0)
           )
-          return { ...smoothWeightedRoundRobin.choose(state, request, null), backend: owed[0] as string }
+          return { ...smoothWeightedRoundRobin.choose(state, request, null), backend: byCredit[0] as string }
         },
       },
       events: ["fail"],
@@ -121,8 +144,8 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
       change: {
         choose: (state, request) => {
           const { backend, state: next } = smoothWeightedRoundRobin.choose(state, request, null)
-          const most = Math.max(...Object.values(next.current))
-          return backend !== null && next.current[backend] === most
+          const maxCredit = Math.max(...Object.values(next.current))
+          return backend !== null && next.current[backend] === maxCredit
             ? { backend, state: next }
             : { backend: null, state }
         },

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { asLikelyAsWeighted, thrownAsLikely } from "../../../spec/balance/distribution.ts"
-import { chosenWell, evenly, nobodyStarves } from "../../../spec/balance/fairness.ts"
+import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../spec/balance/distribution.ts"
+import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, uniformRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
@@ -23,14 +23,17 @@ const { claiming, violating } = balancing(
     inFlight: 2,
     events: ["fail"],
   }),
-  [chosenWell, { asLikelyAsWeighted, evenly, nobodyStarves }],
+  [balancerProperties, { asLikelyAsWeighted: probabilityMatchesWeight, evenly, nobodyStarves: noBackendStarves }],
 )
 
 /** Backends join, leave, become unhealthy and crash. */
-const anything = claiming({ events: ["fail", "die", "join"] }, chosenWell, { asLikelyAsWeighted, thrownAsLikely })
+const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, {
+  asLikelyAsWeighted: probabilityMatchesWeight,
+  thrownAsLikely: samplingMatchesDistribution,
+})
 
 /** The scenario for starvation freedom, which holds only if the random choice is fair. */
-const inTheEnd = { inFlight: 1, events: [] }
+const livenessScenario = { inFlight: 1, events: [] }
 
 /** The suite `uniform-random`. */
 export const uniformRandomSuite: Suite = suite({
@@ -42,11 +45,18 @@ export const uniformRandomSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything", { backends: 3 }, anything, 854, 7785, 10), "unhealthy + removed"),
-    holds("fair-dice", { backends: 3 }, claiming({ ...inTheEnd, fairDice: true }, { nobodyStarves }), 4, 7, 2),
+    covering(holds("anything", { backends: 3 }, allEvents, 854, 7785, 10), "unhealthy + removed"),
+    holds(
+      "fair-dice",
+      { backends: 3 },
+      claiming({ ...livenessScenario, fairDice: true }, { nobodyStarves: noBackendStarves }),
+      4,
+      7,
+      2,
+    ),
     // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),
-    violating("same-for-ever", { backends: 2 }, "nobodyStarves", 2, inTheEnd),
+    violating("same-for-ever", { backends: 2 }, "nobodyStarves", 2, livenessScenario),
     // A random byte modulo the backend count favours the first backends.
     violating("sabotage-remainder", { backends: 3 }, "asLikelyAsWeighted", 0, {
       change: {

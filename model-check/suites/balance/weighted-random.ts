@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { asLikelyAsWeighted, thrownAsLikely } from "../../../spec/balance/distribution.ts"
-import { chosenWell, nobodyStarves, proportionally } from "../../../spec/balance/fairness.ts"
+import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../spec/balance/distribution.ts"
+import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
@@ -23,14 +23,21 @@ const { claiming, violating } = balancing(
     inFlight: 2,
     events: ["fail"],
   }),
-  [chosenWell, { asLikelyAsWeighted, proportionally, nobodyStarves }],
+  [balancerProperties, {
+    asLikelyAsWeighted: probabilityMatchesWeight,
+    proportionally,
+    nobodyStarves: noBackendStarves,
+  }],
 )
 
 /** Backends join, leave, become unhealthy and crash. */
-const anything = claiming({ events: ["fail", "die", "join"] }, chosenWell, { asLikelyAsWeighted, thrownAsLikely })
+const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, {
+  asLikelyAsWeighted: probabilityMatchesWeight,
+  thrownAsLikely: samplingMatchesDistribution,
+})
 
 /** The scenario for starvation freedom, which holds only if the random choice is fair. */
-const inTheEnd = { inFlight: 1, events: [] }
+const livenessScenario = { inFlight: 1, events: [] }
 
 /** The suite `weighted-random`. */
 export const weightedRandomSuite: Suite = suite({
@@ -42,19 +49,19 @@ export const weightedRandomSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, anything, 854, 7785, 10), "unhealthy + removed"),
-    holds("drained-2-1-0", { weights: [2, 1, 0] }, anything, 555, 4879, 10),
+    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, allEvents, 854, 7785, 10), "unhealthy + removed"),
+    holds("drained-2-1-0", { weights: [2, 1, 0] }, allEvents, 555, 4879, 10),
     holds(
       "fair-dice-2-1-0",
       { weights: [2, 1, 0] },
-      claiming({ ...inTheEnd, fairDice: true }, { nobodyStarves }),
+      claiming({ ...livenessScenario, fairDice: true }, { nobodyStarves: noBackendStarves }),
       3,
       5,
       2,
     ),
     // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
     violating("far-off", { weights: [2, 1] }, "proportionally", 4, { events: [], window: "anybody" }),
-    violating("same-for-ever", { weights: [2, 1] }, "nobodyStarves", 2, inTheEnd),
+    violating("same-for-ever", { weights: [2, 1] }, "nobodyStarves", 2, livenessScenario),
     // The weights are ignored.
     violating("sabotage-unweighted", { weights: [2, 1] }, "asLikelyAsWeighted", 0, {
       change: { chances: uniformRandom.chances },

@@ -6,8 +6,8 @@
  */
 import { abortsForCause, atomicCommitment, nonBlocking, terminates } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
-import { decidesEarly, everybodyDecides, instancesAgree } from "../../../spec/commit/paxos-commit.ts"
-import { asSpecified, decidedIsChosen, instanceVotes, withMessages } from "../../../spec/commit/said-messages.ts"
+import { allLiveProcessesDecide, decidesEarly, instancesAgree } from "../../../spec/commit/paxos-commit.ts"
+import { decidedIsChosen, instanceVotes, refinesPaxosCommit, withMessages } from "../../../spec/commit/said-messages.ts"
 import { leadersWait, participantsWait } from "../../../spec/commit/timer-discipline.ts"
 import { paxosCommit, type PaxosCommitRoles } from "../../../src/commit/index.ts"
 import { inBallot } from "../../../src/commit/paxos-commit/message.ts"
@@ -24,7 +24,7 @@ import {
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
@@ -46,7 +46,7 @@ const rolesOf = ({ F, participants }: Constants): PaxosCommitRoles => ({
 })
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   /** The number of ballots (default 2). Two leaders own one each; a single leader owns both. */
   readonly ballots?: number
   /** The maximum number of decision requests per participant (default 1). */
@@ -56,10 +56,10 @@ interface Circumstances extends Timing {
   readonly detector?: "failStop"
 }
 
-const systemOf = (constants: Constants, { asks = 1, ballots = 2, timers: _timers, ...circumstances }: Circumstances) =>
-  paxosCommit({ network: unordered(), ...constants, ...circumstances, ballots, maxDecisionRequests: asks })
+const systemOf = (constants: Constants, { asks = 1, ballots = 2, timers: _timers, ...scenario }: Scenario) =>
+  paxosCommit({ network: unordered(), ...constants, ...scenario, ballots, maxDecisionRequests: asks })
 
-type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof systemOf>, Constants, Scenario>
 
 /** Safety properties, which hold under all faults. */
 const safety = (system: ReturnType<typeof systemOf>, constants: Constants): Properties => ({
@@ -68,30 +68,30 @@ const safety = (system: ReturnType<typeof systemOf>, constants: Constants): Prop
 })
 
 /** Progress properties, which require finite runs and failure detection. */
-const progress: Claims = (system, constants) => ({
+const progress: PropertySet = (system, constants) => ({
   abortsForCause: abortsForCause(system),
   nonBlocking: nonBlocking(system),
-  everybodyDecides: everybodyDecides(system, rolesOf(constants)),
+  everybodyDecides: allLiveProcessesDecide(system, rolesOf(constants)),
 })
 
 /** Undecided processes keep their timers armed, under all faults. */
-const waiting: Claims = (system, constants, { asks = 1, ballots = 2 }) => ({
+const waiting: PropertySet = (system, constants, { asks = 1, ballots = 2 }) => ({
   participantsWait: participantsWait(system, "l1", asks),
   leadersWait: leadersWait(system, rolesOf(constants), ballots),
 })
 
-const early: Claims = (system, constants, { ballots = 2 }) => decidesEarly(system, rolesOf(constants), ballots)
+const early: PropertySet = (system, constants, { ballots = 2 }) => decidesEarly(system, rolesOf(constants), ballots)
 
 /**
  * Timers may fire at any time. Any number of messages are duplicated, reordered and delayed; an undelivered message
  * counts as lost.
  */
-const untrustworthy: Circumstances = { asks: 0, network: unordered({ duplication: "unbounded" }) }
+const unreliable: Scenario = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
-const { broken, claiming } = claims(systemOf, [safety, progress, { terminates }], untrustworthy)
+const { broken, claiming } = configurationRows(systemOf, [safety, progress, { terminates }], unreliable)
 
 /** Properties of the history of sent messages. */
-const saying: Claim<ReturnType<typeof withMessages>, Constants, Circumstances> = (
+const messageProperties: PropertySource<ReturnType<typeof withMessages>, Constants, Scenario> = (
   system,
   constants,
   { ballots = 2 },
@@ -100,22 +100,21 @@ const saying: Claim<ReturnType<typeof withMessages>, Constants, Circumstances> =
   return {
     decidedIsChosen: decidedIsChosen(system, roles),
     ...instanceVotes(system, roles, ballots),
-    ...constants.participants === 1 && { asSpecified: asSpecified(system, roles, ballots) },
+    ...constants.participants === 1 && { asSpecified: refinesPaxosCommit(system, roles, ballots) },
   }
 }
 
 /** The system with a history of sent messages, for comparison with the public specification. */
-const said = claims(
-  (constants: Constants, circumstances: Circumstances) => withMessages(systemOf(constants, circumstances)),
-  [saying],
-  untrustworthy,
+const withHistory = configurationRows(
+  (constants: Constants, scenario: Scenario) => withMessages(systemOf(constants, scenario)),
+  [messageProperties],
+  unreliable,
 )
 
-const asynchronous = (circumstances: Circumstances = {}) =>
-  claiming({ ...untrustworthy, ...circumstances }, safety, waiting, early)
+const asynchronous = (scenario: Scenario = {}) => claiming({ ...unreliable, ...scenario }, safety, waiting, early)
 
-const specified = (circumstances: Circumstances = {}) =>
-  said.claiming({ ...untrustworthy, ...circumstances }, safety, saying)
+const specified = (scenario: Scenario = {}) =>
+  withHistory.claiming({ ...unreliable, ...scenario }, safety, messageProperties)
 
 const crash = { faults: { crashRecovery: 1 } }
 const allRecover = asynchronous({ asks: 1, faults: { crashRecovery: "unbounded" } })
@@ -132,17 +131,17 @@ const specifiedRecovering = specified({ faults: { crashRecovery: { total: 2, eac
  * A request that arrives before the leader knows the decision stays in flight, so a single request models retrying
  * until there is a response.
  */
-const stops = (of: ReadonlyArray<string>, total = 1): Circumstances => ({
+const stops = (of: ReadonlyArray<string>, total = 1): Scenario => ({
   network: unordered({ ignored: "kept" }),
   faults: of.length === 0 ? {} : { crashStop: { total, of } },
   timers: failStop,
 })
-const failing = (of: ReadonlyArray<string>, circumstances: Circumstances = {}) =>
-  claiming({ ...stops(of), ...circumstances }, safety, progress, waiting)
+const failing = (of: ReadonlyArray<string>, scenario: Scenario = {}) =>
+  claiming({ ...stops(of), ...scenario }, safety, progress, waiting)
 
-const ANYBODY = ["l1", "l2", "a1", "a2", "a3", "p1"]
-const droppingQuestions = claiming(
-  { ...stops(ANYBODY), ballots: 3, network: unordered() },
+const ALL_PROCESSES = ["l1", "l2", "a1", "a2", "a3", "p1"]
+const droppingRequests = claiming(
+  { ...stops(ALL_PROCESSES), ballots: 3, network: unordered() },
   safety,
   waiting,
   { abortsForCause },
@@ -156,33 +155,33 @@ const leaderAndAcceptorStop = failing([], {
 const participantStops = claiming(({ F }) => ({ ...stops(["p1"]), ballots: F + 2, asks: 0 }), safety, progress, waiting)
 
 /** Processes are fail-stop, and one recovers. It learns the decision, and no process blocks on it. */
-const back = (process: string, network = unordered()) =>
+const failStopRecovery = (process: string, network = unordered()) =>
   claiming({ network, faults: recovery(process), timers: failStop }, safety, progress, waiting)
 
 /**
  * Processes are fail-stop, and one crashes. The timer `ballot` is independent of the failure detector, so a leader may
  * start a new ballot at any time, preempting other ballots and its own.
  */
-const outbidding = (
+const preemption = (
   process: string,
   ballots: number,
   network: Network = unordered({ ignored: "kept" }),
-): Circumstances => ({
+): Scenario => ({
   ballots,
   network,
   faults: { crashStop: { total: 1, of: [process] } },
   detector: "failStop",
 })
-const givingUp = (...setting: Parameters<typeof outbidding>) =>
-  claiming(outbidding(...setting), safety, progress, waiting)
+const abandonedBallots = (...setting: Parameters<typeof preemption>) =>
+  claiming(preemption(...setting), safety, progress, waiting)
 
-const givingUpSafely = claiming(outbidding("l1", 4, fifo()), safety, { abortsForCause })
+const abandonedBallotsSafety = claiming(preemption("l1", 4, fifo()), safety, { abortsForCause })
 
 /** Checks termination, which depends on which processes survive. */
-const ending = (of: ReadonlyArray<string>, total?: number) => claiming(stops(of, total), { terminates })
+const termination = (of: ReadonlyArray<string>, total?: number) => claiming(stops(of, total), { terminates })
 
 /** A participant retries without bound, each time after the previous response. */
-const endless = (of: ReadonlyArray<string>): Circumstances => ({
+const unboundedRetries = (of: ReadonlyArray<string>): Scenario => ({
   ...stops(of),
   network: unordered(),
   timers: (model) => whenQuiet(failStop(model)),
@@ -202,7 +201,7 @@ const allFaults = claiming(
   }),
   safety,
 )
-const EVERYTHING = "newBallot + loss + duplication + crashStop + crashRecovery"
+const ALL_FEATURES = "newBallot + loss + duplication + crashStop + crashRecovery"
 
 /** The suite `paxos-commit-processes`. */
 export const paxosCommitProcessesSuite: Suite = suite({
@@ -225,9 +224,9 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds("nothing-fails-2-F0", { participants: 2, F: 0 }, failing([], { ballots: 1 }), 60, 92, 10),
     holds("nothing-fails-2-F1", { participants: 2, F: 1 }, failing([]), 2004, 5845, 16),
     holds("nothing-fails-3-F1", { participants: 3, F: 1 }, failing([]), 85176, 323749, 22),
-    holds("one-stops-1-F1", { participants: 1, F: 1 }, failing(ANYBODY, { ballots: 3 }), 48023, 142677, 25),
+    holds("one-stops-1-F1", { participants: 1, F: 1 }, failing(ALL_PROCESSES, { ballots: 3 }), 48023, 142677, 25),
     // Ignored messages are dropped, so a participant whose request arrives too early can block.
-    holds("one-stops-dropping-1-F1", { participants: 1, F: 1 }, droppingQuestions, 93534, 424206, 26),
+    holds("one-stops-dropping-1-F1", { participants: 1, F: 1 }, droppingRequests, 93534, 424206, 26),
     holds("leader-stops-2-F1", { participants: 2, F: 1 }, failing(["l1"]), 973585, 2892480, 34),
     holds("acceptor-stops-2-F1", { participants: 2, F: 1 }, failing(["a1"]), 4472, 14895, 18),
     holds("participant-stops-2-F1", { participants: 2, F: 1 }, participantStops, 609629, 2310060, 28),
@@ -248,16 +247,16 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds(
       "participant-back-2-F0",
       { participants: 2, F: 0 },
-      back("p1", unordered({ ignored: "kept" })),
+      failStopRecovery("p1", unordered({ ignored: "kept" })),
       1543,
       3053,
       18,
     ),
-    holds("participant-back-dropping-2-F0", { participants: 2, F: 0 }, back("p1"), 3582, 10331, 18),
+    holds("participant-back-dropping-2-F0", { participants: 2, F: 0 }, failStopRecovery("p1"), 3582, 10331, 18),
     holds(
       "participant-back-duplicated-2-F0",
       { participants: 2, F: 0 },
-      back("p1", unordered({ duplication: 1 })),
+      failStopRecovery("p1", unordered({ duplication: 1 })),
       25485,
       93019,
       19,
@@ -265,28 +264,28 @@ export const paxosCommitProcessesSuite: Suite = suite({
     holds(
       "participant-back-2-F1",
       { participants: 2, F: 1 },
-      back("p1", unordered({ ignored: "kept" })),
+      failStopRecovery("p1", unordered({ ignored: "kept" })),
       61120,
       245467,
       23,
     ),
-    holds("leader-back-2-F0", { participants: 2, F: 0 }, back("l1"), 4975, 12771, 19),
-    holds("acceptor-back-2-F1", { participants: 2, F: 1 }, back("a1"), 16108, 77963, 20),
+    holds("leader-back-2-F0", { participants: 2, F: 0 }, failStopRecovery("l1"), 4975, 12771, 19),
+    holds("acceptor-back-2-F1", { participants: 2, F: 1 }, failStopRecovery("a1"), 16108, 77963, 20),
     // The maximum number of tolerated crashes: F leaders and F acceptors.
     holds("leader-and-acceptor-stop-1-F1", { participants: 1, F: 1 }, leaderAndAcceptorStop, 50038, 148371, 27),
     holds("two-ballots-2-F1", { participants: 2, F: 1 }, asynchronous(), 967440, 7984425, 27),
     holds("three-ballots-1-F1", { participants: 1, F: 1 }, asynchronous({ ballots: 3 }), 899542, 6029597, 29),
     holds("fifo-1-F1", { participants: 1, F: 1 }, asynchronous({ network: fifo() }), 83103, 403797, 24),
-    holds("ends-1-F1", { participants: 1, F: 1 }, ending(["l1", "a1"]), 23457, 59565, 25),
-    holds("ballot-given-up-2-F0", { participants: 2, F: 0 }, givingUp("p1", 3), 2028, 3799, 18),
-    long(holds("ballot-given-up-1-F1", { participants: 1, F: 1 }, givingUp("l1", 4), 4578349, 13213679, 36)),
+    holds("ends-1-F1", { participants: 1, F: 1 }, termination(["l1", "a1"]), 23457, 59565, 25),
+    holds("ballot-given-up-2-F0", { participants: 2, F: 0 }, abandonedBallots("p1", 3), 2028, 3799, 18),
+    long(holds("ballot-given-up-1-F1", { participants: 1, F: 1 }, abandonedBallots("l1", 4), 4578349, 13213679, 36)),
     // A request that arrives too early gets no response, so its sender can block.
-    holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, givingUpSafely, 359549, 1675859, 34),
-    holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, givingUp("p1", 5, fifo()), 92422, 492048, 29),
+    holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallotsSafety, 359549, 1675859, 34),
+    holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallots("p1", 5, fifo()), 92422, 492048, 29),
     covering(
       holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults, 38211, 185143, 15),
-      `commit + ${EVERYTHING}`,
-      `abort + ${EVERYTHING}`,
+      `commit + ${ALL_FEATURES}`,
+      `abort + ${ALL_FEATURES}`,
     ),
     fuzzed(
       "all-faults-2-F2",
@@ -300,17 +299,17 @@ export const paxosCommitProcessesSuite: Suite = suite({
     violated(
       "blocked-forever-1-F0",
       { participants: 1, F: 0 },
-      claiming(endless(["l1"]), { terminates }),
+      claiming(unboundedRetries(["l1"]), { terminates }),
       "terminates",
       4,
     ),
-    violated("two-acceptors-stop-1-F1", { participants: 1, F: 1 }, ending(["a1", "a2"], 2), "terminates", 6),
+    violated("two-acceptors-stop-1-F1", { participants: 1, F: 1 }, termination(["a1", "a2"], 2), "terminates", 6),
     // An acceptor accepts in a ballot although it has promised a higher one.
     broken("sabotage-broken-promise", { participants: 1, F: 1 }, "truthful", 15, "a", {
       receive: { Phase2a: (usual, state) => usual({ ...state, promised: 0 }) },
     }),
     broken("sabotage-forgotten-promise", { participants: 1, F: 1 }, "truthful", 17, "a", { forgets: ["promised"] }, {
-      ...untrustworthy,
+      ...unreliable,
       faults: recovery("a1"),
     }),
     // A leader proposes to abort regardless of the acceptors' reports.
@@ -325,15 +324,15 @@ export const paxosCommitProcessesSuite: Suite = suite({
       },
     }),
     // An acceptor votes in a ballot without joining it, and so can later vote in a lower one.
-    said.broken("sabotage-voting-unjoined", { participants: 1, F: 1 }, "asSpecified", 6, "a", {
+    withHistory.broken("sabotage-voting-unjoined", { participants: 1, F: 1 }, "asSpecified", 6, "a", {
       receive: { Phase2a: (usual, { promised }) => andThen(usual(), (after) => next({ ...after, promised })) },
     }),
     // A leader counts votes from different ballots together.
-    said.broken("sabotage-votes-added-up", { participants: 1, F: 1 }, "decidedIsChosen", 10, "l", {
+    withHistory.broken("sabotage-votes-added-up", { participants: 1, F: 1 }, "decidedIsChosen", 10, "l", {
       receive: { Phase2b: (usual, state, message) => usual(state, { ...message, ballot: 0 }) },
-    }, { ...untrustworthy, ballots: 3 }),
+    }, { ...unreliable, ballots: 3 }),
     // A leader proposes after only one acceptor has promised.
-    said.broken("sabotage-promise-missing", { participants: 2, F: 1 }, "votes of p1", 4, "l", {
+    withHistory.broken("sabotage-promise-missing", { participants: 2, F: 1 }, "votes of p1", 4, "l", {
       receive: { Phase1b: (usual, state) => usual({ ...state, promises: { ...state.promises, nobody: {} } }) },
     }),
     // A leader decides after only one acceptor has accepted.
@@ -346,13 +345,13 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // A prepared participant aborts when it times out waiting for the decision.
     broken("sabotage-impatient-abort", { participants: 1, F: 1 }, "truthful", 7, "p", {
       timers: { l1: (usual, state) => usual({ ...state, vote: "none" }) },
-    }, { ...untrustworthy, asks: 1 }),
+    }, { ...unreliable, asks: 1 }),
     // A leader that abandons its ballot decides to commit.
     broken("sabotage-hopeful-leader", { participants: 2, F: 0 }, "truthful", 5, "l", ({ receive, timers }, from) => ({
       timers: { ...timers, ballot: (state) => receive["Commit"]!(state, { _tag: "Commit" }, { now: 0, from }) },
-    }), outbidding("p1", 3)),
+    }), preemption("p1", 3)),
     broken("sabotage-forgotten-vote", { participants: 1, F: 1 }, "truthful", 8, "p", { forgets: ["vote"] }, {
-      ...untrustworthy,
+      ...unreliable,
       faults: recovery("p1"),
     }),
     // A participant votes before it is asked.
@@ -362,7 +361,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // A participant that voted yes proposes to abort after recovering.
     broken("sabotage-changed-mind", { participants: 1, F: 1 }, "oneValuePerBallot", 6, "p", {
       restart: (usual, state) => andThen(usual({ ...state, vote: "none" }), () => next(state)),
-    }, { ...untrustworthy, faults: recovery("p1") }),
+    }, { ...unreliable, faults: recovery("p1") }),
     // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", { participants: 2, F: 0 }, "nonBlocking", 6, "p", {
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
@@ -370,7 +369,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // The second leader does not take over.
     broken("sabotage-idle-successor", { participants: 1, F: 1 }, "terminates", 9, "l2", {
       timers: { l1: () => ignore },
-    }, endless(["l1"])),
+    }, unboundedRetries(["l1"])),
     // The deciding leader notifies the participants but not the other leaders.
     broken("sabotage-untold-leaders", { participants: 1, F: 1 }, "everybodyDecides", 10, "l", {
       receive: { Commit: () => ignore, Abort: () => ignore },

@@ -8,8 +8,8 @@ import type { Schema } from "effect"
 import {
   abortsForCause,
   atomicCommitment,
-  nobodyElseVotes,
   nonBlocking,
+  onlyParticipantsVote,
   terminates,
 } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
@@ -19,7 +19,7 @@ import {
   erasing,
   forgets,
   forgetting,
-  nobodyGivesUp,
+  retriesUntilForgotten,
   withDecisions,
   withErasedDecisions,
 } from "../../../spec/commit/presumed-abort.ts"
@@ -46,7 +46,7 @@ import type { AnyState } from "../../../src/model/action.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
@@ -63,7 +63,7 @@ const two = { participants: 2 }
 const three = { participants: 3 }
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly network?: Network
   readonly faults?: Faults
   /**
@@ -76,7 +76,7 @@ interface Circumstances extends Timing {
 
 const systemOf = (
   { participants }: Constants,
-  { announces = 1, asks = 1, faults = {}, network = unordered() }: Circumstances,
+  { announces = 1, asks = 1, faults = {}, network = unordered() }: Scenario,
 ) =>
   withDecisions(
     presumedAbort({ participants, maxDecisionRequests: asks, maxAnnouncements: announces, network, faults }),
@@ -87,7 +87,7 @@ type System = ReturnType<typeof systemOf>
 /** Safety properties, which hold under all faults. */
 const safety = (system: System): Properties => ({ ...atomicCommitment(system), ...forgetting(system) })
 
-const ending = { nonBlocking, allForget }
+const completion = { nonBlocking, allForget }
 
 /** A timer of the coordinator, or of a participant. */
 type SomeTimer = Timer<"coordinator" | `p${number}`>
@@ -125,46 +125,48 @@ const whenQuiet = (model: Model<any>): Model<any> =>
  * Processes that retry until they get a response, under unbounded duplication, reordering and delay. A message that is
  * never delivered counts as lost. `crashRecovery` is the budget of crashes.
  */
-const patient = (crashRecovery: Budget): Circumstances => ({
+const retrying = (crashRecovery: Budget): Scenario => ({
   asks: "unbounded",
   announces: "unbounded",
   network: unordered({ duplication: "unbounded" }),
   faults: { crashRecovery },
 })
 
-const { broken, claiming } = claims(
+const { broken, claiming } = configurationRows(
   systemOf,
-  [safety, ending, { abortsForCause, nobodyGivesUp, terminates }],
-  patient(1),
+  [safety, completion, { abortsForCause, nobodyGivesUp: retriesUntilForgotten, terminates }],
+  retrying(1),
 )
 
 /** No message loss, crashes or spurious timeouts. */
-const undisturbed: Circumstances = { asks: 0, announces: 0, timers: failStop }
+const faultFree: Scenario = { asks: 0, announces: 0, timers: failStop }
 const nothingFails = claiming(
-  undisturbed,
+  faultFree,
   safety,
   (system, { participants }) => ({
-    nobodyElseVotes: nobodyElseVotes(system, participants),
+    nobodyElseVotes: onlyParticipantsVote(system, participants),
   }),
   { abortsForCause },
-  ending,
+  completion,
 )
 
 /** All messages arrive, but timers may fire at any time. */
-const impatient = claiming({}, safety, ending)
+const prematureTimeouts = claiming({}, safety, completion)
 
 /** After finitely many crashes, every process decides and forgets the transaction. */
-const crashesEnd = (crashes: number) => claiming(patient(crashes), safety, ending)
-const crashEndsWithRepeats = claiming(
-  patient(1),
+const boundedCrashes = (crashes: number) => claiming(retrying(crashes), safety, completion)
+const oneCrashWithRetransmission = claiming(
+  retrying(1),
   (system) => countingOnRepeats({ ...safety(system), nonBlocking: nonBlocking(system), allForget: allForget(system) }),
 )
 
 /** FIFO channels, with one lost message and one crash-recovery. */
-const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety, { nobodyGivesUp })
+const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety, {
+  nobodyGivesUp: retriesUntilForgotten,
+})
 
 /** Two lost messages, bounded requests and retransmissions, and no premature timeouts. */
-const losesTwo = (asks: number, announces: number): Circumstances => ({
+const losesTwo = (asks: number, announces: number): Scenario => ({
   asks,
   announces,
   network: unordered({ loss: 2 }),
@@ -172,7 +174,7 @@ const losesTwo = (asks: number, announces: number): Circumstances => ({
 })
 
 /** One process crashes permanently, and the others detect it. */
-const stopping = (stops: string): Circumstances => ({
+const stopping = (stops: string): Scenario => ({
   faults: { crashStop: { total: 1, of: [stops] } },
   timers: failStop,
 })
@@ -184,33 +186,33 @@ const coordinatorStops = claiming(stopping("coordinator"), safety, {
 })
 
 /** Unbounded retries under the given faults and loss budget. */
-const patientOf = (faults: Faults, loss: Budget = 0): Circumstances => ({
-  ...patient(0),
+const retryingUnder = (faults: Faults, loss: Budget = 0): Scenario => ({
+  ...retrying(0),
   network: unordered({ loss, duplication: "unbounded" }),
   faults,
 })
 
 /** Every process that recovers and stays up eventually decides and forgets the transaction. */
-const ends = (faults: Faults, loss?: Budget) => claiming(patientOf(faults, loss), { terminates, forgets })
+const termination = (faults: Faults, loss?: Budget) => claiming(retryingUnder(faults, loss), { terminates, forgets })
 
 /** Termination fails if the coordinator crashes permanently, or is down whenever a request arrives. */
-const undecided = (faults: Faults, loss?: Budget) => claiming(patientOf(faults, loss), { terminates })
+const undecided = (faults: Faults, loss?: Budget) => claiming(retryingUnder(faults, loss), { terminates })
 
 /** The coordinator may crash and recover infinitely often. */
-const neverStaying: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
+const crashLoop: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
 /** Turns the given durable fields into unforced ones, which a crash may lose. */
 const unforcing = (...fields: ReadonlyArray<string>) => ({ durable, unforced }: AnyProcess): Partial<AnyProcess> => {
-  const among = (all: Fields, isOne: boolean) =>
-    Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field) === isOne))
-  return { durable: among(durable, false), unforced: { ...unforced, ...among(durable, true) } }
+  const select = (all: Fields, isListed: boolean) =>
+    Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field) === isListed))
+  return { durable: select(durable, false), unforced: { ...unforced, ...select(durable, true) } }
 }
 
 /** The same protocol among processes that erase their records. Late and repeated messages reach them afterwards. */
-const erased = claims(
+const erased = configurationRows(
   (
     { participants }: Constants,
-    { announces = "unbounded", asks = "unbounded", faults = {}, network = unordered() }: Circumstances,
+    { announces = "unbounded", asks = "unbounded", faults = {}, network = unordered() }: Scenario,
   ) =>
     withErasedDecisions(
       forgetfulPresumedAbort({
@@ -222,7 +224,7 @@ const erased = claims(
       }),
     ),
   [atomicCommitment, erasing],
-  patient(0),
+  retrying(0),
 )
 
 /** Every kind of fault, for processes that erase their records. */
@@ -264,19 +266,19 @@ export const presumedAbortSuite: Suite = suite({
   configurations: [
     holds("nothing-fails-2", two, nothingFails, 96, 155, 11),
     holds("nothing-fails-3", three, nothingFails, 1318, 3226, 16),
-    holds("impatient-2", two, impatient, 4965, 18243, 19),
-    holds("impatient-3", three, impatient, 196644, 1068580, 27),
-    holds("all-recover-2", two, claiming(patient("unbounded"), safety), 156698, 990882, 23),
-    holds("no-crash-2", two, crashesEnd(0), 1688, 9571, 19),
-    holds("no-crash-3", three, crashesEnd(0), 42839, 383263, 28),
-    { ...holds("two-crashes-2", two, crashesEnd(2), 113878, 672334, 24), long: true },
-    holds("crash-3", three, crashEndsWithRepeats, 140195, 893772, 30),
+    holds("impatient-2", two, prematureTimeouts, 4965, 18243, 19),
+    holds("impatient-3", three, prematureTimeouts, 196644, 1068580, 27),
+    holds("all-recover-2", two, claiming(retrying("unbounded"), safety), 156698, 990882, 23),
+    holds("no-crash-2", two, boundedCrashes(0), 1688, 9571, 19),
+    holds("no-crash-3", three, boundedCrashes(0), 42839, 383263, 28),
+    { ...holds("two-crashes-2", two, boundedCrashes(2), 113878, 672334, 24), long: true },
+    holds("crash-3", three, oneCrashWithRetransmission, 140195, 893772, 30),
     // One process crashes and participants never send requests. Each participant still receives and acknowledges a
     // commit.
     holds(
       "nobody-asks-2",
       two,
-      claiming({ ...patient(1), asks: 0 }, safety, { commitsAreForgotten }),
+      claiming({ ...retrying(1), asks: 0 }, safety, { commitsAreForgotten }),
       11398,
       46310,
       16,
@@ -284,7 +286,9 @@ export const presumedAbortSuite: Suite = suite({
     holds(
       "loses-2",
       two,
-      claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, { nobodyGivesUp }),
+      claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, {
+        nobodyGivesUp: retriesUntilForgotten,
+      }),
       11963,
       55035,
       19,
@@ -293,19 +297,19 @@ export const presumedAbortSuite: Suite = suite({
     holds("asks-2", two, claiming(losesTwo(2, 0), atomicCommitment, { nonBlocking }), 541, 845, 17),
     // Participants never send requests. Each still receives and acknowledges a commit.
     holds("announces-2", two, claiming(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten }), 435, 739, 15),
-    holds("ends-2", two, ends({ crashRecovery: { total: 1, of: ["coordinator"] } }), 15383, 87838, 23),
-    holds("ends-lossy-1", one, ends({ crashRecovery: 1 }, "unbounded"), 4720, 27374, 17),
+    holds("ends-2", two, termination({ crashRecovery: { total: 1, of: ["coordinator"] } }), 15383, 87838, 23),
+    holds("ends-lossy-1", one, termination({ crashRecovery: 1 }, "unbounded"), 4720, 27374, 17),
     covering(holds("fifo-2", two, fifoFails, 108943, 569871, 25), "commit + readOnly + loss + crashRecovery"),
     holds("participant-stops-2", two, claiming(stopping("p1"), safety, { abortsForCause, nonBlocking }), 296, 550, 14),
     covering(holds("coordinator-stops-2", two, coordinatorStops, 366, 659, 14), "readOnly + crashStop"),
     {
-      ...holds("erases-2", two, erased.claiming(patient(1), atomicCommitment, erasing), 200577, 1258769, 28),
+      ...holds("erases-2", two, erased.claiming(retrying(1), atomicCommitment, erasing), 200577, 1258769, 28),
       long: true,
     },
     holds(
       "erases-lossy-1",
       one,
-      erased.claiming(patientOf({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
+      erased.claiming(retryingUnder({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
       36378,
       265427,
       21,
@@ -327,7 +331,7 @@ export const presumedAbortSuite: Suite = suite({
     // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
     violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),
-    violated("never-heard-1", one, undecided(neverStaying, "unbounded"), "terminates", 8),
+    violated("never-heard-1", one, undecided(crashLoop, "unbounded"), "terminates", 8),
     // The coordinator retransmits a commit only once.
     violated(
       "too-few-announcements-2",
@@ -337,7 +341,7 @@ export const presumedAbortSuite: Suite = suite({
       11,
     ),
     // A participant requests the decision once and never retries.
-    broken("sabotage-asked-once", one, "terminates", 5, "everybody", tryingOnce, patientOf({}, "unbounded")),
+    broken("sabotage-asked-once", one, "terminates", 5, "everybody", tryingOnce, retryingUnder({}, "unbounded")),
     // A committing coordinator ignores decision requests.
     broken("sabotage-silent-coordinator", two, "nonBlocking", 13, "coordinator", {
       receive: { DecisionRequest: (usual, state) => state.phase === "committing" ? next(state) : usual() },
@@ -353,7 +357,7 @@ export const presumedAbortSuite: Suite = suite({
     // The coordinator forgets a commit after the first acknowledgement.
     broken("sabotage-one-ack-missing", two, "nobodyCanAsk", 8, "coordinator", {
       receive: { Ack: (usual, state, _, { from }) => usual({ ...state, awaited: [from] }) },
-    }, patient(0)),
+    }, retrying(0)),
     // The coordinator writes its end record with its commit, and remembers the commit only in memory.
     broken("sabotage-hasty-end", two, "nobodyCanAsk", 7, "coordinator", {
       receive: {
@@ -364,7 +368,7 @@ export const presumedAbortSuite: Suite = suite({
     // A participant does not acknowledge a commit.
     broken("sabotage-no-acknowledgement", two, "allForget", 7, "p", {
       receive: { Commit: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
-    }, patient(0)),
+    }, retrying(0)),
     // A participant that has forgotten a commit does not acknowledge its retransmission.
     broken("sabotage-only-once", two, "allForget", 8, "p", {
       receive: { Commit: (usual, state) => state.phase === "forgotten" ? next(state) : usual() },
@@ -376,11 +380,11 @@ export const presumedAbortSuite: Suite = suite({
     // The coordinator sends the commit to read-only participants, and waits for their acknowledgements.
     broken("sabotage-readers-commit", two, "onlyUpdatesCommit", 6, "coordinator", {
       receive: { ReadOnly: (usual, state) => usual(state, { _tag: "Yes" }) },
-    }, patient(0)),
+    }, retrying(0)),
     // The coordinator treats a yes vote as read-only, and sends that participant no decision.
     broken("sabotage-forgotten-update", two, "nobodyCanAsk", 8, "coordinator", {
       receive: { Yes: (usual, state) => state.prepared.length > 0 ? usual(state, { _tag: "ReadOnly" }) : usual() },
-    }, patient(0)),
+    }, retrying(0)),
     // A coordinator with no record answers decision requests with a commit.
     broken("sabotage-presumed-commit", two, "validity", 6, "coordinator", {
       receive: {
@@ -398,26 +402,26 @@ export const presumedAbortSuite: Suite = suite({
         DecisionRequest: (usual, state, _, { from }) =>
           state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : usual(),
       },
-    }, patient(0)),
+    }, retrying(0)),
     // A prepared participant aborts when the coordinator does not respond.
     broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
       timers: { coordinator: (usual, state) => usual({ ...state, phase: "working" }) },
-    }, patient(0)),
+    }, retrying(0)),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual(state.phase === "working" ? { ...state, phase: "asked" } : state) },
-    }, patient(0)),
+    }, retrying(0)),
     // The coordinator treats the last yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
       receive: { Yes: (usual, state) => state.awaited.length === 1 ? usual(state, { _tag: "No" }) : usual() },
-    }, undisturbed),
+    }, faultFree),
     // The coordinator reports an aborted transaction to the client as committed.
     broken("sabotage-wrong-answer", two, "truthful", 2, "coordinator", {
       receive: {
         No: (usual) =>
           andThen(without(usual(), ({ _tag }) => _tag === "SendReply"), (state) => next(state, reply("committed"))),
       },
-    }, patient(0)),
+    }, retrying(0)),
     // The coordinator erases a commit without waiting for the acknowledgements.
     erased.broken("sabotage-erased-early", two, "agreement", 14, "coordinator", {
       inputs: {
@@ -433,7 +437,7 @@ export const presumedAbortSuite: Suite = suite({
     // A participant that has erased a commit ignores its retransmission, as after `end` in the runtime.
     erased.broken("sabotage-erased-silent", one, "allErase", 8, "p", {
       receive: (usual, state) => state.life === "forgotten" ? next(state) : usual(),
-    }, patientOf({}, "unbounded")),
+    }, retryingUnder({}, "unbounded")),
     // The application reuses the name of a transaction.
     erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
       inputs: { open: (usual, state) => usual(state.life === "forgotten" ? { ...state, life: "unopened" } : state) },

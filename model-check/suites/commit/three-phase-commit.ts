@@ -8,28 +8,28 @@
 import {
   abortsForCause,
   atomicCommitment,
-  nobodyElseVotes,
   nonBlocking,
+  onlyParticipantsVote,
   terminates,
 } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
 import {
-  allDecideOnceBack,
+  allDecideAfterRecovery,
   blocksOnlyAfterTotalFailure,
-  clientIsTold,
+  clientIsNotified,
   learnsAfterRecovery,
   mayBlockAfterTotalFailure,
 } from "../../../spec/commit/three-phase-commit.ts"
-import { asksSoOften, lineWaits } from "../../../spec/commit/timer-discipline.ts"
+import { boundedDecisionRequests, threePhaseCommitTimers } from "../../../spec/commit/timer-discipline.ts"
 import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/index.ts"
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
-import { type Instead, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
+import { type HandlerOverride, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { threePhaseCommitPage } from "./three-phase-commit/page.ts"
 
@@ -42,58 +42,58 @@ const two = { participants: 2 }
 const three = { participants: 3 }
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
-interface Circumstances extends Timing, Omit<Parameters<typeof threePhaseCommit>[0], "participants" | "network"> {
+interface Scenario extends Timing, Omit<Parameters<typeof threePhaseCommit>[0], "participants" | "network"> {
   readonly network?: Network
 }
 
-const systemOf = ({ participants }: Constants, { timers: _timers, ...circumstances }: Circumstances) =>
-  threePhaseCommit({ participants, network: unordered(), ...circumstances })
+const systemOf = ({ participants }: Constants, { timers: _timers, ...scenario }: Scenario) =>
+  threePhaseCommit({ participants, network: unordered(), ...scenario })
 
-type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof systemOf>, Constants, Scenario>
 
 /** Safety properties, which hold under all tolerated faults. */
-const safety: Claims = (system, _, { maxDecisionRequests }) => ({
+const safety: PropertySet = (system, _, { maxDecisionRequests }) => ({
   ...atomicCommitment(system),
-  ...lineWaits(system, "coordinator", maxDecisionRequests),
+  ...threePhaseCommitTimers(system, "coordinator", maxDecisionRequests),
 })
 
 /** Recovered processes learn the decision. */
-const learning: Claims = (system) => learnsAfterRecovery(system, "coordinator")
+const learning: PropertySet = (system) => learnsAfterRecovery(system, "coordinator")
 
 /** A process blocks only after a total failure. */
-const blockedAtMost: Claims = {
+const limitedBlocking: PropertySet = {
   blocksOnlyAfterTotalFailure: (system) => blocksOnlyAfterTotalFailure(system, "coordinator"),
 }
 
-const told: Claims = { clientIsTold: (system) => clientIsTold(system, "coordinator") }
+const clientNotified: PropertySet = { clientIsTold: (system) => clientIsNotified(system, "coordinator") }
 
-const deciding: Claims = { allDecideOnceBack: (system) => allDecideOnceBack(system, "coordinator") }
+const deciding: PropertySet = { allDecideOnceBack: (system) => allDecideAfterRecovery(system, "coordinator") }
 
 /** Recovered processes can send as many decision requests as the budget allows. */
-const asking: Claims = (system, _, { maxDecisionRequests = 0 }) =>
-  asksSoOften(system, { p1: "coordinator", coordinator: "p1" }, maxDecisionRequests as number)
+const requestBudget: PropertySet = (system, _, { maxDecisionRequests = 0 }) =>
+  boundedDecisionRequests(system, { p1: "coordinator", coordinator: "p1" }, maxDecisionRequests as number)
 
-const { broken, claiming } = claims(
+const { broken, claiming } = configurationRows(
   systemOf,
-  [safety, learning, blockedAtMost, told, deciding, { abortsForCause, terminates }],
+  [safety, learning, limitedBlocking, clientNotified, deciding, { abortsForCause, terminates }],
   { faults: { crashStop: 2 }, detector: "failStop" },
 )
 
 /** Processes are fail-stop, and any `crashStop` of them may crash. */
-const stops = (crashStop: number, network: Network = unordered()): Circumstances => ({
+const stops = (crashStop: number, network: Network = unordered()): Scenario => ({
   network,
   faults: { crashStop },
   detector: "failStop",
 })
 
 /** The first participant may reply to the client in place of the coordinator. */
-const toldInstead: Claims = {
+const backupReplies: PropertySet = {
   mayTellInstead: ({ reachable }) => reachable((s) => s.replies.some({ _tag: "Reply", from: "p1" })),
 }
 
 const stopping = (crashStop: number, network?: Network) =>
-  claiming(stops(crashStop, network), ...crashStop > 0 ? [toldInstead] : [], safety, (system, { participants }) => ({
-    nobodyElseVotes: nobodyElseVotes(system, participants),
+  claiming(stops(crashStop, network), ...crashStop > 0 ? [backupReplies] : [], safety, (system, { participants }) => ({
+    nobodyElseVotes: onlyParticipantsVote(system, participants),
   }), { abortsForCause, nonBlocking })
 
 /**
@@ -108,24 +108,25 @@ const recovering = (crashRecovery: number) =>
  * At most `total` processes crash and recover, once each, and stay suspected. A recovered process sends at most
  * `maxDecisionRequests` requests; one that arrives too early stays in flight.
  */
-const fails = (total: number, maxDecisionRequests: Budget = 1): Circumstances => ({
+const fails = (total: number, maxDecisionRequests: Budget = 1): Scenario => ({
   maxDecisionRequests,
   network: unordered({ ignored: "kept" }),
   faults: { crashRecovery: { total, each: 1 } },
   detector: { kind: "failStop", recovered: "suspected" },
 })
 /** All processes crash, then query each other without bound, each time after the previous response. */
-const allAsk: Circumstances = {
+const allRetry: Scenario = {
   ...fails(2, "unbounded"),
   network: unordered(),
   timers: (model) => whenQuiet(model),
 }
 const allFail = ({ participants }: Constants) => fails(participants + 1)
 
-const afterRecovery = [safety, learning, { abortsForCause }, blockedAtMost]
+const afterRecovery = [safety, learning, { abortsForCause }, limitedBlocking]
 
 /** At most `total` processes crash and recover, and the others proceed without them. */
-const failed = (total: number, asks = 1) => claiming(fails(total, asks), ...afterRecovery, told, asking)
+const failed = (total: number, asks = 1) =>
+  claiming(fails(total, asks), ...afterRecovery, clientNotified, requestBudget)
 
 /**
  * An early request is dropped and not retried, so the coordinator may never learn the decision to report to the client.
@@ -133,18 +134,18 @@ const failed = (total: number, asks = 1) => claiming(fails(total, asks), ...afte
 const failedFifo = claiming({ ...fails(1), network: fifo() }, ...afterRecovery)
 
 /** Total failure: safety holds, but processes may block. */
-const totalFailure = claiming(allFail, ...afterRecovery, told, deciding, {
+const totalFailure = claiming(allFail, ...afterRecovery, clientNotified, deciding, {
   mayBlock: (system) => mayBlockAfterTotalFailure(system, "coordinator"),
 })
 
 /** The only property that is violated. */
-const agreement: Claims = (system) => ({ agreement: atomicCommitment(system)["agreement"]! })
+const agreement: PropertySet = (system) => ({ agreement: atomicCommitment(system)["agreement"]! })
 
 const partitioned = (network: Network) => claiming({ network, detector: "failStop" }, agreement)
 
-const unnoticed = claiming({ ...fails(1), detector: { kind: "failStop", recovered: "trusted" } }, blockedAtMost)
+const unnoticed = claiming({ ...fails(1), detector: { kind: "failStop", recovered: "trusted" } }, limitedBlocking)
 
-const mute: Instead = (usual) => without(usual(), () => true)
+const mute: HandlerOverride = (usual) => without(usual(), () => true)
 
 /** Every kind of fault that the protocol tolerates. */
 const allFaults = claiming(
@@ -155,7 +156,7 @@ const allFaults = claiming(
   },
   safety,
 )
-const EVERYTHING = "termination + duplication + crashStop + crashRecovery"
+const ALL_FEATURES = "termination + duplication + crashStop + crashRecovery"
 
 /** The suite `three-phase-commit`. */
 export const threePhaseCommitSuite: Suite = suite({
@@ -200,7 +201,7 @@ export const threePhaseCommitSuite: Suite = suite({
     holds("failed-once-3", three, failed(1), 119489, 322131, 31),
     holds("failed-once-asking-again-3", three, failed(1, 2), 327862, 1074662, 34),
     // A recovered process sends no decision requests, so the coordinator may never reply to the client.
-    holds("failed-never-asking-1", one, claiming(fails(1, 0), safety, asking), 97, 135, 9),
+    holds("failed-never-asking-1", one, claiming(fails(1, 0), safety, requestBudget), 97, 135, 9),
     holds("failed-once-fifo-2", two, failedFifo, 4825, 12983, 21),
     holds("failed-twice-2", two, failed(2), 59093, 151069, 24),
     holds("total-failure-1", one, totalFailure, 472, 851, 12),
@@ -208,7 +209,11 @@ export const threePhaseCommitSuite: Suite = suite({
     // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
     holds("ends-2", two, claiming(stops(2), { terminates }), 1784, 4236, 20),
     holds("ends-after-recovery-2", two, claiming(fails(1), { terminates }), 3087, 6008, 20),
-    covering(holds("all-faults-1", one, allFaults, 1535, 4913, 12), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    covering(
+      holds("all-faults-1", one, allFaults, 1535, 4913, 12),
+      `commit + ${ALL_FEATURES}`,
+      `abort + ${ALL_FEATURES}`,
+    ),
     fuzzed(
       "all-faults-4",
       { participants: 4 },
@@ -300,6 +305,6 @@ export const threePhaseCommitSuite: Suite = suite({
       restart: (_, state) =>
         next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),
     }, { faults: { crashRecovery: 2 }, detector: "failStop" }),
-    violated("all-failed-1", one, claiming(allAsk, { terminates }), "terminates", 5),
+    violated("all-failed-1", one, claiming(allRetry, { terminates }), "terminates", 5),
   ],
 })

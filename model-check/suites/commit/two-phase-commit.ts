@@ -6,13 +6,13 @@
  */
 import { abortsForCause, atomicCommitment, nonBlocking, terminates } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
-import { asksSoOften, coordinatorWaits, participantsWait } from "../../../spec/commit/timer-discipline.ts"
-import { blocksOnlyIfUncertain, everybodyIsTold, mayBlock } from "../../../spec/commit/two-phase-commit.ts"
+import { boundedDecisionRequests, coordinatorWaits, participantsWait } from "../../../spec/commit/timer-discipline.ts"
+import { blocksOnlyIfUncertain, decisionAnnounced, mayBlock } from "../../../spec/commit/two-phase-commit.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { andThen, type Budget, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
@@ -28,39 +28,40 @@ const two = { participants: 2 }
 const three = { participants: 3 }
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly network?: Network
   readonly faults?: Faults
   /** The maximum number of decision requests per participant (default 1). */
   readonly asks?: Budget
 }
 
-const systemOf = ({ participants }: Constants, { asks = 1, faults = {}, network = unordered() }: Circumstances) =>
+const systemOf = ({ participants }: Constants, { asks = 1, faults = {}, network = unordered() }: Scenario) =>
   twoPhaseCommit({ participants, maxDecisionRequests: asks, network, faults })
 
-type Claims = Claim<ReturnType<typeof systemOf>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof systemOf>, Constants, Scenario>
 
 /** Safety properties, which hold under all faults. */
-const safety: Claims = (system, _, { asks = 1 }) => ({
+const safety: PropertySet = (system, _, { asks = 1 }) => ({
   ...atomicCommitment(system),
   participantsWait: participantsWait(system, "coordinator", asks),
   coordinatorWaits: coordinatorWaits(system, "coordinator"),
 })
 
 /** Participants block only if no live process knows the decision. */
-const onlyUncertain: Claims = { blocksOnlyIfUncertain: (system) => blocksOnlyIfUncertain(system, "coordinator") }
+const onlyUncertain: PropertySet = { blocksOnlyIfUncertain: (system) => blocksOnlyIfUncertain(system, "coordinator") }
 
-const told: Claims = { everybodyIsTold: (system) => everybodyIsTold(system, "coordinator") }
+const announced: PropertySet = { everybodyIsTold: (system) => decisionAnnounced(system, "coordinator") }
 
 /**
  * A participant respects its request budget, and can exhaust it. Requires that it sends requests in one incarnation
  * only.
  */
-const asking: Claims = (system, _, { asks = 1 }) => asksSoOften(system, { p1: "coordinator" }, asks as number)
+const requestBudget: PropertySet = (system, _, { asks = 1 }) =>
+  boundedDecisionRequests(system, { p1: "coordinator" }, asks as number)
 
-const { broken, claiming } = claims(
+const { broken, claiming } = configurationRows(
   systemOf,
-  [safety, told, onlyUncertain, { abortsForCause, nonBlocking, terminates }],
+  [safety, announced, onlyUncertain, { abortsForCause, nonBlocking, terminates }],
   { faults: { crashRecovery: 1 } },
 )
 
@@ -68,7 +69,7 @@ const { broken, claiming } = claims(
 const nothingFails = claiming({ timers: failStop }, safety, { abortsForCause, nonBlocking })
 
 /** All messages arrive, but timers may fire at any time. */
-const impatient = claiming({}, safety, { nonBlocking })
+const prematureTimeouts = claiming({}, safety, { nonBlocking })
 
 /**
  * Messages are duplicated, reordered and delayed, any number of them; those that are never delivered are lost.
@@ -83,7 +84,7 @@ const allRecover = claiming(
 const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety)
 
 /** A request that arrives too early stays in flight, so a single request models retrying until there is a response. */
-const waiting = ({ duplication = 0, loss = 0 } = {}) => unordered({ loss, duplication, ignored: "kept" })
+const retainingNetwork = ({ duplication = 0, loss = 0 } = {}) => unordered({ loss, duplication, ignored: "kept" })
 
 /** A process that crashes will restart. */
 const recovering = (network: Network, crashRecovery: number, asks = 1) =>
@@ -91,19 +92,19 @@ const recovering = (network: Network, crashRecovery: number, asks = 1) =>
     { network, faults: { crashRecovery }, asks },
     safety,
     { nonBlocking },
-    told,
-    ...crashRecovery === 0 || asks === 0 ? [asking] : [],
+    announced,
+    ...crashRecovery === 0 || asks === 0 ? [requestBudget] : [],
   )
 
 /** Processes are fail-stop, and a participant recovers. The coordinator does not block on it. */
-const participantCrashes: Circumstances = {
-  network: waiting(),
+const participantCrashes: Scenario = {
+  network: retainingNetwork(),
   faults: { crashRecovery: { total: 1, of: ["p1"] } },
   timers: failStop,
 }
 
 /** One process crashes permanently, and the others detect it. */
-const stopping = (stops: string, network = unordered()): Circumstances => ({
+const stopping = (stops: string, network = unordered()): Scenario => ({
   network,
   faults: { crashStop: { total: 1, of: [stops] } },
   timers: failStop,
@@ -117,29 +118,29 @@ const coordinatorStops = claiming(stopping("coordinator"), safety, {
 })
 
 /** The coordinator crashes permanently, and early requests stay in flight. */
-const uncertain = claiming(stopping("coordinator", waiting()), safety, onlyUncertain)
+const uncertain = claiming(stopping("coordinator", retainingNetwork()), safety, onlyUncertain)
 
-const coordinatorStopsForEver = claiming(stopping("coordinator"), safety, { nonBlocking })
+const blocking = claiming(stopping("coordinator"), safety, { nonBlocking })
 
 /**
  * Participants retry until they learn the decision, under unbounded duplication and at most `loss` lost messages.
  * Termination depends on which processes recover, and how long they stay up.
  */
-const askingOn = (faults: Faults, loss: Budget = 0): Circumstances => ({
+const unboundedRetries = (faults: Faults, loss: Budget = 0): Scenario => ({
   network: unordered({ loss, duplication: "unbounded" }),
   faults,
   asks: "unbounded",
 })
 
 /** The coordinator may crash and recover infinitely often. */
-const coordinatorReturns: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
+const coordinatorCrashLoop: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
 /** Every kind of fault, with timers that can fire at any time. */
 const allFaults = claiming(
   { network: unordered({ loss: 1, duplication: 1 }), faults: { crashStop: 1, crashRecovery: 1 } },
   safety,
 )
-const EVERYTHING = "decisionRequest + loss + duplication + crashStop + crashRecovery"
+const ALL_FEATURES = "decisionRequest + loss + duplication + crashStop + crashRecovery"
 
 /** The suite `two-phase-commit`. */
 export const twoPhaseCommitSuite: Suite = suite({
@@ -161,21 +162,21 @@ export const twoPhaseCommitSuite: Suite = suite({
   configurations: [
     holds("nothing-fails-2", two, nothingFails, 76, 133, 9),
     holds("nothing-fails-3", three, nothingFails, 998, 2767, 13),
-    holds("impatient-2", two, impatient, 3278, 11879, 16),
-    { ...holds("impatient-3", three, impatient, 1576277, 11274151, 26), long: true },
+    holds("impatient-2", two, prematureTimeouts, 3278, 11879, 16),
+    { ...holds("impatient-3", three, prematureTimeouts, 1576277, 11274151, 26), long: true },
     holds("all-recover-2", two, allRecover, 3195, 21646, 16),
     holds("all-recover-3", three, allRecover, 178257, 2184865, 26),
     holds("fifo-2", two, fifoFails, 69389, 353227, 22),
-    holds("recovers-2", two, recovering(waiting({ loss: 1 }), 1), 72751, 291524, 21),
-    holds("two-crashes-2", two, recovering(waiting(), 2), 237231, 792697, 25),
-    holds("recovers-duplicated-2", two, recovering(waiting({ duplication: 1 }), 1), 129483, 391960, 21),
-    holds("asks-again-2", two, recovering(waiting({ loss: 2 }), 0, 2), 33629, 160029, 22),
-    holds("recovers-1", one, recovering(waiting(), 1, 2), 476, 886, 15),
-    holds("never-asks-2", two, recovering(waiting(), 1, 0), 2581, 6589, 12),
+    holds("recovers-2", two, recovering(retainingNetwork({ loss: 1 }), 1), 72751, 291524, 21),
+    holds("two-crashes-2", two, recovering(retainingNetwork(), 2), 237231, 792697, 25),
+    holds("recovers-duplicated-2", two, recovering(retainingNetwork({ duplication: 1 }), 1), 129483, 391960, 21),
+    holds("asks-again-2", two, recovering(retainingNetwork({ loss: 2 }), 0, 2), 33629, 160029, 22),
+    holds("recovers-1", one, recovering(retainingNetwork(), 1, 2), 476, 886, 15),
+    holds("never-asks-2", two, recovering(retainingNetwork(), 1, 0), 2581, 6589, 12),
     holds(
       "participant-back-2",
       two,
-      claiming(participantCrashes, safety, { nonBlocking }, told, { abortsForCause }),
+      claiming(participantCrashes, safety, { nonBlocking }, announced, { abortsForCause }),
       428,
       778,
       13,
@@ -188,9 +189,20 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("coordinator-stops-3", three, coordinatorStops, 10638, 33069, 23),
     holds("uncertain-2", two, uncertain, 260, 459, 13),
     holds("uncertain-3", three, uncertain, 5821, 14932, 22),
-    holds("ends-2", two, claiming(askingOn(coordinatorReturns), { terminates }), 2767, 13834, 16),
-    holds("ends-lossy-1", one, claiming(askingOn(coordinatorReturns, "unbounded"), { terminates }), 374, 1619, 10),
-    covering(holds("all-faults-1", one, allFaults, 3335, 14376, 12), `commit + ${EVERYTHING}`, `abort + ${EVERYTHING}`),
+    holds("ends-2", two, claiming(unboundedRetries(coordinatorCrashLoop), { terminates }), 2767, 13834, 16),
+    holds(
+      "ends-lossy-1",
+      one,
+      claiming(unboundedRetries(coordinatorCrashLoop, "unbounded"), { terminates }),
+      374,
+      1619,
+      10,
+    ),
+    covering(
+      holds("all-faults-1", one, allFaults, 3335, 14376, 12),
+      `commit + ${ALL_FEATURES}`,
+      `abort + ${ALL_FEATURES}`,
+    ),
     fuzzed(
       "all-faults-4",
       { participants: 4 },
@@ -199,24 +211,24 @@ export const twoPhaseCommitSuite: Suite = suite({
       "abort + crashStop + crashRecovery",
     ),
     // The coordinator crashes permanently, which blocks the participants.
-    violated("blocked-2", two, coordinatorStopsForEver, "nonBlocking", 9),
-    violated("blocked-3", three, coordinatorStopsForEver, "nonBlocking", 16),
+    violated("blocked-2", two, blocking, "nonBlocking", 9),
+    violated("blocked-3", three, blocking, "nonBlocking", 16),
     violated(
       "blocked-forever-2",
       two,
-      claiming(askingOn({ crashStop: { total: 1, of: ["coordinator"] } }), { terminates }),
+      claiming(unboundedRetries({ crashStop: { total: 1, of: ["coordinator"] } }), { terminates }),
       "terminates",
       7,
     ),
     violated(
       "never-up-together-1",
       one,
-      claiming(askingOn({ crashRecovery: "unbounded" }), { terminates }),
+      claiming(unboundedRetries({ crashRecovery: "unbounded" }), { terminates }),
       "terminates",
       9,
     ),
     violated("asked-too-early-2", two, recovering(unordered({ loss: 1 }), 1), "nonBlocking", 11),
-    violated("asked-too-seldom-2", two, recovering(waiting({ loss: 3 }), 0), "nonBlocking", 8),
+    violated("asked-too-seldom-2", two, recovering(retainingNetwork({ loss: 3 }), 0), "nonBlocking", 8),
     // The coordinator commits while one vote is outstanding.
     broken("sabotage-one-vote-missing", two, "validity", 4, "coordinator", {
       receive: {
@@ -256,7 +268,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     // A participant that has decided ignores decision requests.
     broken("sabotage-silent-peer", two, "blocksOnlyIfUncertain", 7, "p", {
       receive: { DecisionRequest: (_, state) => next(state) },
-    }, stopping("coordinator", waiting())),
+    }, stopping("coordinator", retainingNetwork())),
     // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", two, "nonBlocking", 6, "p", {
       restart: (usual, state) => state.decision === "none" ? usual() : next(state),
@@ -266,7 +278,7 @@ export const twoPhaseCommitSuite: Suite = suite({
       restart: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
     }, { faults: { crashRecovery: { total: 1, of: ["coordinator"] } } }),
     // A participant requests the decision once and never retries.
-    broken("sabotage-asked-once", one, "terminates", 5, "p", tryingOnce, askingOn({}, "unbounded")),
+    broken("sabotage-asked-once", one, "terminates", 5, "p", tryingOnce, unboundedRetries({}, "unbounded")),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
       inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },

@@ -24,43 +24,43 @@ import { omitting } from "../claims.ts"
 import { becomes } from "../progress.ts"
 import { suite } from "../shipped-suite.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
-import { sabotages } from "./multi-paxos/sabotage.ts"
+import { seededBugs } from "./multi-paxos/sabotage.ts"
 import {
+  acceptorsRespond,
   allFaults,
   answering,
-  anyoneLeads,
-  asked,
   base,
   changing,
   clientCrashing,
+  consistentRetries,
   constants,
+  duellingLeaders,
   duplicatingOnce,
   fiveServers,
   inTurn,
+  leaderProgress,
   leadingAgain,
-  led,
   lossy,
   oneCrash,
+  oneLoss,
+  onePromiseElects,
   oneVoteChooses,
-  outbidding,
-  outbidForEver,
-  own,
+  ownContacts,
   pair,
-  patience,
   repeating,
   rivals,
   serve,
   stable,
-  told,
   twice,
-  unaided,
+  withNacks,
+  withoutRedelivery,
 } from "./multi-paxos/service.ts"
 
 const agreed = serve(majority, slotVotes)
 const answered = serve(majority, slotVotes, answering)
-const learnt = serve(majority, slotVotes, led)
-const answeredAndLearnt = serve(majority, slotVotes, answering, led)
-const refused = serve(majority, slotVotes, asked)
+const learnt = serve(majority, slotVotes, leaderProgress)
+const answeredAndLearnt = serve(majority, slotVotes, answering, leaderProgress)
+const nacked = serve(majority, slotVotes, acceptorsRespond)
 
 /** Every kind of fault. A gap in the log is too rare for a few walks; the configuration `gaps` has one. */
 const underAllFaults = omitting(duplicatingOnce, "mayFillGap")
@@ -99,13 +99,22 @@ export const multiPaxosSuite: Suite = suite({
     holds("two-operations", { ...stable, decrements: true }, answered, 27096),
     // A phase 1 quorum is a single server here, which promises and votes in one step, so the votes do not refine
     // Voting.
-    holds("gaps", { ...stable, servers: 2, leaders: 2 }, serve(anyoneLeads, answering), 28232, 230639, 22),
+    holds("gaps", { ...stable, servers: 2, leaders: 2 }, serve(onePromiseElects, answering), 28232, 230639, 22),
     // Both servers lead, and receive different requests. One vote chooses an entry, so the next leader must re-propose
     // it.
-    holds("one-vote-chooses", { ...pair, candidacies: 2 }, serve(oneVoteChooses, slotVotes, own), 46398, 273107, 25),
+    holds(
+      "one-vote-chooses",
+      { ...pair, candidacies: 2 },
+      serve(oneVoteChooses, slotVotes, ownContacts),
+      46398,
+      273107,
+      25,
+    ),
     // A server that cast the only vote must remember it after a crash.
     holds("one-vote-remembered", { ...pair, ...oneCrash }, serve(oneVoteChooses, slotVotes), 4466, 27683, 20),
-    inTurn(holds("request-twice", twice, serve(anyoneLeads, answering, led, repeating), 65206, 600882, 26)),
+    inTurn(
+      holds("request-twice", twice, serve(onePromiseElects, answering, leaderProgress, repeating), 65206, 600882, 26),
+    ),
     holds("crash", { ...base, leaders: 2, crashes: 1 }, learnt, 79330, 645664, 21),
     { ...holds("two-entries-crash", { ...rivals, ...oneCrash }, agreed, 1331040, 14761304, 30), long: true },
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
@@ -114,24 +123,45 @@ export const multiPaxosSuite: Suite = suite({
     holds("leader-stops", { ...base, leaders: 2, stops: 1, stopping: "all" }, learnt, 26202, 198539, 20),
     // A server that has crashed can lead again.
     holds("leads-again", leadingAgain, learnt, 4193, 32686, 21),
-    holds("client-crashes", clientCrashing, serve(majority, slotVotes, answering, led, told), 3944, 44656, 23),
-    holds("dropped", { ...patience, losses: 2 }, answeredAndLearnt, 24385, 114316, 39),
-    holds("fifo", { ...patience, requests: 2, network: "fifo" }, answeredAndLearnt, 29302, 117559, 42),
-    holds("outbid", { ...outbidding, leaders: 2 }, serve(majority, slotVotes, answering, asked), 34393, 403754, 21),
+    holds(
+      "client-crashes",
+      clientCrashing,
+      serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
+      3944,
+      44656,
+      23,
+    ),
+    holds("dropped", { ...oneLoss, losses: 2 }, answeredAndLearnt, 24385, 114316, 39),
+    holds("fifo", { ...oneLoss, requests: 2, network: "fifo" }, answeredAndLearnt, 29302, 117559, 42),
+    holds(
+      "outbid",
+      { ...withNacks, leaders: 2 },
+      serve(majority, slotVotes, answering, acceptorsRespond),
+      34393,
+      403754,
+      21,
+    ),
     // All servers can lead and there are no requests, so only the ballots are exercised.
-    holds("outbid-ballots", { ...outbidding, leaders: 3, requests: 0 }, serve(majority, asked), 27398, 241446, 17),
-    { ...holds("outbid-entries", { ...rivals, negativeAnswers: true }, refused, 1116126, 17002730, 30), long: true },
-    holds("outbid-crash", { ...outbidding, leaders: 2, ...oneCrash }, refused, 150434, 1768305, 23),
+    holds(
+      "outbid-ballots",
+      { ...withNacks, leaders: 3, requests: 0 },
+      serve(majority, acceptorsRespond),
+      27398,
+      241446,
+      17,
+    ),
+    { ...holds("outbid-entries", { ...rivals, negativeAnswers: true }, nacked, 1116126, 17002730, 30), long: true },
+    holds("outbid-crash", { ...withNacks, leaders: 2, ...oneCrash }, nacked, 150434, 1768305, 23),
     holds(
       "outbid-unaided",
-      { ...outbidding, servers: 2, leaders: 2 },
-      serve(majority, asked, unaided),
+      { ...withNacks, servers: 2, leaders: 2 },
+      serve(majority, acceptorsRespond, withoutRedelivery),
       4268,
       29191,
       20,
     ),
     // A lost response is sent again when the request is repeated.
-    holds("outbid-loss", { ...outbidding, losses: 2 }, refused, 7805, 67348, 16),
+    holds("outbid-loss", { ...withNacks, losses: 2 }, nacked, 7805, 67348, 16),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
     fuzzed(
@@ -154,7 +184,7 @@ export const multiPaxosSuite: Suite = suite({
       "clientRestart + crashStop",
       "loss + duplication + crashStop",
     ),
-    violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, outbidForEver, "everybodyIsAnswered", 12),
+    violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(
       "sabotage-request-not-repeated",
@@ -171,6 +201,6 @@ export const multiPaxosSuite: Suite = suite({
       "everybodyIsAnswered",
       4,
     ),
-    ...sabotages,
+    ...seededBugs,
   ],
 })

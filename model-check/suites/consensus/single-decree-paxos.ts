@@ -46,10 +46,10 @@ import { omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
-import { type Instead, next, type Sabotage, sabotage, without } from "../sabotage.ts"
+import { type HandlerOverride, next, type Sabotage, sabotage, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { singleDecreePaxosPage } from "./single-decree-paxos/page.ts"
-import { ballotsThatGrow, whenQuiet, withTiming } from "./timers.ts"
+import { ballotAbstraction, whenQuiet, withTiming } from "./timers.ts"
 
 const constants = {
   acceptors: atLeast(1, "acceptors"),
@@ -94,58 +94,64 @@ const definitionOf = (
   faults,
 })
 
-type Claims = (
+type PropertySet = (
   system: ReturnType<typeof withVotes>,
   deciders: ReadonlyArray<string>,
   acceptors: ReadonlyArray<string>,
 ) => Properties
 
 /** Every proposer that has decided replies. Requires that every message can be delivered. */
-const replying: Claims = (system, deciders) => ({ decisionReplied: decisionReplied(system, deciders) })
+const replying: PropertySet = (system, deciders) => ({ decisionReplied: decisionReplied(system, deciders) })
 
 /** The proposer decides. Requires a single proposer, and that every message can be delivered. */
-const terminating: Claims = (system, deciders) => ({ termination: termination(system, deciders) })
+const terminating: PropertySet = (system, deciders) => ({ termination: termination(system, deciders) })
 
 /** A witness that the first proposer can decide in a later ballot. */
-const retrying: Claims = (system) => ({
+const retrying: PropertySet = (system) => ({
   mayDecideLater: system.reachable((s) => s.state["p1"].decided !== null && s.state["p1"].begun > 1),
 })
 
 /** A witness that the first proposer can decide after a nack. */
-const goingOn: Claims = (system) => ({
+const decidesAfterNack: PropertySet = (system) => ({
   mayGoOn: system.reachable((s) => s.state["p1"].decided !== null && (s.told["p1"] ?? -1) >= 0),
 })
 
 /** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
-const answering: Claims = (system, proposers, acceptors) => nacks(system, { proposers, acceptors })
+const answering: PropertySet = (system, proposers, acceptors) => nacks(system, { proposers, acceptors })
 
 /** Marks a configuration whose properties must hold without redelivery. */
-const unaided: Claims = () => ({})
+const withoutRedelivery: PropertySet = () => ({})
 
 /**
  * Lets terminal-state properties rely on redelivery if the network duplicates messages and proposers compete, unless
  * the list includes `withoutRedelivery`.
  */
-const howItEnds = ({ duplication, proposers }: Constants, claims: ReadonlyArray<Claims>) =>
-  duplication && proposers > 1 && !claims.includes(unaided) ? countingOnRepeats : (properties: Properties) => properties
+const redeliveryAssumption = ({ duplication, proposers }: Constants, propertySets: ReadonlyArray<PropertySet>) =>
+  duplication && proposers > 1 && !propertySets.includes(withoutRedelivery)
+    ? countingOnRepeats
+    : (properties: Properties) => properties
 
 /** Builds the model with these quorums, and these properties in addition to the safety properties. */
-const decide = (quorums: Quorums, ...claims: ReadonlyArray<Claims>) => (constants: Constants): Model<any> => {
-  const { acceptors, crashes, crashing, proposers, stops } = constants
-  const definition = definitionOf(constants, quorums, {
-    crashRecovery: crashing === "all" ? crashes : { total: crashes, of: [crashing] },
-    crashStop: { total: stops, of: names("a", acceptors) },
-  })
-  const system = withVotes(singleDecreePaxos(definition), definition)
-  const claimed = claims.map((claim) => claim(system, names("p", proposers), names("a", acceptors)))
-  const rounds = Object.fromEntries(definition.proposals.map(({ rounds }, index) => [`p${index + 1}`, rounds]))
-  const always = { ...singleDecree(system, definition), proposersWait: proposersWait(system, rounds) }
-  return system.model(howItEnds(constants, claims)(Object.assign(always, ...claimed)))
-}
+const decide =
+  (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): Model<any> => {
+    const { acceptors, crashes, crashing, proposers, stops } = constants
+    const definition = definitionOf(constants, quorums, {
+      crashRecovery: crashing === "all" ? crashes : { total: crashes, of: [crashing] },
+      crashStop: { total: stops, of: names("a", acceptors) },
+    })
+    const system = withVotes(singleDecreePaxos(definition), definition)
+    const extraProperties = propertySets.map((propertySet) =>
+      propertySet(system, names("p", proposers), names("a", acceptors))
+    )
+    const rounds = Object.fromEntries(definition.proposals.map(({ rounds }, index) => [`p${index + 1}`, rounds]))
+    const always = { ...singleDecree(system, definition), proposersWait: proposersWait(system, rounds) }
+    return system.model(redeliveryAssumption(constants, propertySets)(Object.assign(always, ...extraProperties)))
+  }
 
 /** Like `decide`, with long timeouts: a proposer starts a new ballot only when no message is in flight. */
-const patiently = (quorums: Quorums, ...claims: ReadonlyArray<Claims>) => (constants: Constants): Model<any> =>
-  whenQuiet(decide(quorums, ...claims)(constants))
+const withLongTimeouts =
+  (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): Model<any> =>
+    whenQuiet(decide(quorums, ...propertySets)(constants))
 
 /** Grid quorums with two columns. */
 const twoColumns = (acceptors: Acceptors): QuorumSystem =>
@@ -168,7 +174,7 @@ const broken = (
   constants: Constants,
   property: string,
   steps: number,
-  { believes = (definition) => definition, isPatient = false, quorums = majority, who = "a", ...how }:
+  { believes = (definition) => definition, isPatient = false, quorums = majority, who = "a", ...bug }:
     & Omit<Sabotage, "property">
     & {
       readonly believes?: (definition: Definition) => Definition
@@ -183,11 +189,14 @@ const broken = (
       crashStop: { total: constants.stops, of: roles[1] },
     })
     // `answering` needs requests to stay in flight, which they do only under duplication.
-    const claims = [replying, terminating, ...constants.duplication ? [answering] : []]
+    const propertySets = [replying, terminating, ...constants.duplication ? [answering] : []]
     const system = withVotes(singleDecreePaxos(believes(definition)), definition)
-    const model = sabotage(system, { ...how, who, property }, (broken) =>
-      howItEnds(constants, claims)(
-        Object.assign({ ...singleDecree(broken, definition) }, ...claims.map((claim) => claim(broken, ...roles))),
+    const model = sabotage(system, { ...bug, who, property }, (broken) =>
+      redeliveryAssumption(constants, propertySets)(
+        Object.assign(
+          { ...singleDecree(broken, definition) },
+          ...propertySets.map((propertySet) => propertySet(broken, ...roles)),
+        ),
       ))
     return isPatient ? whenQuiet(model) : model
   }
@@ -195,7 +204,7 @@ const broken = (
 }
 
 /** An acceptor stops responding after its first vote. */
-const unlessVoted: Instead = (usual, { vote }) => vote === null ? usual() : ignore
+const unlessVoted: HandlerOverride = (usual, { vote }) => vote === null ? usual() : ignore
 
 /** A proposer starts phase 2 with one promise less than a quorum. */
 const promiseMissing = ({ quorums, ...definition }: Definition): Definition => ({
@@ -216,23 +225,23 @@ const voteMissing = ({ quorums, ...definition }: Definition): Definition => ({
  * @param assuming - adds the assumption about the network.
  * @param change - an optional seeded bug in the proposers.
  */
-const endless =
+const unboundedBallots =
   (assuming: (model: Model<any>) => Model<any>, change?: Sabotage["change"]) => (constants: Constants): Model<any> => {
     const { proposals, ...definition } = definitionOf(constants, majority, {})
-    const endless = proposals.map(({ value }) => ({ value, rounds: "unbounded" } as const))
-    const system = singleDecreePaxos({ ...definition, proposals: endless })
-    const claims = (of: typeof system) => ({ decides: decides(of, names("p", constants.proposers)) })
+    const unboundedBallots = proposals.map(({ value }) => ({ value, rounds: "unbounded" } as const))
+    const system = singleDecreePaxos({ ...definition, proposals: unboundedBallots })
+    const propertySets = (of: typeof system) => ({ decides: decides(of, names("p", constants.proposers)) })
     const model = change === undefined
-      ? system.model(claims(system))
-      : sabotage(system, { who: "p", change, property: "decides" }, claims)
-    const isOutbid = ({ phase }: StateOf<ReturnType<typeof paxosProposer>>) => phase._tag === "Idle"
+      ? system.model(propertySets(system))
+      : sabotage(system, { who: "p", change, property: "decides" }, propertySets)
+    const isPreempted = ({ phase }: StateOf<ReturnType<typeof paxosProposer>>) => phase._tag === "Idle"
     const patient = withTiming(
       assuming(model),
       "patient",
       "a proposer times out only when it has been preempted, or no message is in flight",
-      (s, { process }) => isQuiet(s) || isOutbid(s.state[process] as StateOf<ReturnType<typeof paxosProposer>>),
+      (s, { process }) => isQuiet(s) || isPreempted(s.state[process] as StateOf<ReturnType<typeof paxosProposer>>),
     )
-    return view(patient, ballotsThatGrow(constants.proposers))
+    return view(patient, ballotAbstraction(constants.proposers))
   }
 
 const reliable = {
@@ -254,16 +263,16 @@ const dropping = { ...reliable, duplication: false } as const
 /** FIFO channels. */
 const inOrder = { ...dropping, order: "fifo" } as const
 /** One proposer, which may start two ballots. */
-const alone = { proposers: 1, retries: 1 } as const
+const singleProposer = { proposers: 1, retries: 1 } as const
 const losing = { ...dropping, acceptors: 2, proposers: 1, retries: 2, losses: 2 } as const
-const fiveAcceptors = { ...inOrder, ...alone, acceptors: 5, stops: 2 } as const
+const fiveAcceptors = { ...inOrder, ...singleProposer, acceptors: 5, stops: 2 } as const
 /** Duelling proposers. One acceptor suffices, since more would not prevent the livelock. */
 const duel = { ...inOrder, acceptors: 1, negativeAnswers: true } as const
-const outbidding = { ...reliable, acceptors: 2, negativeAnswers: true } as const
+const withNacks = { ...reliable, acceptors: 2, negativeAnswers: true } as const
 
-const again = decide(majority, replying, retrying)
-const gridDecides = patiently(twoColumns, replying, terminating)
-const outbidAgain = decide(majority, replying, retrying, answering, goingOn)
+const withRetries = decide(majority, replying, retrying)
+const gridDecides = withLongTimeouts(twoColumns, replying, terminating)
+const retriesAfterNack = decide(majority, replying, retrying, answering, decidesAfterNack)
 
 const allFaults = {
   ...dropping,
@@ -307,32 +316,53 @@ export const singleDecreePaxosSuite: Suite = suite({
   },
   configurations: [
     holds("majority", crashing, decide(majority, replying), 151866, 1069152, 22),
-    holds("retries", { ...reliable, retries: 1 }, again, 596048, 3969789, 30),
+    holds("retries", { ...reliable, retries: 1 }, withRetries, 596048, 3969789, 30),
     // Each proposer preempts the other.
-    holds("both-retry", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, again, 23409, 105025, 31),
+    holds("both-retry", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, withRetries, 23409, 105025, 31),
     // A proposer that has crashed never reuses a ballot.
-    holds("retry-after-crash", { ...crashing, retries: 1, crashing: "p1" }, again, 1760720, 12507225, 31),
-    holds("stop", { ...reliable, ...alone, stops: 1 }, decide(majority, replying, terminating), 19024, 99005, 21),
+    holds("retry-after-crash", { ...crashing, retries: 1, crashing: "p1" }, withRetries, 1760720, 12507225, 31),
+    holds(
+      "stop",
+      { ...reliable, ...singleProposer, stops: 1 },
+      decide(majority, replying, terminating),
+      19024,
+      99005,
+      21,
+    ),
     holds("lossy", { ...dropping, losses: 1 }, decide(majority), 455342, 2662852, 23),
     holds("fifo", { ...inOrder, crashes: 1, crashing: "p1" }, decide(majority, replying), 137692, 709160, 27),
-    holds("fifo-stop", { ...inOrder, ...alone, stops: 1 }, decide(majority, replying, terminating), 7980, 29504, 27),
+    holds(
+      "fifo-stop",
+      { ...inOrder, ...singleProposer, stops: 1 },
+      decide(majority, replying, terminating),
+      7980,
+      29504,
+      27,
+    ),
     // Every acceptor is needed, so each lost message costs a ballot.
-    holds("dropped-lossy", losing, patiently(majority, replying, retrying, terminating), 606, 957, 27),
-    holds("five-acceptors", fiveAcceptors, patiently(majority, replying, terminating), 103505, 568111, 23),
+    holds("dropped-lossy", losing, withLongTimeouts(majority, replying, retrying, terminating), 606, 957, 27),
+    holds("five-acceptors", fiveAcceptors, withLongTimeouts(majority, replying, terminating), 103505, 568111, 23),
     // Any acceptor may crash, since a row and a column remain.
-    holds("grid-stop", { ...dropping, ...alone, acceptors: 4, stops: 1 }, gridDecides, 7997, 37661, 16),
+    holds("grid-stop", { ...dropping, ...singleProposer, acceptors: 4, stops: 1 }, gridDecides, 7997, 37661, 16),
     holds("unanimous", crashing, decide(unanimous, replying), 25533, 173820, 26),
     holds("flexible", crashing, decide(oneVoteChooses, replying), 17649, 119427, 22),
     holds("grid", { ...reliable, acceptors: 4 }, decide(twoColumns), 334601, 2912109, 25),
     holds("outbid", { ...reliable, negativeAnswers: true }, decide(majority, replying, answering), 117580, 1427209, 24),
-    holds("outbid-retries", { ...outbidding, retries: 1 }, outbidAgain, 214545, 2316831, 31),
-    holds("outbid-crash", { ...outbidding, retries: 1, crashes: 1, crashing: "p1" }, outbidAgain, 644332, 7218742, 32),
-    holds("outbid-unaided", outbidding, decide(majority, replying, answering, unaided), 1573, 11865, 19),
+    holds("outbid-retries", { ...withNacks, retries: 1 }, retriesAfterNack, 214545, 2316831, 31),
+    holds(
+      "outbid-crash",
+      { ...withNacks, retries: 1, crashes: 1, crashing: "p1" },
+      retriesAfterNack,
+      644332,
+      7218742,
+      32,
+    ),
+    holds("outbid-unaided", withNacks, decide(majority, replying, answering, withoutRedelivery), 1573, 11865, 19),
     // An acceptor repeats a lost response if the request is redelivered. Proposers never resend: they start a new
     // ballot.
-    holds("outbid-loss", { ...outbidding, losses: 1 }, decide(majority, answering), 16799, 134829, 21),
+    holds("outbid-loss", { ...withNacks, losses: 1 }, decide(majority, answering), 16799, 134829, 21),
     // Timeouts are eventually long enough, so each proposer in turn runs without preemption.
-    holds("undisturbed", duel, endless(eventuallySynchronous), 65, 107, 12),
+    holds("undisturbed", duel, unboundedBallots(eventuallySynchronous), 65, 107, 12),
     fuzzed(
       "all-faults-5",
       allFaults,
@@ -340,12 +370,12 @@ export const singleDecreePaxosSuite: Suite = suite({
       { walks: 80, depth: 120 },
       "retry + nack + loss + duplication + crashStop + crashRecovery",
     ),
-    violated("outbid-forever", duel, endless(faultsEnd), "decides", 11),
+    violated("outbid-forever", duel, unboundedBallots(faultsEnd), "decides", 11),
     // A preempted proposer starts no further ballot.
     violated(
       "sabotage-retry-forgotten",
       duel,
-      endless(eventuallySynchronous, { timers: { retry: () => ignore } }),
+      unboundedBallots(eventuallySynchronous, { timers: { retry: () => ignore } }),
       "decides",
       7,
     ),
@@ -403,7 +433,7 @@ export const singleDecreePaxosSuite: Suite = suite({
       change: { restart: (usual, { decided }) => decided === null ? usual() : without(usual(), () => true) },
     }),
     // An acceptor stops responding after its first vote.
-    broken("sabotage-mute-after-vote", { ...reliable, ...alone, stops: 1 }, "termination", 8, {
+    broken("sabotage-mute-after-vote", { ...reliable, ...singleProposer, stops: 1 }, "termination", 8, {
       who: "a",
       change: { receive: { Prepare: unlessVoted, Accept: unlessVoted } },
     }),
@@ -431,16 +461,16 @@ export const singleDecreePaxosSuite: Suite = suite({
       isPatient: true,
     }),
     // An acceptor rejects a ballot without sending a nack.
-    broken("sabotage-silent-refusal", outbidding, "allIsAnswered", 8, {
+    broken("sabotage-silent-refusal", withNacks, "allIsAnswered", 8, {
       believes: (definition) => ({ ...definition, negativeAnswers: false }),
     }),
     // A proposer that receives a nack starts its next ballot below the nack's ballot.
-    broken("sabotage-deaf-proposer", { ...outbidding, retries: 1, retrying: "all" }, "beginsAbove", 5, {
+    broken("sabotage-deaf-proposer", { ...withNacks, retries: 1, retrying: "all" }, "beginsAbove", 5, {
       who: "p",
       change: { receive: { Preempted: (_, state) => next({ ...state, phase: { _tag: "Idle" } }) } },
     }),
     // An acceptor responds only to the first `Prepare` of a ballot, although its promise may be lost.
-    broken("sabotage-promised-once", { ...outbidding, losses: 1 }, "allIsAnswered", 7, {
+    broken("sabotage-promised-once", { ...withNacks, losses: 1 }, "allIsAnswered", 7, {
       who: "a",
       change: { receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() } },
     }),

@@ -11,12 +11,12 @@ import type { multiPaxosServer } from "../../../src/consensus/index.ts"
 import {
   type BagOf,
   type CommonVariables,
+  type CounterAbstraction,
   type Envelope,
   ghost,
   type GhostStep,
   isQuiet,
   type Model,
-  type Numbers,
   type Processes,
   type RecordOf,
   type State,
@@ -26,29 +26,29 @@ import {
   variant,
 } from "../../../src/index.ts"
 
-const isRepeating = (timer: string): boolean => timer === "retry" || timer === "heartbeat"
+const isRetransmissionTimer = (timer: string): boolean => timer === "retry" || timer === "heartbeat"
 
 /** A ghost variable that counts the retransmissions of each of these processes. */
-export const timesRepeated = (of: ReadonlyArray<string>) =>
+export const retransmissionCount = (of: ReadonlyArray<string>) =>
   ghost({
     of,
     schema: Schema.Int,
     initial: 0,
     next: (times, { event }: GhostStep<unknown>) =>
-      event._tag === "Timer" && isRepeating(event.timer) ? times + 1 : times,
+      event._tag === "Timer" && isRetransmissionTimer(event.timer) ? times + 1 : times,
   })
 
 /**
  * The variables that timing assumptions read: messages in flight, the loss budget, retransmission counts and process
  * states.
  */
-type PatientVariables = Pick<CommonVariables<Processes>, "left" | "state" | "status"> & {
+type TimingVariables = Pick<CommonVariables<Processes>, "left" | "state" | "status"> & {
   readonly network: BagOf<Envelope>
   readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<unknown>>>
   readonly repeated: RecordOf<string, Schema.Schema<number>>
 }
 
-type Observed = State<PatientVariables>
+type Observed = State<TimingVariables>
 
 /**
  * A view of unbounded ballots that keeps their differences and their owners, and ignores how many a process has
@@ -56,7 +56,7 @@ type Observed = State<PatientVariables>
  *
  * @param leaders - the number of processes that share the ballots.
  */
-export const ballotsThatGrow = (leaders: number): Numbers => ({
+export const ballotAbstraction = (leaders: number): CounterAbstraction => ({
   difference: ["ballot", "promised", "highest"],
   multiplesOf: leaders,
   nothing: ["begun"],
@@ -90,21 +90,21 @@ export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "p
  * @param losses - how many messages may be lost.
  * @param servers - their names.
  */
-export const patient = (
+export const withLongTimeouts = (
   model: Model<any>,
   { losses, servers }: { readonly losses: number; readonly servers: ReadonlyArray<string> },
 ): Model<any> => {
-  const isLed = ({ state }: Observed): boolean =>
+  const hasLeader = ({ state }: Observed): boolean =>
     servers.some((name) => (state[name] as StateOf<ReturnType<typeof multiPaxosServer>>).role._tag === "Leader")
-  const mayRepeat = (s: Observed, process: string): boolean => {
+  const mayRetransmit = (s: Observed, process: string): boolean => {
     const lost = losses - Number(s.left.loss)
     const times = s.repeated[process] ?? 0
-    return servers.includes(process) ? times < lost : times < lost + 1 && isLed(s)
+    return servers.includes(process) ? times < lost : times < lost + 1 && hasLeader(s)
   }
   return withTiming(
     model,
     "patient",
     `${WHEN_QUIET}; a server retransmits once per lost message, and a client once more, when there is a leader`,
-    (s, { process, timer }) => isQuiet(s) && (!isRepeating(timer) || mayRepeat(s, process)),
+    (s, { process, timer }) => isQuiet(s) && (!isRetransmissionTimer(timer) || mayRetransmit(s, process)),
   )
 }

@@ -9,9 +9,9 @@ import { andThen, connections, names } from "../../../src/index.ts"
 import { DatabaseLock, databaseLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, omitting } from "../claims.ts"
+import { configurationRows, omitting } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { next, saying } from "../sabotage.ts"
+import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { databaseLockPage } from "./database-lock/page.ts"
 
@@ -38,25 +38,25 @@ const locking = ({ clients, crashes, disconnects, entries, lock, stops }: Consta
     },
   })
 
-const whole = (system: ReturnType<typeof locking>, { entries }: Constants) => ({
+const allProperties = (system: ReturnType<typeof locking>, { entries }: Constants) => ({
   ...mutualExclusion(system),
   ...databaseUpdates(system, entries),
   noDeadlock: noDeadlock(system),
 })
 
-const { broken, claiming, violating } = claims(locking, [whole, { starvationFree }], {})
+const { broken, claiming, violating } = configurationRows(locking, [allProperties, { starvationFree }], {})
 
 /** A row lock under disconnects and crashes: it protects only database updates, and is eventually released. */
-const dying = claiming({}, (system, constants) => {
-  const { exclusive: _exclusive, ...inTheDatabase } = whole(system, constants)
-  return inTheDatabase
+const rowLockUnderFaults = claiming({}, (system, constants) => {
+  const { exclusive: _exclusive, ...databaseProperties } = allProperties(system, constants)
+  return databaseProperties
 })
 
 /**
  * A unique row under disconnects and crashes: it also protects work outside the database, but may never be released.
  */
-const staying = claiming({}, (system, constants) => {
-  const { noDeadlock: _noDeadlock, ...safe } = whole(system, constants)
+const uniqueRowUnderFaults = claiming({}, (system, constants) => {
+  const { noDeadlock: _noDeadlock, ...safe } = allProperties(system, constants)
   return safe
 })
 
@@ -84,17 +84,30 @@ export const databaseLockSuite: Suite = suite({
     excluded: { "rowLock + uniqueRow": "They are alternative ways to store the lock." },
   },
   configurations: [
-    holds("row-3", { ...row, clients: 3 }, claiming({}, whole, { starvationFree }), 298, 649, 19),
-    holds("row-crashes-2", { ...row, disconnects: 1, crashes: 1 }, dying, 3092, 9906, 19),
-    holds("unique-row-crashes-2", { ...uniqueRow, disconnects: 1, crashes: 1 }, staying, 3386, 10517, 19),
-    holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, dying, 55700, 187078, 32),
-    holds("row-dies-3", { ...row, clients: 3, disconnects: 1 }, dying, 6452, 21637, 22),
-    holds("unique-row-dies-2", { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 }, staying, 47016, 158306, 32),
-    fuzzed("row-all-faults-5", { ...row, ...allFaults }, omitting(dying, "mayCommit"), WALKS, `rowLock + ${FAULTS}`),
+    holds("row-3", { ...row, clients: 3 }, claiming({}, allProperties, { starvationFree }), 298, 649, 19),
+    holds("row-crashes-2", { ...row, disconnects: 1, crashes: 1 }, rowLockUnderFaults, 3092, 9906, 19),
+    holds("unique-row-crashes-2", { ...uniqueRow, disconnects: 1, crashes: 1 }, uniqueRowUnderFaults, 3386, 10517, 19),
+    holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, rowLockUnderFaults, 55700, 187078, 32),
+    holds("row-dies-3", { ...row, clients: 3, disconnects: 1 }, rowLockUnderFaults, 6452, 21637, 22),
+    holds(
+      "unique-row-dies-2",
+      { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 },
+      uniqueRowUnderFaults,
+      47016,
+      158306,
+      32,
+    ),
+    fuzzed(
+      "row-all-faults-5",
+      { ...row, ...allFaults },
+      omitting(rowLockUnderFaults, "mayCommit"),
+      WALKS,
+      `rowLock + ${FAULTS}`,
+    ),
     fuzzed(
       "unique-row-all-faults-5",
       { ...uniqueRow, ...allFaults },
-      omitting(staying, "mayCommit"),
+      omitting(uniqueRowUnderFaults, "mayCommit"),
       WALKS,
       `uniqueRow + ${FAULTS}`,
     ),
@@ -116,13 +129,13 @@ export const databaseLockSuite: Suite = suite({
     }),
     // The database grants the lock to the next client without notifying it.
     broken("sabotage-silent-grant", row, "noDeadlock", 8, "database", {
-      receive: { WriteAndRelease: (usual) => saying(usual(), ([committed]) => [committed]) },
+      receive: { WriteAndRelease: (usual) => mapCommands(usual(), ([committed]) => [committed]) },
     }),
     // The database returns the value that it read when the client started waiting.
     broken("sabotage-stale-read", row, "noUpdateLost", 12, "database", {
       receive: {
         WriteAndRelease: (usual, { value }) =>
-          saying(
+          mapCommands(
             usual(),
             (commands) =>
               commands.map((command) =>

@@ -21,10 +21,10 @@ import {
 } from "../../../spec/lock/index.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { type Faults, names, type Properties, type Ticks, unordered } from "../../../src/index.ts"
-import { fencedLease, type Fencing, leastLease } from "../../../src/lock/index.ts"
+import { fencedLease, type Fencing, minLease } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -39,7 +39,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The fencing mode and faults of a configuration. `lease` defaults to the minimum safe length. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly fencing: Fencing
   readonly faults?: Faults
   readonly loss?: number
@@ -53,7 +53,7 @@ const WITHIN_A_TICK: Ticks = { min: 0, max: 1 }
 /** Clocks do not drift. Message delay is unbounded unless `delay` is set. */
 const leases = (
   { clients, requests, term }: Constants,
-  { delay, faults = {}, fencing, lease = leastLease(term, {}), loss = 0 }: Circumstances,
+  { delay, faults = {}, fencing, lease = minLease(term, {}), loss = 0 }: Scenario,
 ) =>
   withReaders(withSections(withReleases(fencedLease({
     clients,
@@ -68,7 +68,7 @@ const leases = (
 type Leases = ReturnType<typeof leases>
 
 /** The properties that hold regardless of clocks and pauses. */
-const atTheResource = (system: Leases, { clients, requests }: Constants): Properties => {
+const resourceProperties = (system: Leases, { clients, requests }: Constants): Properties => {
   const { exclusive: _, ...mayHold } = mutualExclusion(system)
   return {
     ...mayHold,
@@ -90,7 +90,7 @@ const lockClients = ({ definition }: Leases): number => definition.processes.len
 /** Adds mutual exclusion among the clients to `resourceProperties`. */
 const all = (system: Leases, constants: Constants): Properties => ({
   ...mutualExclusion(system),
-  ...atTheResource(system, constants),
+  ...resourceProperties(system, constants),
   holdersOwn: holdersOwn(system),
 })
 
@@ -108,7 +108,7 @@ const answered = (system: Leases, { clients }: Constants) => ({
   ),
 })
 
-const { broken, claiming, violating } = claims(leases, [all], { fencing: "all" })
+const { broken, claiming, violating } = configurationRows(leases, [all], { fencing: "all" })
 
 /** No faults, but unbounded message delay. */
 const slow = claiming({ fencing: "all" }, all, answered, {
@@ -117,22 +117,22 @@ const slow = claiming({ fencing: "all" }, all, answered, {
 })
 
 /** A client is paused, at any moment and for any time. */
-const pause: Circumstances = { fencing: "all", faults: { pause: { total: 1, of: ["c1"] } } }
+const pause: Scenario = { fencing: "all", faults: { pause: { total: 1, of: ["c1"] } } }
 
 /** Messages arrive within a tick, and the lease outlasts every message that a client sends during its term. */
-const bounded = (fencing: Fencing) => ({ term }: Constants): Circumstances => ({
+const bounded = (fencing: Fencing) => ({ term }: Constants): Scenario => ({
   fencing,
   delay: WITHIN_A_TICK,
-  lease: leastLease(term, {}) + 1,
+  lease: minLease(term, {}) + 1,
 })
 
 /** A client pause is the only fault, and message delay is bounded. */
-const pausedAlone = (fencing: Fencing) => (constants: Constants): Circumstances => ({
+const pauseOnly = (fencing: Fencing) => (constants: Constants): Scenario => ({
   ...pause,
   ...bounded(fencing)(constants),
 })
 
-const recovers = (process: string): Circumstances => ({
+const recovers = (process: string): Scenario => ({
   fencing: "all",
   faults: { crashRecovery: { total: 1, of: [process] } },
 })
@@ -140,7 +140,7 @@ const recovers = (process: string): Circumstances => ({
 const base = { clients: 2, term: 1, requests: 1 }
 
 /** Every kind of fault. Two clients can believe that they hold the lease, but the resource accepts only one. */
-const allFaults = claiming({ fencing: "all", loss: 1, faults: { crashRecovery: 1, pause: 1 } }, atTheResource)
+const allFaults = claiming({ fencing: "all", loss: 1, faults: { crashRecovery: 1, pause: 1 } }, resourceProperties)
 
 /** The suite `lock/fenced-lease`. */
 export const fencedLeaseSuite: Suite = suite({
@@ -162,15 +162,22 @@ export const fencedLeaseSuite: Suite = suite({
     holds("loses-2", base, claiming({ fencing: "all", loss: 1 }, all), 3576, 11560, 23),
     // A client, the server or the resource crashes and recovers.
     holds("crashes-2", base, claiming({ fencing: "all", faults: { crashRecovery: 1 } }, all), 11632, 46825, 25),
-    holds("paused-2", base, claiming(pause, atTheResource), 7332, 23019, 25),
+    holds("paused-2", base, claiming(pause, resourceProperties), 7332, 23019, 25),
     // The resource checks no tokens, or only those of writes. That is safe here, because no client is paused and the
     // lease covers every message delay.
     holds("nobody-paused-2", base, claiming(bounded("none"), all, answered), 1764, 4045, 21),
     holds("nobody-paused-writes-2", base, claiming(bounded("writes"), all, answered), 1766, 4047, 21),
     // With a pause added, only the token keeps the resource safe.
-    holds("paused-prompt-2", base, claiming(pausedAlone("all"), atTheResource), 7820, 21386, 26),
+    holds("paused-prompt-2", base, claiming(pauseOnly("all"), resourceProperties), 7820, 21386, 26),
     // The lease is far too short. Safety does not depend on knowing when it ends.
-    holds("too-short-2", { ...base, term: 2 }, claiming({ fencing: "all", lease: 1 }, atTheResource), 3883, 11375, 21),
+    holds(
+      "too-short-2",
+      { ...base, term: 2 },
+      claiming({ fencing: "all", lease: 1 }, resourceProperties),
+      3883,
+      11375,
+      21,
+    ),
     fuzzed("all-faults-5", { ...base, clients: 5, term: 2 }, omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"), {
       walks: 100,
       depth: 120,
@@ -178,9 +185,9 @@ export const fencedLeaseSuite: Suite = suite({
     // A paused client still believes that it holds the lock, so there are two holders, with or without fencing.
     violating("two-holders-2", base, "exclusive", 10, pause),
     // The resource checks no tokens, so a client writes stale data after a pause.
-    violating("stale-write-2", base, "exclusiveAtResource", 16, pausedAlone("none")),
+    violating("stale-write-2", base, "exclusiveAtResource", 16, pauseOnly("none")),
     // The resource checks no tokens, and the paused client overwrites the other client's update.
-    violating("lost-update-2", base, "noLostUpdate", 18, pausedAlone("none")),
+    violating("lost-update-2", base, "noLostUpdate", 18, pauseOnly("none")),
     // No client is paused and all stop in time, but a delayed write arrives after the lease has expired.
     violating("slow-write-2", { ...base, requests: 2 }, "exclusiveAtResource", 14, {
       fencing: "none",
@@ -188,7 +195,7 @@ export const fencedLeaseSuite: Suite = suite({
     }),
     // The resource checks only the tokens of writes. It accepts a stale write after the next holder has read, and that
     // holder overwrites it.
-    violating("reads-unfenced-2", base, "noLostUpdate", 18, pausedAlone("writes")),
+    violating("reads-unfenced-2", base, "noLostUpdate", 18, pauseOnly("writes")),
     // The server does not persist the last token that it issued.
     broken("sabotage-server-forgets", base, "tokensIncrease", 2, "server", { forgets: ["token"] }, recovers("server")),
     // The resource does not persist the highest token that it has seen.

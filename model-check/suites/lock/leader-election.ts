@@ -4,13 +4,19 @@
  *
  * @module
  */
-import { electionGoesOn, electsAgain, leaderElectionWaits, leadsOn, mutualExclusion } from "../../../spec/lock/index.ts"
+import {
+  electsAgain,
+  leaderElectionProperties,
+  leaderElectionWaits,
+  leaderKeepsLease,
+  mutualExclusion,
+} from "../../../spec/lock/index.ts"
 import { type Clock, type Faults, type Model, names, unordered } from "../../../src/index.ts"
-import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
+import { leaderElection, type LeaderLease, minDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { next, sabotaged } from "../sabotage.ts"
@@ -28,7 +34,7 @@ type Constants = ConstantsOf<typeof constants>
  * The clocks, faults and lease settings of a configuration. `missing` is the number of ticks by which the lease is too
  * short.
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly judgedBy?: LeaderLease["judgedBy"]
@@ -40,11 +46,11 @@ interface Circumstances extends Timing {
 /** A message takes at most one tick. The lease has the minimum safe length, less `missing`. */
 const elections = (
   { candidates, updates }: Constants,
-  { clock = {}, faults = {}, judgedBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Circumstances,
+  { clock = {}, faults = {}, judgedBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Scenario,
 ) => {
   const network = unordered({ delay: { min: 0, max: 1 } })
   const deadline = { renewDeadline, retryPeriod, judgedBy }
-  const duration = leastDuration(deadline, clock, network.delay) - missing
+  const duration = minDuration(deadline, clock, network.delay) - missing
   return leaderElection({
     candidates,
     lease: { ...deadline, duration, timeout: 3 },
@@ -62,53 +68,53 @@ const elections = (
  */
 const SHORT = { renewDeadline: 1 } as const
 
-type Claims = Claim<ReturnType<typeof elections>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof elections>, Constants, Scenario>
 
 /**
  * The safety properties, and a witness that the candidates can use their whole budget of updates, which a recovery
  * resets.
  */
-const whole = (recoveries = 0): Claims => (system, { candidates, updates }) => ({
+const allProperties = (recoveries = 0): PropertySet => (system, { candidates, updates }) => ({
   ...mutualExclusion(system),
   ...leaderElectionWaits(system),
-  ...electionGoesOn(system, names("c", candidates), (candidates + recoveries) * updates),
+  ...leaderElectionProperties(system, names("c", candidates), (candidates + recoveries) * updates),
 })
 
 /** A sole leader keeps its lease while it has renewals left. */
-const leading: Claims = (system, { candidates, updates }) => ({
-  leadsOn: leadsOn(system, names("c", candidates), updates),
+const leading: PropertySet = (system, { candidates, updates }) => ({
+  leadsOn: leaderKeepsLease(system, names("c", candidates), updates),
 })
 
-const { broken, claiming, violating } = claims(elections, [whole(), leading], {})
+const { broken, claiming, violating } = configurationRows(elections, [allProperties(), leading], {})
 
 /** The leader stops, and another one leads. */
-const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }, whole(), {
+const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }, allProperties(), {
   mayFollow: ({ reachable }) => reachable((s) => s.phase["c2"] === "holding" && s.status["c1"] === "stopped"),
 })
 
 /** A candidate crashes and recovers. */
-const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, whole(1))
+const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, allProperties(1))
 
 /** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
-const anybodyCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, whole(1))
+const anyProcessCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
 
 /** The store crashes, and recovers the leader record. */
-const storeCrashes = (horizon: number): Circumstances => ({
+const storeCrashes = (horizon: number): Scenario => ({
   clock: { horizon },
   faults: { crashRecovery: { total: 1, of: ["store"] } },
   ...SHORT,
 })
 
 /** With synchronised clocks, expiry by timestamp is safe. */
-const stampWithoutSkew = claiming({ clock: { horizon: 6 }, judgedBy: "stamp", ...SHORT }, whole())
+const stampWithoutSkew = claiming({ clock: { horizon: 6 }, judgedBy: "stamp", ...SHORT }, allProperties())
 
 /**
  * The leader crashes permanently, and another candidate is eventually elected. Conflicting updates do not count towards
  * its budget, which could otherwise run out.
  */
-const electedAgain = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): Model<any> => {
-  const made = elections(constants, { ...SHORT, faults: { crashStop: { total: 1, of: ["c1"] } } })
-  const system = sabotaged(made, "attempts that meet a change not counted", (process, name) => {
+const reelection = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): Model<any> => {
+  const original = elections(constants, { ...SHORT, faults: { crashStop: { total: 1, of: ["c1"] } } })
+  const system = sabotaged(original, "attempts that meet a change not counted", (process, name) => {
     if (name !== "c2") return process
     const { receive } = process
     const Conflict: typeof receive[string] = (state, message, context) =>
@@ -119,7 +125,7 @@ const electedAgain = (change: (process: AnyProcess) => Partial<AnyProcess>) => (
 }
 
 /** Seeded bug: a candidate never considers another's lease expired. */
-const neverOver = electedAgain(({ timers }) => ({ timers: { ...timers, over: (state) => next(state) } }))
+const neverExpires = reelection(({ timers }) => ({ timers: { ...timers, over: (state) => next(state) } }))
 
 const base = { candidates: 2, updates: 1 }
 
@@ -158,15 +164,22 @@ export const leaderElectionSuite: Suite = suite({
       }),
       long: true,
     },
-    holds("in-time-2", { ...base, updates: 2 }, claiming({}, whole()), 40388, 93341, 64),
+    holds("in-time-2", { ...base, updates: 2 }, claiming({}, allProperties()), 40388, 93341, 64),
     holds("leader-stops-2", base, leaderStops, 13522, 42522, 52),
-    holds("elected-again-2", base, electedAgain(() => ({})), 10793, 34125, 46),
+    holds("elected-again-2", base, reelection(() => ({})), 10793, 34125, 46),
     { ...holds("crashes-2", base, crashes, 236026, 692433, 70), long: true },
-    holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anybodyCrashes, 11548, 23813, 40),
-    holds("store-crashes-2", base, claiming(storeCrashes(4), whole()), 71636, 202250, 30),
+    holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anyProcessCrashes, 11548, 23813, 40),
+    holds("store-crashes-2", base, claiming(storeCrashes(4), allProperties()), 71636, 202250, 30),
     holds("stamp-without-skew-2", base, stampWithoutSkew, 25068, 55195, 37),
     // The deadline leaves time for the four messages of a renewal.
-    holds("healthy-1", { candidates: 1, updates: 3 }, claiming({ renewDeadline: 5 }, whole(), leading), 140, 208, 38),
+    holds(
+      "healthy-1",
+      { candidates: 1, updates: 3 },
+      claiming({ renewDeadline: 5 }, allProperties(), leading),
+      140,
+      208,
+      38,
+    ),
     fuzzed(
       "all-faults-5",
       { candidates: 5, updates: 3 },
@@ -189,7 +202,7 @@ export const leaderElectionSuite: Suite = suite({
     broken("sabotage-never-steps-down", base, "exclusive", 24, "c", {
       timers: { deadline: (_, state) => next(state) },
     }),
-    violated("sabotage-never-over", base, neverOver, "electsAgain", 18),
+    violated("sabotage-never-over", base, neverExpires, "electsAgain", 18),
     // The store updates the record regardless of its version.
     broken("sabotage-overwrites", base, "exclusive", 8, "store", {
       receive: { Update: (usual, state, { version }) => usual({ ...state, version }) },

@@ -5,14 +5,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { mayRelinquish, requestSetLeave } from "../../../spec/lock/maekawa.ts"
+import { mayRelinquish, requestSetPermissions } from "../../../spec/lock/maekawa.ts"
 import { mutualExclusion, noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, fifo, names } from "../../../src/index.ts"
 import { lines, maekawa } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type Change, neverReleasing, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -35,20 +35,20 @@ const SETS = {
 } as const
 
 /** The faults of a configuration. Fault-free by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly faults?: Faults
 }
 
-const nodes = ({ entries, requestSets }: Constants, { faults = {} }: Circumstances) =>
+const nodes = ({ entries, requestSets }: Constants, { faults = {} }: Scenario) =>
   maekawa({ requestSets: SETS[requestSets], entries, network: fifo(), faults })
 
-const whole = (system: ReturnType<typeof nodes>, { requestSets }: Constants) => {
+const allProperties = (system: ReturnType<typeof nodes>, { requestSets }: Constants) => {
   const { exclusive, p1MayHold, p2MayHold } = mutualExclusion(system)
   return {
     exclusive,
     p1MayHold: p1MayHold!,
     p2MayHold: p2MayHold!,
-    ...requestSetLeave(system, SETS[requestSets]),
+    ...requestSetPermissions(system, SETS[requestSets]),
     noDeadlock: noDeadlock(system),
     nodesEnd: endsIn(system, names("p", SETS[requestSets].length), {
       phase: "idle",
@@ -62,10 +62,10 @@ const whole = (system: ReturnType<typeof nodes>, { requestSets }: Constants) => 
   }
 }
 
-const { broken, claiming, violating } = claims(nodes, [whole, { starvationFree }], {})
+const { broken, claiming, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
 /** Adds a witness that a node relinquishes a permission. */
-const givenBack = claiming({}, whole, { mayRelinquish })
+const withRelinquish = claiming({}, allProperties, { mayRelinquish })
 
 /** Seeded bug: a member omits the matching messages when it handles a request. */
 const withoutSending = (isLeftOut: (tag: string, to: string, from: string) => boolean): Change => ({
@@ -77,7 +77,7 @@ const withoutSending = (isLeftOut: (tag: string, to: string, from: string) => bo
 
 const all = { requestSets: "line", entries: [1, 1, 1] } as const
 const two = { ...all, entries: [1, 1] } as const
-const allAskTwo = { ...all, requestSets: "the first 2" } as const
+const sharedRequestSet = { ...all, requestSets: "the first 2" } as const
 
 /** The suite `maekawa`. */
 export const maekawaSuite: Suite = suite({
@@ -93,10 +93,17 @@ export const maekawaSuite: Suite = suite({
     excluded: { crashStop: { violated: "one-stops-all" }, crashRecovery: { violated: "leave-forgotten" } },
   },
   configurations: [
-    holds("all-compete-3", all, givenBack, 17066, 59744, 25),
-    holds("two-compete-twice-3", { ...all, entries: [2, 2] }, claiming({}, whole, { starvationFree }), 3685, 10640, 33),
-    holds("all-ask-two-3", allAskTwo, givenBack, 19608, 65185, 27),
-    fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, givenBack, {
+    holds("all-compete-3", all, withRelinquish, 17066, 59744, 25),
+    holds(
+      "two-compete-twice-3",
+      { ...all, entries: [2, 2] },
+      claiming({}, allProperties, { starvationFree }),
+      3685,
+      10640,
+      33,
+    ),
+    holds("all-ask-two-3", sharedRequestSet, withRelinquish, 19608, 65185, 27),
+    fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, withRelinquish, {
       walks: 40,
       depth: 250,
     }, "inquiry"),
@@ -112,7 +119,7 @@ export const maekawaSuite: Suite = suite({
     // As published: a member sends `Failed` only to the request that it has just received.
     broken(
       "published-form-deadlocks",
-      allAskTwo,
+      sharedRequestSet,
       "noDeadlock",
       16,
       "p",

@@ -11,10 +11,10 @@ import { type OptimisticComparison, optimisticLock } from "../../../src/lock/ind
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
-import { afterEachStep, next, sabotaged, saying, send, without } from "../sabotage.ts"
+import { afterEachStep, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock/page.ts"
 
@@ -26,7 +26,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network, faults and comparison of a configuration. By default nothing fails, and the store compares versions. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly compares?: OptimisticComparison
   readonly faults?: Faults
   readonly network?: Network
@@ -34,22 +34,22 @@ interface Circumstances extends Timing {
 
 const lock = (
   constants: Constants,
-  { compares = "version", faults = {}, network = unordered() }: Circumstances,
+  { compares = "version", faults = {}, network = unordered() }: Scenario,
 ) => optimisticLock({ ...constants, compares, network, faults })
 
-type Claims = Claim<ReturnType<typeof lock>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof lock>, Constants, Scenario>
 
-const safety: Claims = (system, { updates }) => optimisticUpdates(system, updates)
-const ending: Claims = (system, { updates }) => ({ updatesEnd: updatesEnd(system, updates) })
-const conflicting: Claims = (system, { updates }) => conflicts(system, updates)
+const safety: PropertySet = (system, { updates }) => optimisticUpdates(system, updates)
+const termination: PropertySet = (system, { updates }) => ({ updatesEnd: updatesEnd(system, updates) })
+const conflicting: PropertySet = (system, { updates }) => conflicts(system, updates)
 
-const { broken, claiming, violating } = claims(lock, [safety, ending], {})
+const { broken, claiming, violating } = configurationRows(lock, [safety, termination], {})
 
 /** One lost message, and up to two processes that crash and recover once each. */
 const failing = claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
 
 /** FIFO channels with one duplicated message. */
-const repeating = fifo({ duplication: 1 })
+const duplicating = fifo({ duplication: 1 })
 
 /**
  * The first client retries until it has updated the record. The others update it once, or forever.
@@ -57,7 +57,7 @@ const repeating = fifo({ duplication: 1 })
  * Counters wrap around to keep the state space finite. This is sound because only the last two versions and values are
  * in flight, and without duplication every response belongs to the latest attempt.
  */
-const competing = (isForEver: boolean) => (constants: Constants): Model<any> => {
+const competing = (rivalsRepeat: boolean) => (constants: Constants): Model<any> => {
   const client = ({ receive, ...process }: AnyProcess): AnyProcess => ({
     ...process,
     receive: {
@@ -68,7 +68,7 @@ const competing = (isForEver: boolean) => (constants: Constants): Model<any> => 
         receive["Written"]!(state, { ...message, attempt: 0 } as typeof message, context),
     },
   })
-  const again = ({ receive, ...process }: AnyProcess): AnyProcess => ({
+  const looping = ({ receive, ...process }: AnyProcess): AnyProcess => ({
     ...process,
     receive: { ...receive, Written: () => next({ phase: "reading", refusals: 0 }, send("store", { _tag: "Read" })) },
   })
@@ -76,8 +76,8 @@ const competing = (isForEver: boolean) => (constants: Constants): Model<any> => 
     if (name === "store") {
       return afterEachStep(({ value, version }) => next({ value: value % 2, version: version % 2 }))(process)
     }
-    const patient = afterEachStep((state) => next({ ...state, refusals: 0 }))(client(process))
-    return name === "c1" || !isForEver ? patient : again(patient)
+    const retrying = afterEachStep((state) => next({ ...state, refusals: 0 }))(client(process))
+    return name === "c1" || !rivalsRepeat ? retrying : looping(retrying)
   })
   return system.model({ updated: system.eventually((s) => s.phase["c1"] === "updated") })
 }
@@ -103,13 +103,20 @@ export const optimisticLockSuite: Suite = suite({
   },
   configurations: [
     // All messages arrive. Every client gets a response, and one may starve.
-    holds("conflict-3", { ...twice, updates: [1, 2, 4] }, claiming({}, safety, conflicting, ending), 893, 1897, 17),
+    holds(
+      "conflict-3",
+      { ...twice, updates: [1, 2, 4] },
+      claiming({}, safety, conflicting, termination),
+      893,
+      1897,
+      17,
+    ),
     holds("loses-and-crashes-2", twice, failing, 2069, 7515, 15),
     covering(
       holds(
         "message-repeated-3",
         { ...twice, updates: [1, -1, 4] },
-        claiming({ network: repeating }, safety, ending),
+        claiming({ network: duplicating }, safety, termination),
         11180,
         30166,
         18,
@@ -121,7 +128,7 @@ export const optimisticLockSuite: Suite = suite({
     holds(
       "value-compared-3",
       { updates: [1, -1, 1], maxAttempts: 3 },
-      claiming({ compares: "value" }, safety, ending),
+      claiming({ compares: "value" }, safety, termination),
       949,
       2009,
       19,
@@ -138,7 +145,7 @@ export const optimisticLockSuite: Suite = suite({
     violating("lost-update", two, "noLostUpdate", 7, { compares: "nothing" }),
     // A write is duplicated, and another client restores the old value in between. The store compares values, so it
     // applies the write again.
-    violating("aba", { ...two, updates: [1, -1] }, "noLostUpdate", 8, { compares: "value", network: repeating }),
+    violating("aba", { ...two, updates: [1, -1] }, "noLostUpdate", 8, { compares: "value", network: duplicating }),
     // A write is duplicated, and the rejection of the copy overtakes the acknowledgement of the original, so the client
     // writes again.
     violating("refusal-overtakes", twice, "noLostUpdate", 6, { network: unordered({ duplication: 1 }) }),
@@ -146,14 +153,14 @@ export const optimisticLockSuite: Suite = suite({
     violating("acknowledgement-lost", twice, "noLostUpdate", 7, { network: fifo({ loss: 1, duplication: 1 }) }),
     // The same happens if the store crashes between the write and its acknowledgement.
     violating("crash-before-acknowledgement", twice, "noLostUpdate", 7, {
-      network: repeating,
+      network: duplicating,
       faults: { crashRecovery: 1 },
     }),
     // After a rejection, a client resends its stale result with the new version.
     broken("sabotage-stale-retry", twice, "noLostUpdate", 9, "c", {
       receive: {
         Refused: (usual, _, { value }) =>
-          saying(usual(), (commands) =>
+          mapCommands(usual(), (commands) =>
             commands.map((command) =>
               command._tag === "Send"
                 ? { ...command, message: { ...command.message, value: command.message.value - value } }
@@ -195,6 +202,6 @@ export const optimisticLockSuite: Suite = suite({
     // A client treats every rejection as that of its latest attempt.
     broken("sabotage-any-refusal", { ...two, maxAttempts: 3 }, "noLostUpdate", 12, "c", {
       receive: { Refused: (usual, state, message) => usual(state, { ...message, attempt: state.refusals }) },
-    }, { network: repeating }),
+    }, { network: duplicating }),
   ],
 })

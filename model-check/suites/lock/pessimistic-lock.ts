@@ -5,7 +5,6 @@
  * @module
  */
 import {
-  answersAreDue,
   becomesFree,
   extensionsKeepTheOwner,
   holdersOwn,
@@ -15,16 +14,17 @@ import {
   onlyTheOwnerReleases,
   pessimisticLockWaits,
   starvationFree,
+  waitersHaveMessageInFlight,
   withExtensions,
   withReleases,
 } from "../../../spec/lock/index.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { type Clock, type Faults, fifo, type Model, names, type Properties, unordered } from "../../../src/index.ts"
-import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
+import { minLease, pessimisticLock } from "../../../src/lock/index.ts"
 import type { AnyState } from "../../../src/model/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, becomes, somewhere } from "../progress.ts"
 import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
@@ -45,7 +45,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly loss?: number
@@ -56,11 +56,11 @@ interface Circumstances extends Timing {
 /** Message delay is unbounded. The lease has the minimum safe length, less `missing`. */
 const locks = (
   { clients, extensions, requests, term }: Constants,
-  { clock = {}, duplication = 0, faults = {}, loss = 0, missing = 0 }: Circumstances,
+  { clock = {}, duplication = 0, faults = {}, loss = 0, missing = 0 }: Scenario,
 ) =>
   withExtensions(withReleases(pessimisticLock({
     clients,
-    lease: { term, lease: leastLease(term, clock) - missing, mayOverlap: true },
+    lease: { term, lease: minLease(term, clock) - missing, mayOverlap: true },
     requests,
     extensions,
     network: unordered({ loss, duplication }),
@@ -69,7 +69,7 @@ const locks = (
   })))
 
 /** The properties that hold under every fault except pauses. */
-const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constants): Properties => ({
+const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: Constants): Properties => ({
   ...mutualExclusion(system),
   holdersOwn: holdersOwn(system),
   onlyTheOwnerReleases: onlyTheOwnerReleases(system),
@@ -81,23 +81,23 @@ const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constant
   serverEnds: endsIn(system, ["server"], { owner: null, request: 0 }),
 })
 
-const { broken, claiming, violating } = claims(locks, [whole], {})
+const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
 
 /** No faults, but unbounded message delay. */
-const slow = claiming({}, whole, { answersAreDue })
+const slow = claiming({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
 
-const clientCrashes: Circumstances = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
+const clientCrashes: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
 /** A client crashes permanently, and its lock still becomes free. */
-const clientStops: Circumstances = { faults: { crashStop: { total: 1, of: ["c1"] } } }
-const serverCrashes: Circumstances = { faults: { crashRecovery: { total: 1, of: ["server"] } } }
-const clientPauses: Circumstances = { faults: { pause: { total: 1, of: ["c1"] } } }
+const clientStops: Scenario = { faults: { crashStop: { total: 1, of: ["c1"] } } }
+const serverCrashes: Scenario = { faults: { crashRecovery: { total: 1, of: ["server"] } } }
+const clientPauses: Scenario = { faults: { pause: { total: 1, of: ["c1"] } } }
 
 /** Clock rates differ by up to a factor of two, and timers may be late. */
-const clocksRunApart: Circumstances = { clock: { rate: { min: 1, max: 2 }, late: 1 } }
+const clockDrift: Scenario = { clock: { rate: { min: 1, max: 2 }, late: 1 } }
 
 /** A client is paused. The server's guarantees still hold. */
 const pausedClient = claiming({ faults: { pause: { total: 1, of: ["c1", "c2"] } } }, (system, constants) => {
-  const { exclusive: _exclusive, holdersOwn: _holdersOwn, ...others } = whole(system, constants)
+  const { exclusive: _exclusive, holdersOwn: _holdersOwn, ...others } = allProperties(system, constants)
   return others
 })
 
@@ -115,15 +115,15 @@ const starves = (constants: Constants): Model<any> => {
   const { term, ...sizes } = constants
   const { definition } = pessimisticLock({
     ...sizes,
-    lease: { term, lease: leastLease(term, {}) },
+    lease: { term, lease: minLease(term, {}) },
     network: fifo({ delay: { min: 1, max: 1 } }),
     clock: {},
   })
-  const again = afterEachStep((state) => next(state.phase === "idle" ? { ...state, requests: 0 } : state))
+  const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, requests: 0 } : state))
   const system = sabotaged({ definition }, "asked for again and again", (process, name) =>
     name === "server"
       ? process
-      : again({ ...process, inputs: { ...process.inputs, acquire: due(process.inputs["acquire"]!) } }))
+      : reusingNumbers({ ...process, inputs: { ...process.inputs, acquire: due(process.inputs["acquire"]!) } }))
   return system.model({ starvationFree: starvationFree(system) })
 }
 
@@ -132,11 +132,11 @@ const extending = { ...base, extensions: 1 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
 const allFaults = claiming(({ clients }) => ({
-  ...clocksRunApart,
+  ...clockDrift,
   loss: 1,
   duplication: 1,
   faults: { crashStop: { total: 1, of: names("c", clients) }, crashRecovery: 2 },
-}), whole)
+}), allProperties)
 
 const isExtending = ({ extension }: AnyState): boolean => extension > 0
 
@@ -164,23 +164,25 @@ export const pessimisticLockSuite: Suite = suite({
     holds("extended-2", extending, slow, 2060, 7734, 21),
     holds("paused-client-2", extending, pausedClient, 10342, 44627, 23),
     holds("extended-twice-2", { ...base, extensions: 2 }, slow, 4276, 17190, 27),
-    covering(holds("loses-2", extending, claiming({ loss: 1 }, whole), 3712, 17716, 21), "extension + loss"),
+    covering(holds("loses-2", extending, claiming({ loss: 1 }, allProperties), 3712, 17716, 21), "extension + loss"),
     covering(
-      holds("duplicates-2", extending, claiming({ duplication: 1 }, whole), 19851, 92507, 25),
+      holds("duplicates-2", extending, claiming({ duplication: 1 }, allProperties), 19851, 92507, 25),
       "extension + duplication",
     ),
-    holds("client-crashes-2", { ...base, requests: 2 }, claiming(clientCrashes, whole), 111839, 565692, 31),
+    holds("client-crashes-2", { ...base, requests: 2 }, claiming(clientCrashes, allProperties), 111839, 565692, 31),
     covering(
-      holds("client-crashes-extending-2", extending, claiming(clientCrashes, whole), 5696, 25522, 23),
+      holds("client-crashes-extending-2", extending, claiming(clientCrashes, allProperties), 5696, 25522, 23),
       "extension + crashRecovery",
     ),
     covering(
-      holds("client-stops-2", extending, claiming(clientStops, whole), 3356, 14333, 21),
+      holds("client-stops-2", extending, claiming(clientStops, allProperties), 3356, 14333, 21),
       "extension + crashStop",
     ),
-    holds("server-crashes-2", extending, claiming(serverCrashes, whole), 6622, 30830, 23),
-    holds("clocks-run-apart-2", extending, claiming(clocksRunApart, whole), 5619, 46675, 23),
-    pausedBeforeHolding(holds("paused-before-check-2", extending, claiming(clientPauses, whole), 6340, 25152, 23)),
+    holds("server-crashes-2", extending, claiming(serverCrashes, allProperties), 6622, 30830, 23),
+    holds("clocks-run-apart-2", extending, claiming(clockDrift, allProperties), 5619, 46675, 23),
+    pausedBeforeHolding(
+      holds("paused-before-check-2", extending, claiming(clientPauses, allProperties), 6340, 25152, 23),
+    ),
     fuzzed(
       "all-faults-5",
       { clients: 5, term: 2, requests: 2, extensions: 1 },
@@ -195,7 +197,7 @@ export const pessimisticLockSuite: Suite = suite({
     violated("starves-2", { ...base, term: 3 }, starves, "starvationFree", 13),
     // The lease is one tick shorter than the minimum.
     violating("no-margin-2", base, "exclusive", 8, { missing: 1 }),
-    violating("margin-too-small-2", base, "exclusive", 9, { ...clocksRunApart, missing: 1 }),
+    violating("margin-too-small-2", base, "exclusive", 9, { ...clockDrift, missing: 1 }),
     broken(
       "sabotage-lives-share-token",
       base,

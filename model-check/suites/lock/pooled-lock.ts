@@ -10,10 +10,10 @@ import { andThen, names, unordered } from "../../../src/index.ts"
 import { AdvisoryLock, pooledLock, Pooling, type PoolReuse } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
-import { next, saying } from "../sabotage.ts"
+import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { pooledLockPage } from "./pooled-lock/page.ts"
 
@@ -28,14 +28,14 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** `reuse` selects the free session that the pool assigns: by default, the one that was freed first. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly reuse?: PoolReuse
 }
 
-const pooled = (constants: Constants, { reuse = "first" }: Circumstances) =>
+const pooled = (constants: Constants, { reuse = "first" }: Scenario) =>
   pooledLock({ ...constants, reuse, network: unordered() })
 
-const whole = (system: ReturnType<typeof pooled>, { clients }: Constants) => ({
+const allProperties = (system: ReturnType<typeof pooled>, { clients }: Constants) => ({
   ...mutualExclusion(system),
   ...sessionOfLock(system),
   noDeadlock: noDeadlock(system),
@@ -44,16 +44,19 @@ const whole = (system: ReturnType<typeof pooled>, { clients }: Constants) => ({
   databaseEnds: endsIn(system, ["database"], { holds: 0 }),
 })
 
-const { broken, claiming, violating } = claims(pooled, [whole, { freedByAsManyUnlocks, starvationFree }], {})
+const { broken, claiming, violating } = configurationRows(pooled, [allProperties, {
+  freedByAsManyUnlocks,
+  starvationFree,
+}], {})
 
 /** Each client keeps its session for as long as it has the lock. */
-const kept = claiming({}, whole, { starvationFree })
+const pinned = claiming({}, allProperties, { starvationFree })
 
 /**
  * The pool reuses sessions in LIFO order, as PgBouncer does. A single client always gets the same session, which hides
  * the bug.
  */
-const loneTester = claiming({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
+const singleClient = claiming({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
 
 /** Two clients share the session that owns the lock, so it is acquired reentrantly and needs two unlocks. */
 const takenTwice = claiming({}, { freedByAsManyUnlocks }, {
@@ -82,16 +85,16 @@ export const pooledLockSuite: Suite = suite({
     progress: acquires,
   },
   configurations: [
-    holds("pinned-3", { ...session, clients: 3, sessions: 3 }, kept, 298, 649, 19),
-    holds("pinned-twice-2", { ...session, entries: 2 }, kept, 157, 265, 25),
-    holds("transaction-3", { ...transaction, lock: "transaction", clients: 3 }, kept, 280, 613, 19),
-    holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, loneTester, 13, 13, 13),
+    holds("pinned-3", { ...session, clients: 3, sessions: 3 }, pinned, 298, 649, 19),
+    holds("pinned-twice-2", { ...session, entries: 2 }, pinned, 157, 265, 25),
+    holds("transaction-3", { ...transaction, lock: "transaction", clients: 3 }, pinned, 280, 613, 19),
+    holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, singleClient, 13, 13, 13),
     holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice, 49, 85, 13),
-    holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, kept, 157, 265, 25),
+    holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, pinned, 157, 265, 25),
     fuzzed(
       "pinned-5",
       { ...session, clients: 5, sessions: 3, entries: 2 },
-      kept,
+      pinned,
       { walks: 50, depth: 120 },
       "lockWait + exhaustedPool",
     ),
@@ -115,7 +118,7 @@ export const pooledLockSuite: Suite = suite({
     }),
     // An unlock does not notify the next waiting client.
     broken("sabotage-silent-unlock", session, "noDeadlock", 8, "database", {
-      receive: { Unlock: (usual) => saying(usual(), ([answer]) => [answer]) },
+      receive: { Unlock: (usual) => mapCommands(usual(), ([answer]) => [answer]) },
     }),
     // A client that unlocks keeps its session.
     broken("sabotage-session-left", { ...session, clients: 1, sessions: 1 }, "poolIsFree", 6, "database", {

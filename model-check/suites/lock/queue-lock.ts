@@ -13,10 +13,10 @@ import { andThen, connections, type Faults, names } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
-import { neverReleasing, next, saying, without } from "../sabotage.ts"
+import { mapCommands, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { queueLockPage } from "./queue-lock/page.ts"
 
@@ -33,14 +33,14 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The failure detector, and faults in addition to those of the constants. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly detector?: NonNullable<Parameters<typeof queueLock>[0]["detector"]>
   readonly faults?: Faults
 }
 
 const lock = (
   { clients, disconnects, entries, identifies, stops }: Constants,
-  { detector = "perfect", faults = {} }: Circumstances,
+  { detector = "perfect", faults = {} }: Scenario,
 ) =>
   queueLock({
     clients,
@@ -52,7 +52,7 @@ const lock = (
   })
 
 /** The properties that hold if only the sessions of crashed clients expire. */
-const whole = (system: ReturnType<typeof lock>, { clients }: Constants) => ({
+const allProperties = (system: ReturnType<typeof lock>, { clients }: Constants) => ({
   ...mutualExclusion(system),
   ...queueOrder(system),
   noDeadlock: noDeadlock(system),
@@ -61,26 +61,26 @@ const whole = (system: ReturnType<typeof lock>, { clients }: Constants) => ({
   ensembleEnds: endsIn(system, ["ensemble"], { nodes: [], watches: [] }),
 })
 
-const { broken, claiming, violating } = claims(lock, [whole, { starvationFree }], {})
+const { broken, claiming, violating } = configurationRows(lock, [allProperties, { starvationFree }], {})
 
-const queued = claiming({}, whole)
+const queued = claiming({}, allProperties)
 
 /** Every waiting client eventually gets the lock, if its predecessors release it or crash. */
 const served = claiming({}, { starvationFree })
 
 /** The ensemble crashes, and recovers its durable state. */
-const restarting = claiming({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, whole)
+const restarting = claiming({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties)
 
 /** A live client's session expires. */
-const expires: Circumstances = { detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } }
+const expires: Scenario = { detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } }
 
 /**
  * With a premature expiry, two clients may hold the lock. Their sequence numbers still order them, and the queue makes
  * progress.
  */
 const expiring = claiming(expires, (system, constants) => {
-  const { exclusive: _, ...claimed } = whole(system, constants)
-  return claimed
+  const { exclusive: _, ...properties } = allProperties(system, constants)
+  return properties
 })
 
 const base = { clients: 2, entries: 1, disconnects: 0, stops: 0, identifies: true }
@@ -88,7 +88,7 @@ const alone = { ...base, clients: 1, disconnects: 1 }
 
 /** Every kind of fault. A session can expire while its client is alive, so `exclusive` is not checked. */
 const allFaults = omitting(
-  claiming({ ...expires, faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, whole),
+  claiming({ ...expires, faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties),
   "exclusive",
 )
 
@@ -133,7 +133,7 @@ export const queueLockSuite: Suite = suite({
     broken("sabotage-herd", { ...base, clients: 3 }, "noHerd", 14, "c", {
       receive: {
         Children: (usual, _, { nodes: [first] }) =>
-          saying(
+          mapCommands(
             usual(),
             (commands) =>
               commands.map((command) =>

@@ -9,11 +9,11 @@ import { mayReadTogether, notOvertaken, readersAndWriters } from "../../../spec/
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Clock, type Faults, fifo, type Model } from "../../../src/index.ts"
-import { type Admission, leastLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
+import { type Admission, minLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
@@ -31,24 +31,24 @@ type Constants = ConstantsOf<typeof constants>
 const TERM = 1
 const DELAY = { min: 0, max: 1 }
 /** One clock may run twice as fast as another, and timers may be late. */
-const UNEVEN: Clock = { rate: { min: 1, max: 2 }, late: 1 }
+const DRIFTING: Clock = { rate: { min: 1, max: 2 }, late: 1 }
 
 /**
  * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
  * 0).
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly missing?: number
 }
 
-const leastLease = (clock: Clock) => leastLeaseGranted(TERM, clock, DELAY)
+const minSafeLease = (clock: Clock) => minLeaseGranted(TERM, clock, DELAY)
 
-const locks = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Circumstances) =>
+const locks = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Scenario) =>
   readerWriterLock({
     ...constants,
-    lease: { term: TERM, lease: leastLease(clock) - missing, mayOverlap: missing > 0 },
+    lease: { term: TERM, lease: minSafeLease(clock) - missing, mayOverlap: missing > 0 },
     delay: DELAY,
     clock,
     faults,
@@ -61,7 +61,7 @@ const safety = (system: ReturnType<typeof locks>) => ({
 })
 
 /** Adds deadlock freedom and the expected terminal states, for configurations without crash-recovery. */
-const whole = (system: ReturnType<typeof locks>, { requests }: Constants) => ({
+const allProperties = (system: ReturnType<typeof locks>, { requests }: Constants) => ({
   ...safety(system),
   noDeadlock: noDeadlock(system),
   ...sharedLockWaits(system),
@@ -69,14 +69,14 @@ const whole = (system: ReturnType<typeof locks>, { requests }: Constants) => ({
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, claiming, violating } = claims(locks, [whole], {})
+const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
 
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
 const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
 /** A server with a different admission rule. */
 const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
-  sharedLockServer(Object.keys(timers), admits, leastLease({}))
+  sharedLockServer(Object.keys(timers), admits, minSafeLease({}))
 
 /** Readers overtake a waiting writer unless a writer holds the lock, so writers may starve. */
 const readersFirst: Change = {
@@ -93,15 +93,15 @@ const readersFirst: Change = {
  * Clients request the lock forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const forEver = (server: Change) => (constants: Constants): Model<any> => {
+const unboundedRequests = (server: Change) => (constants: Constants): Model<any> => {
   const { definition } = locks(constants, {})
-  const again = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
-  const made = sabotaged(
+  const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
+  const looping = sabotaged(
     { definition: { ...definition, network: fifo({ delay: DELAY }) } },
     "asked for again and again",
-    (process, name) => name === "server" ? changed(process, server) : again(process),
+    (process, name) => name === "server" ? changed(process, server) : reusingNumbers(process),
   )
-  return made.model({ starvationFree: starvationFree(made) })
+  return looping.model({ starvationFree: starvationFree(looping) })
 }
 
 const base = { readers: 1, writers: 1, requests: 1 }
@@ -109,7 +109,7 @@ const twoWriters = { ...base, readers: 0, writers: 2 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
 const allFaults = claiming(
-  { clock: UNEVEN, faults: { crashStop: { total: 1, of: ["r1", "w1"] }, crashRecovery: 2 } },
+  { clock: DRIFTING, faults: { crashStop: { total: 1, of: ["r1", "w1"] }, crashRecovery: 2 } },
   safety,
   sharedLockWaits,
   { noDeadlock },
@@ -133,13 +133,20 @@ export const readerWriterLockSuite: Suite = suite({
     excluded: { pause: { violated: "paused" } },
   },
   configurations: [
-    holds("two-readers", { ...base, readers: 2 }, claiming({}, whole, { mayReadTogether }), 2811, 7886, 19),
-    holds("two-writers", { ...base, writers: 2 }, claiming({}, whole), 1372, 3532, 19),
-    holds("uneven-clocks", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
+    holds("two-readers", { ...base, readers: 2 }, claiming({}, allProperties, { mayReadTogether }), 2811, 7886, 19),
+    holds("two-writers", { ...base, writers: 2 }, claiming({}, allProperties), 1372, 3532, 19),
+    holds("uneven-clocks", base, claiming({ clock: DRIFTING }, allProperties), 420, 2215, 15),
     holds("crashes", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
-    holds("nobody-starves", base, forEver({}), 283, 723, 15),
+    holds("nobody-starves", base, unboundedRequests({}), 283, 723, 15),
     // The leases of crashed clients expire.
-    holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, whole), 652, 1708, 17),
+    holds(
+      "stops",
+      base,
+      claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties),
+      652,
+      1708,
+      17,
+    ),
     fuzzed(
       "all-faults-5",
       { readers: 3, writers: 2, requests: 2 },
@@ -149,9 +156,9 @@ export const readerWriterLockSuite: Suite = suite({
     ),
     // A client is paused, and still believes that it holds the lock when it resumes.
     violating("paused", base, "noReaderWithWriter", 11, { faults: { pause: 1 } }),
-    violating("lease-too-short", twoWriters, "oneWriter", 10, { clock: UNEVEN, missing: 1 }),
+    violating("lease-too-short", twoWriters, "oneWriter", 10, { clock: DRIFTING, missing: 1 }),
     broken("readers-first", { ...base, readers: 2 }, "notOvertaken", 6, "server", readersFirst),
-    violated("writers-starve", base, forEver(readersFirst), "starvationFree", 9),
+    violated("writers-starve", base, unboundedRequests(readersFirst), "starvationFree", 9),
     broken(
       "sabotage-writer-beside-readers",
       base,

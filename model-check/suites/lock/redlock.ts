@@ -5,14 +5,14 @@
  * @module
  */
 import {
-  answersAreDue,
   becomesFree,
-  failuresGiveBack,
+  failedAttemptsReleaseKeys,
   heldWithout,
   mutualExclusion,
   noDeadlock,
   noHolderPaused,
   redlockWaits,
+  waitersHaveMessageInFlight,
 } from "../../../spec/lock/index.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import {
@@ -26,11 +26,11 @@ import {
   type Properties,
   unordered,
 } from "../../../src/index.ts"
-import { leastLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
+import { minLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
-import { claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
@@ -46,7 +46,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly persistence?: RedlockPersistence
@@ -63,13 +63,13 @@ const TERM = 1
  */
 const locks = (
   { clients, nodes, requests }: Constants,
-  { clock = {}, faults = {}, missing = 0, persistence = "memory", quorum }: Circumstances,
+  { clock = {}, faults = {}, missing = 0, persistence = "memory", quorum }: Scenario,
 ) =>
   redlock({
     nodes,
     clients,
     ...(quorum !== undefined && { quorum, mayBeDisjoint: true }),
-    lease: { term: TERM, lease: leastLease(TERM, clock) - missing, mayOverlap: missing > 0 },
+    lease: { term: TERM, lease: minLease(TERM, clock) - missing, mayOverlap: missing > 0 },
     persistence,
     requests,
     timeout: 3 * TERM,
@@ -79,39 +79,39 @@ const locks = (
   })
 
 /** The properties that hold under all tolerated faults, which exclude pauses. */
-const whole = (system: ReturnType<typeof locks>, { clients, nodes, requests }: Constants): Properties => ({
+const allProperties = (system: ReturnType<typeof locks>, { clients, nodes, requests }: Constants): Properties => ({
   ...mutualExclusion(system),
   noDeadlock: noDeadlock(system),
   becomesFree: becomesFree(system),
-  failuresGiveBack: failuresGiveBack(system),
+  failuresGiveBack: failedAttemptsReleaseKeys(system),
   ...redlockWaits(system),
   clientsEnd: endsIn(system, names("c", clients), { requests, phase: "idle", asked: 0, granted: 0 }),
   nodesEnd: endsIn(system, names("n", nodes), { owner: null, request: 0, silent: false }),
 })
 
-const { broken, claiming, violating } = claims(locks, [whole], {})
+const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
 
 /** No faults, but unbounded message delay. */
-const slow = claiming({}, whole, { answersAreDue })
+const slow = claiming({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
 
 /** Clock rates differ by up to a factor of two. */
 const RATE: Clock = { rate: { min: 1, max: 2 } }
 
 /** A client crashes permanently, and its keys expire. */
-const clientStops: Circumstances = { faults: { crashStop: { total: 1, of: ["c1"] } } }
+const clientStops: Scenario = { faults: { crashStop: { total: 1, of: ["c1"] } } }
 
 /** One node crashes and recovers. Clients contact nodes in order, so with several nodes it is the second. */
-const nodeCrashes = (persistence: RedlockPersistence) => ({ nodes }: Constants): Circumstances => ({
+const nodeCrashes = (persistence: RedlockPersistence) => ({ nodes }: Constants): Scenario => ({
   persistence,
   faults: { crashRecovery: { total: 1, of: [nodes === 1 ? "n1" : "n2"] } },
 })
-const onDisk = claiming(nodeCrashes("disk"), whole)
+const onDisk = claiming(nodeCrashes("disk"), allProperties)
 
 /** A node loses its keys in a crash, and stays unavailable for one lease. */
 const delayedRestart = claiming(({ nodes }) => ({
   persistence: "delayedRestart",
   faults: { crashRecovery: { total: 1, of: names("n", nodes) } },
-}), whole)
+}), allProperties)
 
 /**
  * A node crashes permanently. Clients time out on it within the tick of their request, and can still acquire the lock
@@ -121,7 +121,7 @@ const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
   const system = redlock({
     nodes,
     clients,
-    lease: { term: TERM, lease: leastLease(TERM, {}) },
+    lease: { term: TERM, lease: minLease(TERM, {}) },
     persistence: "memory",
     requests,
     network: fifo(),
@@ -142,11 +142,11 @@ const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
  * other two can split the vote. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): Model<any> => {
+const retryingAfter = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): Model<any> => {
   const { definition } = redlock({
     nodes,
     clients,
-    lease: { term: 8, lease: leastLease(8, {}) },
+    lease: { term: 8, lease: minLease(8, {}) },
     persistence: "memory",
     requests: 1,
     timeout: 3,
@@ -169,7 +169,7 @@ const tryingAgain = (after: ReadonlyArray<number>) => ({ clients, nodes }: Const
   })
 }
 
-const pause: Circumstances = { faults: { pause: { total: 1, of: ["c1"] } } }
+const pause: Scenario = { faults: { pause: { total: 1, of: ["c1"] } } }
 
 /**
  * Allows pauses only before a client holds the lock, such as while responses are in flight. Its clock check then
@@ -188,7 +188,7 @@ const oneNode = { ...base, nodes: 1 }
  * keeps its key, so `nodesEnd` replaces `becomesFree`: it checks the live nodes.
  */
 const allFaults = omitting(
-  claiming({ clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } }, whole),
+  claiming({ clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } }, allProperties),
   "becomesFree",
 )
 
@@ -197,7 +197,7 @@ const twoNodesFail = omitting(
   claiming({
     persistence: "delayedRestart",
     faults: { crashStop: { total: 1, of: ["n5"] }, crashRecovery: { total: 1, of: ["n4"] } },
-  }, whole),
+  }, allProperties),
   "becomesFree",
 )
 
@@ -217,7 +217,7 @@ export const redlockSuite: Suite = suite({
   },
   configurations: [
     {
-      ...pausedBeforeHolding(holds("paused-before-check-3", base, claiming(pause, whole), 516775, 3039164, 33)),
+      ...pausedBeforeHolding(holds("paused-before-check-3", base, claiming(pause, allProperties), 516775, 3039164, 33)),
       long: true,
     },
     holds("one-node-2", { ...oneNode, requests: 2 }, slow, 75115, 422105, 26),
@@ -227,7 +227,7 @@ export const redlockSuite: Suite = suite({
     holds(
       "one-node-client-crashes-2",
       oneNode,
-      claiming({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, whole),
+      claiming({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, allProperties),
       1506,
       6043,
       15,
@@ -241,14 +241,16 @@ export const redlockSuite: Suite = suite({
       "delayedRestart + crashStop + crashRecovery",
     ),
     holds("slow-3", base, slow, 51225, 264559, 26),
-    holds("clocks-run-apart-3", base, claiming({ clock: RATE }, whole), 122108, 2223829, 26),
-    holds("client-stops-3", base, claiming(clientStops, whole), 93660, 568653, 26),
+    holds("clocks-run-apart-3", base, claiming({ clock: RATE }, allProperties), 122108, 2223829, 26),
+    holds("client-stops-3", base, claiming(clientStops, allProperties), 93660, 568653, 26),
     holds("on-disk-3", base, onDisk, 156373, 891499, 27),
     holds("delayed-restart-3", base, delayedRestart, 382956, 2196422, 28),
     holds("one-down-3", { ...base, clients: 1, requests: 2 }, oneDown, 41504, 231385, 28),
     { ...holds("one-down-for-two-3", base, oneDown, 1059538, 8907669, 28), long: true },
-    holds("tried-again-at-different-times-3", base, tryingAgain([1, 2]), 1986, 4052, 198),
-    pausedBeforeHolding(holds("one-node-paused-before-check-2", oneNode, claiming(pause, whole), 2109, 7679, 15)),
+    holds("tried-again-at-different-times-3", base, retryingAfter([1, 2]), 1986, 4052, 198),
+    pausedBeforeHolding(
+      holds("one-node-paused-before-check-2", oneNode, claiming(pause, allProperties), 2109, 7679, 15),
+    ),
     fuzzed(
       "all-faults-5",
       { nodes: 5, clients: 2, requests: 2 },
@@ -269,7 +271,7 @@ export const redlockSuite: Suite = suite({
     violating("margin-too-small-3", base, "exclusive", 13, { clock: RATE, missing: 1 }),
     // The quorum is one node of three.
     violating("disjoint-quorums-3", base, "exclusive", 8, { quorum: 1 }),
-    violated("split-for-ever-3", base, tryingAgain([1, 1]), "somebodyHolds", 28),
+    violated("split-for-ever-3", base, retryingAfter([1, 1]), "somebodyHolds", 28),
     // A node deletes a key regardless of its value, so a client without a quorum removes the holder's key.
     broken("sabotage-deletes-anothers", { ...oneNode, clients: 3 }, "exclusive", 10, "n", {
       receive: { Del: (usual, state, { request }, { from }) => usual({ ...state, owner: from, request }) },

@@ -18,7 +18,7 @@ import {
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { next, without } from "../sabotage.ts"
@@ -30,7 +30,7 @@ const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "reques
 type Constants = ConstantsOf<typeof constants>
 
 /** The faults of a configuration. By default the primary crashes permanently, and failure detection is perfect. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   /** When the primary responds. Default: after replication. */
   readonly answers?: ReplicatedLockAnswers
   readonly detector?: DetectorKind | Detector
@@ -39,10 +39,10 @@ interface Circumstances extends Timing {
 
 const locks = (
   constants: Constants,
-  { answers = "afterCopy", detector = "perfect", faults = { crashStop: { total: 1, of: ["primary"] } } }: Circumstances,
+  { answers = "afterCopy", detector = "perfect", faults = { crashStop: { total: 1, of: ["primary"] } } }: Scenario,
 ) => replicatedLock({ ...constants, answers, detector, faults })
 
-const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constants): Properties => ({
+const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: Constants): Properties => ({
   ...mutualExclusion(system),
   noDeadlock: noDeadlock(system),
   ...replicatedLockWaits(system),
@@ -50,7 +50,7 @@ const whole = (system: ReturnType<typeof locks>, { clients, requests }: Constant
   serversEnd: endsIn(system, ["primary", "replica"], { owner: null }),
 })
 
-const { broken, claiming, violating } = claims(locks, [whole], {})
+const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
 
 /**
  * Some processes wrongly suspect the primary, which keeps serving the others. Once the replica rejects replication, a
@@ -67,11 +67,11 @@ const restarting = claiming(({ clients }) => ({
   faults: { crashRecovery: { total: 2, each: 1, of: ["primary", ...names("c", clients)] } },
 }), (system, constants) => {
   // A restarted client stays in the phase `releasing`, so these two properties do not apply.
-  const { clientsEnd: _, noDeadlock: __, ...claimed } = whole(system, constants)
+  const { clientsEnd: _, noDeadlock: __, ...properties } = allProperties(system, constants)
   const nobodyWaits = system.deadlockFree(({ phase, status }) =>
     names("c", constants.clients).every((client) => status[client] !== "up" || phase[client] !== "waiting")
   )
-  return { ...claimed, nobodyWaits }
+  return { ...properties, nobodyWaits }
 })
 
 const base = { clients: 2, requests: 1 }
@@ -96,7 +96,7 @@ export const replicatedLockSuite: Suite = suite({
   },
   configurations: [
     // The primary grants the lock only after the replica knows the owner.
-    holds("fails-over-2", { ...base, requests: 2 }, claiming({}, whole), 8358, 32806, 31),
+    holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties), 8358, 32806, 31),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected, 15703, 55100, 31),
     holds("restarts-2", base, restarting, 36138, 151673, 25),
     fuzzed(

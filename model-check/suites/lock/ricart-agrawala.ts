@@ -11,10 +11,10 @@ import { andThen, type Faults, names, type Network, unordered } from "../../../s
 import { ricartAgrawala } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
-import { type Instead, neverReleasing, next, without } from "../sabotage.ts"
+import { type HandlerOverride, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { ricartAgrawalaPage } from "./ricart-agrawala/page.ts"
 
@@ -26,27 +26,28 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network and faults of a configuration. Fault-free by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly network?: Network<"unordered">
   readonly faults?: Faults
 }
 
-const nodes = (constants: Constants, { faults = {}, network = unordered() }: Circumstances) =>
+const nodes = (constants: Constants, { faults = {}, network = unordered() }: Scenario) =>
   ricartAgrawala({ ...constants, network, faults })
 
-const whole = (system: ReturnType<typeof nodes>, constants: Constants) => ({
+const allProperties = (system: ReturnType<typeof nodes>, constants: Constants) => ({
   ...mutualExclusion(system),
   ...requestOrder(system),
   noDeadlock: noDeadlock(system),
   nodesEnd: endsIn(system, names("p", constants.nodes), { phase: "idle", awaited: [], deferred: [], entries: 0 }),
 })
 
-const { broken, claiming, violating } = claims(nodes, [whole, { starvationFree }], {})
+const { broken, claiming, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
-const nothingFails = claiming({}, whole, { starvationFree })
+const nothingFails = claiming({}, allProperties, { starvationFree })
 
 /** A node does not remember the numbers that it has received, or has sent. */
-const highestForgotten: Instead = (usual, { highest }) => andThen(usual(), (after) => next({ ...after, highest }))
+const highestForgotten: HandlerOverride = (usual, { highest }) =>
+  andThen(usual(), (after) => next({ ...after, highest }))
 
 const base = { nodes: 2, entries: 1 }
 

@@ -9,10 +9,10 @@ import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
 import { type Clock, type Faults, fifo, type Model, names } from "../../../src/index.ts"
-import { leastLeaseGranted, semaphore } from "../../../src/lock/index.ts"
+import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, next, sabotaged, without } from "../sabotage.ts"
@@ -30,22 +30,22 @@ type Constants = ConstantsOf<typeof constants>
 const TERM = 1
 const DELAY = { min: 0, max: 1 }
 /** One clock may run twice as fast as another, and timers may be late. */
-const UNEVEN: Clock = { rate: { min: 1, max: 2 }, late: 1 }
+const DRIFTING: Clock = { rate: { min: 1, max: 2 }, late: 1 }
 
 /**
  * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
  * 0).
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly missing?: number
 }
 
-const semaphores = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Circumstances) =>
+const semaphores = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Scenario) =>
   semaphore({
     ...constants,
-    lease: { term: TERM, lease: leastLeaseGranted(TERM, clock, DELAY) - missing, mayOverlap: missing > 0 },
+    lease: { term: TERM, lease: minLeaseGranted(TERM, clock, DELAY) - missing, mayOverlap: missing > 0 },
     delay: DELAY,
     clock,
     faults,
@@ -58,7 +58,7 @@ const safety = (system: ReturnType<typeof semaphores>, { permits }: Constants) =
 })
 
 /** Adds deadlock freedom and the expected terminal states, for configurations without crash-recovery. */
-const whole = (system: ReturnType<typeof semaphores>, constants: Constants) => ({
+const allProperties = (system: ReturnType<typeof semaphores>, constants: Constants) => ({
   ...safety(system, constants),
   noDeadlock: noDeadlock(system),
   ...sharedLockWaits(system),
@@ -66,35 +66,35 @@ const whole = (system: ReturnType<typeof semaphores>, constants: Constants) => (
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, claiming, violating } = claims(semaphores, [whole], {})
+const { broken, claiming, violating } = configurationRows(semaphores, [allProperties], {})
 
-const leased = claiming({}, whole)
+const leased = claiming({}, allProperties)
 
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
 const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
-const recovers = (process: string): Circumstances => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
+const recovers = (process: string): Scenario => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
 
 /**
  * Clients request permits forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const forEver = (constants: Constants): Model<any> => {
+const unboundedRequests = (constants: Constants): Model<any> => {
   const { definition } = semaphores(constants, {})
-  const again = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
-  const made = sabotaged(
+  const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
+  const looping = sabotaged(
     { definition: { ...definition, network: fifo({ delay: DELAY }) } },
     "asked for again and again",
-    (process, name) => name === "server" ? process : again(process),
+    (process, name) => name === "server" ? process : reusingNumbers(process),
   )
-  return made.model({ starvationFree: starvationFree(made) })
+  return looping.model({ starvationFree: starvationFree(looping) })
 }
 
 const base = { permits: 1, clients: 2, requests: 1 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
 const allFaults = claiming(
-  { clock: UNEVEN, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
+  { clock: DRIFTING, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
   safety,
   sharedLockWaits,
   { noDeadlock },
@@ -118,12 +118,19 @@ export const semaphoreSuite: Suite = suite({
   },
   configurations: [
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased, 5833, 17110, 19),
-    holds("uneven-clocks-2", base, claiming({ clock: UNEVEN }, whole), 420, 2215, 15),
+    holds("uneven-clocks-2", base, claiming({ clock: DRIFTING }, allProperties), 420, 2215, 15),
     holds("ask-twice-2", { ...base, requests: 2 }, leased, 1425, 3809, 24),
     holds("crashes-2", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
-    holds("nobody-starves-2", base, forEver, 283, 723, 15),
+    holds("nobody-starves-2", base, unboundedRequests, 283, 723, 15),
     // The permits of crashed clients are returned.
-    holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, whole), 652, 1708, 17),
+    holds(
+      "stops-2",
+      base,
+      claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties),
+      652,
+      1708,
+      17,
+    ),
     fuzzed(
       "all-faults-5",
       { permits: 2, clients: 5, requests: 2 },
@@ -133,7 +140,7 @@ export const semaphoreSuite: Suite = suite({
     ),
     // A client is paused, and still believes that it has a permit when it resumes.
     violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
-    violating("lease-too-short", base, "atMost", 10, { clock: UNEVEN, missing: 1 }),
+    violating("lease-too-short", base, "atMost", 10, { clock: DRIFTING, missing: 1 }),
     // The server grants a permit to every requester.
     broken("sabotage-given-to-all", base, "atMost", 6, "server", {
       receive: { Acquire: (usual, state) => usual({ ...state, held: [] }) },

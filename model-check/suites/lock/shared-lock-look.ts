@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ToldProtocol } from "../../suite-definition/protocol-page.ts"
+import type { ProtocolNarration } from "../../suite-definition/protocol-page.ts"
 
 const SERVER = "server"
 
@@ -14,15 +14,15 @@ const clientsOf = (all: ReadonlyArray<{ readonly client: string }>): string =>
   all.map(({ client }) => client).join(", ") || "nobody"
 
 /** The appearance of a client's lane: holding the lock, waiting for it, or neither. */
-export const clientLook: NonNullable<ToldProtocol["look"]> = (s, client) =>
+export const clientStyle: NonNullable<ProtocolNarration["look"]> = (s, client) =>
   s.phase[client] === "holding" ? "done" : s.phase[client] === "waiting" ? "waits" : "free"
 
 /** The lanes, state columns and sentences for shared-lock clients and their server. */
-export const sharedLockLook = {
+export const sharedLockStyle = {
   look: (s, process) =>
     process === SERVER
       ? "free"
-      : clientLook(s, process),
+      : clientStyle(s, process),
   lanes: ([server = "", first = "", ...others]) => [first, server, ...others],
   state: {
     process: (s, process) => s.status[process] ?? "up",
@@ -50,4 +50,4 @@ export const sharedLockLook = {
     noDeadlock: "no client waits forever",
     starvationFree: "every waiting client is eventually served",
   },
-} as const satisfies ToldProtocol & { readonly claims: { readonly [property: string]: string } }
+} as const satisfies ProtocolNarration & { readonly claims: { readonly [property: string]: string } }

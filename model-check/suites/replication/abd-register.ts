@@ -22,7 +22,7 @@ import { untyped } from "../../../src/system/machine.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import type { Change } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -48,7 +48,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network, faults and quorums of a configuration. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly network?: Network
   /** Replaces the faults that the constants give. */
   readonly faults?: Faults
@@ -59,7 +59,7 @@ interface Circumstances extends Timing {
 /** Each writer has its own values, one per write. */
 const definitionOf = (
   { readers, reads, replicas, writers, writes }: Constants,
-  { quorums = majority }: Circumstances,
+  { quorums = majority }: Scenario,
 ) => ({
   quorums: quorums(names("r", replicas)),
   initial: "v0",
@@ -83,27 +83,27 @@ const faultsOf = ({ crashes, crashing, readers, replicas, stops, writers }: Cons
   }
 }
 
-const registerOf = (constants: Constants, circumstances: Circumstances) =>
+const registerOf = (constants: Constants, scenario: Scenario) =>
   abdRegister({
-    ...definitionOf(constants, circumstances),
-    network: circumstances.network ?? unordered(),
-    faults: circumstances.faults ?? faultsOf(constants),
+    ...definitionOf(constants, scenario),
+    network: scenario.network ?? unordered(),
+    faults: scenario.faults ?? faultsOf(constants),
     recording: askedAndReplied,
   })
 
 type Register = ReturnType<typeof registerOf>
 
-const safe = (system: Register, constants: Constants, circumstances: Circumstances) =>
-  abdProperties(system, definitionOf(constants, circumstances))
+const safe = (system: Register, constants: Constants, scenario: Scenario) =>
+  abdProperties(system, definitionOf(constants, scenario))
 
-const answered = (system: Register, constants: Constants, circumstances: Circumstances) => ({
-  answered: abdAnswers(system, definitionOf(constants, circumstances)),
+const answered = (system: Register, constants: Constants, scenario: Scenario) => ({
+  answered: abdAnswers(system, definitionOf(constants, scenario)),
 })
 
-const { broken, claiming, violating } = claims(registerOf, [safe, answered], {})
+const { broken, claiming, violating } = configurationRows(registerOf, [safe, answered], {})
 
 /** FIFO channels. */
-const inOrder: Circumstances = { network: fifo() }
+const inOrder: Scenario = { network: fifo() }
 
 /** Write one, read all. */
 const writeToOne = (members: ReadonlyArray<string>) => flexible(members, { phase1: members.length, phase2: 1 })
@@ -122,7 +122,7 @@ const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<stri
   })
 
 /** Seeded bug: a replica treats every incoming version as newer than its own. */
-const olderTaken: Change = {
+const acceptsOlderVersion: Change = {
   receive: { Store: (usual, { version }) => usual({ version: { ...version, number: -1 } }) },
 }
 
@@ -226,7 +226,7 @@ export const abdRegisterSuite: Suite = suite({
     }, inOrder),
     // A replica overwrites a newer version with an older one. With two replicas both must do so, which takes one more
     // step than with three.
-    broken("sabotage-older-version-taken", { ...two, readers: 2 }, "linearizable", 21, "r", olderTaken),
+    broken("sabotage-older-version-taken", { ...two, readers: 2 }, "linearizable", 21, "r", acceptsOlderVersion),
     {
       ...broken(
         "sabotage-older-version-taken-3",
@@ -234,7 +234,7 @@ export const abdRegisterSuite: Suite = suite({
         "linearizable",
         20,
         "r",
-        olderTaken,
+        acceptsOlderVersion,
         inOrder,
       ),
       long: true,

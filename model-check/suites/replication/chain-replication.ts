@@ -7,7 +7,7 @@ import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
 import {
   chainAcknowledges,
   clientsFinish,
-  nobodyWaits,
+  noPendingOperations,
   replicatedService,
   servesAsMember,
   serviceAnswers,
@@ -30,9 +30,9 @@ import { chainReplication } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/machine.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { type Change, saying, without } from "../sabotage.ts"
+import { type Change, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
 import {
@@ -71,7 +71,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and read mode of a configuration. */
-interface Circumstances extends Timing, Workload {
+interface Scenario extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly network?: Network
@@ -86,14 +86,14 @@ interface Circumstances extends Timing, Workload {
   readonly obsolete?: boolean
 }
 
-const chains = (constants: Constants, circumstances: Circumstances) => {
+const chains = (constants: Constants, scenario: Scenario) => {
   const { servers, writers } = constants
   const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), reads, readsAt, recordsRetries } =
-    circumstances
+    scenario
   const { definition } = chainReplication({
-    object: objectOf(circumstances),
+    object: objectOf(scenario),
     servers: names("s", servers),
-    clients: workloadOf(constants, circumstances).map((client, index) =>
+    clients: workloadOf(constants, scenario).map((client, index) =>
       index < writers ? client : { ...client, readsAt: readsAt ?? Math.max(0, servers - 1 - (index - writers)) }
     ),
     ...members !== undefined && { members },
@@ -102,64 +102,64 @@ const chains = (constants: Constants, circumstances: Circumstances) => {
     network,
     detector,
     faults,
-    obsolete: circumstances.obsolete ?? false,
+    obsolete: scenario.obsolete ?? false,
     recording: askedAndReplied,
   })
   return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
 }
 
-type Claims = Claim<ReturnType<typeof chains>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof chains>, Constants, Scenario>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-const safe: Claims = (system, constants, circumstances) => ({
-  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
+const safe: PropertySet = (system, constants, scenario) => ({
+  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
   updatePropagation: updatePropagation(system, {
-    object: objectOf(circumstances),
+    object: objectOf(scenario),
     servers: names("s", constants.servers),
   }),
-  nobodyWaits: nobodyWaits(system, clientsOf(constants)),
+  nobodyWaits: noPendingOperations(system, clientsOf(constants)),
 })
 
-const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
+const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
-const acknowledges: Claims = (system, { servers }) => chainAcknowledges(system, names("s", servers))
+const acknowledges: PropertySet = (system, { servers }) => chainAcknowledges(system, names("s", servers))
 
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
+const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
-const members: Claims = (system, { servers }) => ({ servesAsMember: servesAsMember(system, names("s", servers)) })
+const members: PropertySet = (system, { servers }) => ({ servesAsMember: servesAsMember(system, names("s", servers)) })
 
 /** Each failure causes at most two view changes: the removal and the rejoin. */
-const views: Claims = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
+const views: PropertySet = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
 
-const { broken, claiming, violating } = claims(chains, [safe, answers], {})
+const { broken, claiming, violating } = configurationRows(chains, [safe, answers], {})
 
 /** Any server may crash permanently, and the view service detects it. */
-const stops = ({ failures, servers }: Constants): Circumstances => ({
+const stops = ({ failures, servers }: Constants): Scenario => ({
   faults: { crashStop: { total: failures, of: names("s", servers) } },
 })
 /** Any server may restart without its state. */
-const restarts = ({ failures, servers }: Constants): Circumstances => ({
+const restarts = ({ failures, servers }: Constants): Scenario => ({
   faults: { crashRecovery: { total: failures, of: names("s", servers) } },
 })
 /** No crashes. A wrongly suspected server keeps running, and rejoins as the tail. */
-const slow = (network: Network = fifo()) => ({ failures }: Constants): Circumstances => ({
+const slow = (network: Network = fifo()) => ({ failures }: Constants): Scenario => ({
   network,
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
   // Reads go down the chain as updates do, so that all members of the view take part.
   reads: "asUpdates",
 })
-const inAnyOrder: Circumstances = { network: unordered() }
+const inAnyOrder: Scenario = { network: unordered() }
 
-const counts = (constants: Constants): Circumstances => ({ ...stops(constants), counts: true })
-const clientRestarts: Circumstances = { counts: true, faults: clientCrash }
-const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
+const counts = (constants: Constants): Scenario => ({ ...stops(constants), counts: true })
+const clientRestarts: Scenario = { counts: true, faults: clientCrash }
+const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
 /** s2 restarts while it joins. */
-const joinerRestarts: Circumstances = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
+const joinerRestarts: Scenario = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
 
 /** Three servers form the chain, the others join, and any may stop. Messages arrive in any order. */
-const joining = (constants: Constants): Circumstances => ({
+const joining = (constants: Constants): Scenario => ({
   ...stops(constants),
   ...inAnyOrder,
   members: names("s", Math.min(3, constants.servers)),
@@ -176,7 +176,7 @@ const announcedPromptly = (assumption: string, allows: Parameters<typeof restric
   })
 
 /** s2, s3 and s4 join. s2 restarts when s3 is behind it, so it can receive a newer state than s3 keeps. */
-const middleJoinerRestarts: Circumstances = {
+const middleJoinerRestarts: Scenario = {
   ...joinerRestarts,
   timers: announcedPromptly(
     "servers join in order; the write and an instant restart come between the joins of s3 and s4",
@@ -190,7 +190,7 @@ const middleJoinerRestarts: Circumstances = {
 }
 
 /** The head queries a joining tail, and becomes its predecessor when s2 stops. */
-const middleStopsDuringJoin: Circumstances = {
+const middleStopsDuringJoin: Scenario = {
   members: ["s1", "s2"],
   readsAt: 0,
   faults: { crashStop: { total: 1, of: ["s2"] } },
@@ -200,7 +200,7 @@ const middleStopsDuringJoin: Circumstances = {
   ),
 }
 
-const everything = (reads: "anywhere" | "asUpdates") => (constants: Constants): Circumstances => ({
+const allFaults = (reads: "anywhere" | "asUpdates") => (constants: Constants): Scenario => ({
   ...busy,
   recordsRetries: true,
   reads,
@@ -343,14 +343,14 @@ export const chainReplicationSuite: Suite = suite({
     fuzzed(
       "all-crashes-5",
       five,
-      omitting(claiming(everything("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
+      omitting(claiming(allFaults("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
       { walks: 10, depth: 400 },
       ...bothModes.map((name) => `localReads + ${name}`),
     ),
     fuzzed(
       "all-faults-5",
       five,
-      omitting(claiming(everything("asUpdates"), safe, finish), "mayAnswerAll"),
+      omitting(claiming(allFaults("asUpdates"), safe, finish), "mayAnswerAll"),
       { walks: 20, depth: 400 },
       ...everyPair(...bothModes, "wrongSuspicions"),
     ),
@@ -433,7 +433,7 @@ export const chainReplicationSuite: Suite = suite({
     broken("sabotage-history-without-sent", pair, "linearizable", 12, "s", {
       receive: {
         NewView: (usual, before) =>
-          saying(usual(), (commands) =>
+          mapCommands(usual(), (commands) =>
             commands.map((command) =>
               command.message?._tag === "History"
                 ? { ...command, message: { ...command.message, count: before.count, sessions: before.sessions } }

@@ -10,16 +10,16 @@ import {
   backupsAreCopies,
   clientsFinish,
   failoverProperties,
-  leadMoves,
-  leadsUndisturbed,
+  mayChangePrimary,
   mayTakeOver,
-  nobodyWaits,
+  monitorsOwnView,
+  noPendingOperations,
+  noSpuriousFailover,
   primaryBackupProperties,
-  regainsCopies,
   replicatedService,
+  restoresRedundancy,
   serviceAnswers,
   viewsChange,
-  watchesItsOwn,
 } from "../../../spec/replication/index.ts"
 import {
   type Detector,
@@ -36,12 +36,12 @@ import {
   failover,
   failoverByHeartbeats,
   type HeartbeatClock,
-  leastTimeout,
+  minTimeout,
   type Safeguards,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -78,7 +78,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and disabled safeguards of a configuration. */
-interface Circumstances extends Timing, Workload {
+interface Scenario extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly without?: ReadonlyArray<keyof Safeguards>
@@ -106,14 +106,13 @@ const takeOvers = (servers: ReadonlyArray<string>) =>
       has || (event._tag === "Message" && event.message._tag === "TakeOver"),
   })
 
-const services = (constants: Constants, circumstances: Circumstances) => {
-  const { clock, detector = "perfect", faults = {}, maxSessions, missing = 0, recordsRetries, without = [] } =
-    circumstances
+const services = (constants: Constants, scenario: Scenario) => {
+  const { clock, detector = "perfect", faults = {}, maxSessions, missing = 0, recordsRetries, without = [] } = scenario
   const service = {
-    object: objectOf(circumstances),
+    object: objectOf(scenario),
     servers: serversOf(constants),
     members: names("s", constants.servers),
-    clients: workloadOf(constants, circumstances),
+    clients: workloadOf(constants, scenario),
     maxSessions,
     ...constants.promotions > 0 && { promotions: constants.promotions },
     safeguards: Object.fromEntries(without.map((safeguard) => [safeguard, false])),
@@ -129,67 +128,71 @@ const services = (constants: Constants, circumstances: Circumstances) => {
     clock,
     network: fifo({ delay }),
     period,
-    timeout: leastTimeout(period, clock, delay) - missing,
+    timeout: minTimeout(period, clock, delay) - missing,
     mayBeWrong: missing > 0,
   })
   return system({ ...definition, ghosts })
 }
 
-type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
 
 /** The properties that are also checked with asynchronous replication. */
-const safe: Claims = (system, constants, circumstances) => ({
-  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
+const safe: PropertySet = (system, constants, scenario) => ({
+  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
   ...primaryBackupProperties(system, serversOf(constants), "manager"),
   ...failoverProperties(system, serversOf(constants)),
-  nobodyWaits: nobodyWaits(system, clientsOf(constants)),
-  regainsCopies: regainsCopies(system, serversOf(constants)),
+  nobodyWaits: noPendingOperations(system, clientsOf(constants)),
+  regainsCopies: restoresRedundancy(system, serversOf(constants)),
 })
-const copied: Claims = (system, constants, { faults = {} }) => ({
+const copied: PropertySet = (system, constants, { faults = {} }) => ({
   mayTakeOver: mayTakeOver(system, serversOf(constants), { restarts: "crashRecovery" in faults }),
 })
-const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
-const undisturbed: Claims = (system, constants) => ({ undisturbed: leadsUndisturbed(system, serversOf(constants)) })
+const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
+const stableLeader: PropertySet = (system, constants) => ({
+  undisturbed: noSpuriousFailover(system, serversOf(constants)),
+})
 
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
+const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** A spare or a promotion causes one view change. A failure causes up to two: the removal and the rejoin. */
-const orderly: Claims = (system, constants) => ({
+const viewInvariants: PropertySet = (system, constants) => ({
   ...backupsAreCopies(system, serversOf(constants)),
   ...viewsChange(system, {
     changes: constants.spares + constants.promotions + 2 * constants.failures,
     views: "manager",
   }),
-  watchesItsOwn: watchesItsOwn(system, serversOf(constants)),
+  watchesItsOwn: monitorsOwnView(system, serversOf(constants)),
 })
 /** For configurations without joins or recoveries. */
-const moved: Claims = (system, { failures, promotions }) => ({ leadMoves: leadMoves(system, failures + promotions) })
+const moved: PropertySet = (system, { failures, promotions }) => ({
+  leadMoves: mayChangePrimary(system, failures + promotions),
+})
 
-const { broken, claiming, violating } = claims(services, [safe, copied, answers, undisturbed], {})
+const { broken, claiming, violating } = configurationRows(services, [safe, copied, answers, stableLeader], {})
 
 type Missing = ReadonlyArray<keyof Safeguards>
 
 /** Servers stop. */
-const stops = (without: Missing = []) => (constants: Constants): Circumstances => ({
+const stops = (without: Missing = []) => (constants: Constants): Scenario => ({
   faults: { crashStop: { total: constants.failures, of: serversOf(constants) } },
   without,
 })
 /** No crashes. A slow or unreachable server is wrongly suspected, and keeps running. */
-const slow = (without: Missing = []) => ({ failures }: Constants): Circumstances => ({
+const slow = (without: Missing = []) => ({ failures }: Constants): Scenario => ({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
   without,
 })
 /** Servers restart, and have lost their state. */
-const restarts = (constants: Constants): Circumstances => ({
+const restarts = (constants: Constants): Scenario => ({
   faults: { crashRecovery: { total: constants.failures, of: serversOf(constants) } },
 })
-const beating = (constants: Constants): Circumstances => ({ ...stops()(constants), clock: {} })
+const withHeartbeats = (constants: Constants): Scenario => ({ ...stops()(constants), clock: {} })
 
-const counts = (constants: Constants): Circumstances => ({ ...stops()(constants), counts: true })
-const clientRestarts: Circumstances = { counts: true, faults: clientCrash }
+const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
+const clientRestarts: Scenario = { counts: true, faults: clientCrash }
 /** s1 restarts before s2 suspects it, so only the manager can replace it. */
-const restartsUnnoticed: Circumstances = {
+const restartsUnnoticed: Scenario = {
   faults: { crashRecovery: leaderFailsAfterJoin.faults.crashRecovery },
   timers: (model) =>
     restricted("s1 restarts before it is suspected", (action) => !action.startsWith("timeout"))(
@@ -197,16 +200,16 @@ const restartsUnnoticed: Circumstances = {
     ),
 }
 /** The primary restarts, and the replica that is next in line stops. */
-const restartsAndStops: Circumstances = {
+const restartsAndStops: Scenario = {
   faults: { crashRecovery: { total: 1, of: ["s1"] }, crashStop: { total: 1, of: ["s2"] } },
 }
-const everyCrashOf = (constants: Constants): Circumstances => ({
+const everyCrashOf = (constants: Constants): Scenario => ({
   ...busy,
   recordsRetries: true,
   faults: everyCrash(serversOf(constants), clientsOf(constants)),
 })
-const everything = (constants: Constants): Circumstances => ({ ...everyCrashOf(constants), ...slow()(constants) })
-const everythingTimed = (constants: Constants): Circumstances => ({ ...everyCrashOf(constants), clock: {} })
+const allFaults = (constants: Constants): Scenario => ({ ...everyCrashOf(constants), ...slow()(constants) })
+const allFaultsTimed = (constants: Constants): Scenario => ({ ...everyCrashOf(constants), clock: {} })
 
 const shared = {
   ...serviceFeatures,
@@ -223,10 +226,10 @@ const idleThree = { ...twice, servers: 3, writers: 0 }
 const alone = { ...joins, servers: 1 }
 const five = { ...joins, servers: 4, writers: 2, readers: 1, promotions: 1 }
 /** A switchover without failures. */
-const moves = { ...base, failures: 0, promotions: 1 }
-const movesToSpare = { ...moves, spares: 1 }
+const switchover = { ...base, failures: 0, promotions: 1 }
+const switchoverToSpare = { ...switchover, spares: 1 }
 /** No requests: only leadership is exercised. */
-const idle = { ...moves, failures: 1, writers: 0 }
+const idle = { ...switchover, failures: 1, writers: 0 }
 
 /** The suite `replication/failover`. */
 export const failoverSuite: Suite = suite({
@@ -245,12 +248,12 @@ export const failoverSuite: Suite = suite({
   },
   configurations: [
     holds("stops", reads, claiming(stops(), safe, copied, answers), 3576, 10292, 19),
-    holds("restarts", base, claiming(restarts, safe, copied, answers, orderly), 1786, 4659, 22),
+    holds("restarts", base, claiming(restarts, safe, copied, answers, viewInvariants), 1786, 4659, 22),
     holds("only-slow", reads, claiming(slow(), safe, copied, answers), 94770, 368047, 28),
     holds(
       "two-replicas-stop",
       { ...base, servers: 3 },
-      claiming(stops(), safe, copied, answers, orderly, moved),
+      claiming(stops(), safe, copied, answers, viewInvariants, moved),
       2894,
       9688,
       18,
@@ -259,32 +262,37 @@ export const failoverSuite: Suite = suite({
     holds(
       "two-replicas-slow",
       { ...base, servers: 3 },
-      claiming(slow(), safe, copied, answers, orderly),
+      claiming(slow(), safe, copied, answers, viewInvariants),
       20592,
       79620,
       26,
     ),
     holds(
       "moved-twice",
-      { ...moves, promotions: 2 },
-      claiming({}, safe, copied, answers, orderly, moved),
+      { ...switchover, promotions: 2 },
+      claiming({}, safe, copied, answers, viewInvariants, moved),
       1170,
       3004,
       26,
     ),
     holds(
       "moved-and-stops",
-      { ...moves, failures: 1 },
-      claiming(stops(), safe, copied, answers, orderly, moved),
+      { ...switchover, failures: 1 },
+      claiming(stops(), safe, copied, answers, viewInvariants, moved),
       2934,
       7716,
       25,
     ),
-    holds("moved-and-slow", { ...moves, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
-    holds("moved-to-joining", movesToSpare, claiming({}, safe, copied, answers, orderly), 18222, 67965, 29),
+    holds("moved-and-slow", { ...switchover, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
+    holds("moved-to-joining", switchoverToSpare, claiming({}, safe, copied, answers, viewInvariants), 18222, 67965, 29),
 
-    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, orderly), 1165),
-    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied, orderly), 456),
+    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, viewInvariants), 1165),
+    holds(
+      "idle-moved-and-slow",
+      { ...idle, servers: 1, spares: 1 },
+      claiming(slow(), safe, copied, viewInvariants),
+      456,
+    ),
 
     holds("counter-stops", base, claiming(counts, safe, copied, answers), 123, 221, 12),
     covering(
@@ -295,14 +303,14 @@ export const failoverSuite: Suite = suite({
       holds("primary-restarts-after-join", alone, claiming(restartsUnnoticed, safe, copied, answers), 847, 2145, 20),
       "join + crashRecovery",
     ),
-    fuzzed("all-faults-5", five, omitting(claiming(everything, safe, copied, finish), "mayAnswerAll"), {
+    fuzzed("all-faults-5", five, omitting(claiming(allFaults, safe, copied, finish), "mayAnswerAll"), {
       walks: 70,
       depth: 400,
     }, ...everyPair("wrongSuspicions", ...bothDetectors.toSorted())),
     fuzzed(
       "heartbeats-all-crashes",
       { ...five, servers: 3 },
-      omitting(claiming(everythingTimed, safe, copied, finish), "mayAnswerAll"),
+      omitting(claiming(allFaultsTimed, safe, copied, finish), "mayAnswerAll"),
       { walks: 25, depth: 400 },
       ...bothDetectors.map((name) => `heartbeats + ${name}`),
     ),
@@ -316,12 +324,21 @@ export const failoverSuite: Suite = suite({
     broken("sabotage-join-dropped", alone, "nobodyWaits", 9, "manager", dropsJoin, restartsUnnoticed),
 
     // A switchover after the primary has acknowledged an unreplicated write: redis/redis#6062.
-    violating("moved-behind-its-back", moves, "keepsAcknowledged", 6, { without: ["waitsForCopies", "handsOver"] }),
-    holds("handed-over", moves, claiming({ without: ["waitsForCopies"] }, safe, answers, orderly, moved), 145, 302, 16),
+    violating("moved-behind-its-back", switchover, "keepsAcknowledged", 6, {
+      without: ["waitsForCopies", "handsOver"],
+    }),
+    holds(
+      "handed-over",
+      switchover,
+      claiming({ without: ["waitsForCopies"] }, safe, answers, viewInvariants, moved),
+      145,
+      302,
+      16,
+    ),
     holds(
       "moved-after-copy",
-      moves,
-      claiming({ without: ["handsOver"] }, safe, copied, answers, orderly, moved),
+      switchover,
+      claiming({ without: ["handsOver"] }, safe, copied, answers, viewInvariants, moved),
       103,
       196,
       13,
@@ -333,15 +350,15 @@ export const failoverSuite: Suite = suite({
 
     // An isolated primary keeps acknowledging writes: elastic/elasticsearch#14252.
     violating("isolated-primary-answers", base, "mayTakeOver", 4, slow(["waitsForManager"])),
-    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, orderly), 884, 2215, 19),
+    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, viewInvariants), 884, 2215, 19),
 
     // A server without the state is promoted: rabbitmq/rabbitmq-server#2749.
-    violating("moved-to-empty", { ...movesToSpare, writers: 0 }, "leadsWithState", 3, {
+    violating("moved-to-empty", { ...switchoverToSpare, writers: 0 }, "leadsWithState", 3, {
       without: ["leadsWithState", "handsOver"],
     }),
     holds(
       "moved-when-complete",
-      movesToSpare,
+      switchoverToSpare,
       claiming({ without: ["handsOver"] }, safe, copied, answers),
       31174,
       129234,
@@ -355,7 +372,14 @@ export const failoverSuite: Suite = suite({
     // The primary of the next view still acknowledges requests that the old primary replicates to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
 
-    holds("heartbeats", base, claiming(beating, safe, copied, answers, undisturbed, orderly, moved), 1404, 3990, 25),
+    holds(
+      "heartbeats",
+      base,
+      claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
+      1404,
+      3990,
+      25,
+    ),
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),
   ],

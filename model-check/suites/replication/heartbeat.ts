@@ -5,10 +5,10 @@
  */
 import { accurate, detects } from "../../../spec/replication/index.ts"
 import { type Faults, names, unordered } from "../../../src/index.ts"
-import { type HeartbeatClock, heartbeats, leastTimeout } from "../../../src/replication/index.ts"
+import { type HeartbeatClock, heartbeats, minTimeout } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -22,34 +22,34 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The timing and faults of a configuration. `missing` is the number of ticks by which the timeout is too short. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly delay?: { readonly min: number; readonly max: number }
   readonly clock?: HeartbeatClock
   readonly faults?: Faults
   readonly missing?: number
 }
 
-const watched = (
+const systemOf = (
   { period, servers }: Constants,
-  { clock = {}, delay = { min: 0, max: 1 }, faults = {}, missing = 0 }: Circumstances,
+  { clock = {}, delay = { min: 0, max: 1 }, faults = {}, missing = 0 }: Scenario,
 ) =>
   heartbeats({
     servers: names("s", servers),
     period,
-    timeout: leastTimeout(period, clock, delay) - missing,
+    timeout: minTimeout(period, clock, delay) - missing,
     mayBeWrong: missing > 0,
     network: unordered({ delay }),
     clock,
     faults,
   })
 
-type Claims = Claim<ReturnType<typeof watched>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof systemOf>, Constants, Scenario>
 
-const inTheEnd: Claims = (system, { servers }) => detects(system, names("s", servers))
-const never: Claims = (system, { servers }) => accurate(system, names("s", servers))
+const completeness: PropertySet = (system, { servers }) => detects(system, names("s", servers))
+const accuracy: PropertySet = (system, { servers }) => accurate(system, names("s", servers))
 
 const drifting: HeartbeatClock = { rate: { min: 1, max: 2 }, late: 1 }
-const { broken, claiming, violating } = claims(watched, [inTheEnd, never], {
+const { broken, claiming, violating } = configurationRows(systemOf, [completeness, accuracy], {
   faults: { crashStop: { total: 1, of: ["s1"] } },
 })
 
@@ -70,7 +70,7 @@ export const heartbeatSuite: Suite = suite({
     holds(
       "stops",
       { ...base, servers: 2 },
-      claiming({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, inTheEnd, never),
+      claiming({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, completeness, accuracy),
       209,
       465,
       14,
@@ -78,16 +78,23 @@ export const heartbeatSuite: Suite = suite({
     holds(
       "drifting",
       base,
-      claiming({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, inTheEnd, never),
+      claiming({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
       88,
       329,
       12,
     ),
-    holds("restarts", base, claiming({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, inTheEnd), 50, 101, 9),
+    holds(
+      "restarts",
+      base,
+      claiming({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, completeness),
+      50,
+      101,
+      9,
+    ),
     holds(
       "finer-clocks",
       { ...base, period: 3 },
-      claiming({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, inTheEnd, never),
+      claiming({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
       15,
       26,
       7,
@@ -102,7 +109,7 @@ export const heartbeatSuite: Suite = suite({
           crashRecovery: { total: 1, of: ["s2"] },
           pause: { total: 1, of: ["s3", "watcher"] },
         },
-      }, inTheEnd),
+      }, completeness),
       { walks: 40, depth: 200 },
       "crashStop + crashRecovery + pause",
     ),

@@ -8,10 +8,10 @@ import {
   backupsAreCopies,
   clientsFinish,
   mayTakeOver,
-  nobodyWaits,
+  noPendingOperations,
   primaryBackupProperties,
-  regainsCopies,
   replicatedService,
+  restoresRedundancy,
   serviceAnswers,
   viewsChange,
 } from "../../../spec/replication/index.ts"
@@ -32,9 +32,9 @@ import { untyped } from "../../../src/system/machine.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
-import { type Change, changed, type Instead, saying, without } from "../sabotage.ts"
+import { type Change, changed, type HandlerOverride, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { primaryBackupPage } from "./primary-backup/page.ts"
 import {
@@ -71,7 +71,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network, faults and failure detector of a configuration. */
-interface Circumstances extends Timing, Workload {
+interface Scenario extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly network?: Network
@@ -81,13 +81,13 @@ interface Circumstances extends Timing, Workload {
   readonly recordsRetries?: boolean
 }
 
-const services = (constants: Constants, circumstances: Circumstances) => {
-  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), recordsRetries } = circumstances
+const services = (constants: Constants, scenario: Scenario) => {
+  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), recordsRetries } = scenario
   const { definition } = primaryBackup({
-    object: objectOf(circumstances),
+    object: objectOf(scenario),
     servers: names("s", constants.servers),
     ...members && { members },
-    clients: workloadOf(constants, circumstances),
+    clients: workloadOf(constants, scenario),
     maxSessions,
     network,
     detector,
@@ -97,56 +97,56 @@ const services = (constants: Constants, circumstances: Circumstances) => {
   return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
 }
 
-type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
-const safe: Claims = (system, constants, circumstances) => ({
-  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
+const safe: PropertySet = (system, constants, scenario) => ({
+  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
   ...primaryBackupProperties(system, names("s", constants.servers)),
   mayTakeOver: mayTakeOver(system, names("s", constants.servers), {
-    restarts: circumstances.faults?.crashRecovery !== undefined,
+    restarts: scenario.faults?.crashRecovery !== undefined,
     views: "views",
   }),
-  nobodyWaits: nobodyWaits(system, clientsOf(constants)),
-  regainsCopies: regainsCopies(system, names("s", constants.servers), "views"),
+  nobodyWaits: noPendingOperations(system, clientsOf(constants)),
+  regainsCopies: restoresRedundancy(system, names("s", constants.servers), "views"),
 })
 
-const answers: Claims = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
+const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
+const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** Each failure causes at most two view changes: the removal and the rejoin. */
-const copies: Claims = (system, { failures, servers }) => ({
+const copies: PropertySet = (system, { failures, servers }) => ({
   ...backupsAreCopies(system, names("s", servers)),
   ...viewsChange(system, { changes: 2 * failures, views: "views" }),
 })
 
-const { broken, claiming } = claims(services, [safe, answers], {})
+const { broken, claiming } = configurationRows(services, [safe, answers], {})
 
 /** Servers crash permanently, and the view service detects it. */
-const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Circumstances => ({
+const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Scenario => ({
   faults: { crashStop: { total: failures, of: names("s", servers) } },
   network,
 })
 /** No crashes. A wrongly suspected server keeps running, and rejoins as a backup. */
-const slow = (network: Network = fifo()) => ({ failures }: Constants): Circumstances => ({
+const slow = (network: Network = fifo()) => ({ failures }: Constants): Scenario => ({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
   network,
 })
 /** A server restarts, and has lost its state. */
-const restarts = ({ servers }: Constants): Circumstances => ({
+const restarts = ({ servers }: Constants): Scenario => ({
   faults: { crashRecovery: { total: 1, of: names("s", servers) } },
 })
 
 /** A client restarts, and the primary stops. */
-const clientRestarts: Circumstances = { counts: true, faults: { ...clientCrash, crashStop: { total: 1, of: ["s1"] } } }
+const clientRestarts: Scenario = { counts: true, faults: { ...clientCrash, crashStop: { total: 1, of: ["s1"] } } }
 /** Two clients share one session, and a message is duplicated. */
-const expires: Circumstances = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
-const counts = (constants: Constants): Circumstances => ({ ...stops()(constants), counts: true })
-const afterJoin: Circumstances = { ...leaderFailsAfterJoin, members: ["s1"] }
-const everything = (constants: Constants): Circumstances => ({
+const expires: Scenario = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
+const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
+const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
+const allFaults = (constants: Constants): Scenario => ({
   ...busy,
   recordsRetries: true,
   members: names("s", constants.servers - 1),
@@ -175,7 +175,7 @@ const answersEarly: Change = {
 }
 
 /** The primary serves reads without confirmation from its backups. */
-const readsAlone: Change = {
+const readsLocally: Change = {
   receive: {
     Request: (usual, state, { operation, sequence }, { from }) => {
       if (state.sessions === null || operation._tag !== "Read") return usual()
@@ -190,9 +190,9 @@ const readsAlone: Change = {
  * state.
  */
 const promotedWithoutState = (process: AnyProcess, name: string): AnyProcess => {
-  const joins: Instead = (usual) =>
+  const joins: HandlerOverride = (usual) =>
     andThen(usual(), (state: any) => next({ ...state, sessions: state.sessions ?? { object: "v0", answers: {} } }))
-  const promotes: Instead = (usual) =>
+  const promotes: HandlerOverride = (usual) =>
     andThen(usual(), (state: any) => next({ view: { ...state.view, complete: state.view.members } }))
   if (name === "views") return changed(process, { receive: { Join: promotes } })
   return name.startsWith("s") ? changed(process, { receive: { NewView: joins } }) : process
@@ -263,13 +263,13 @@ export const primaryBackupSuite: Suite = suite({
     fuzzed(
       "all-faults-5",
       { ...twice, servers: 5, writers: 2 },
-      omitting(claiming(everything, safe, finish), "mayAnswerAll"),
+      omitting(claiming(allFaults, safe, finish), "mayAnswerAll"),
       { walks: 20, depth: 400 },
       ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
     broken("sabotage-no-deduplication", writes, "linearizable", 9, "s", executesAgain("Request", "Copy"), counts),
     broken("sabotage-numbers-reused", writes, "linearizable", 10, "c", reusesNumbers, clientRestarts),
-    claims(services, [finish], {}).broken("sabotage-view-forgotten", writes, "nobodyWaits", 7, "c", {
+    configurationRows(services, [finish], {}).broken("sabotage-view-forgotten", writes, "nobodyWaits", 7, "c", {
       forgets: ["view"],
     }, clientRestarts),
     broken("sabotage-expired-executed-again", expiring, "linearizable", 10, "s", forgetsExpiry, expires),
@@ -285,8 +285,8 @@ export const primaryBackupSuite: Suite = suite({
     ),
     broken("sabotage-answers-early-stopped", base, "linearizable", 10, "s", answersEarly, stops()),
     broken("sabotage-answers-early-slow", base, "linearizable", 9, "s", answersEarly, slow()),
-    broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsAlone, stops()),
-    broken("sabotage-reads-alone-slow", base, "linearizable", 9, "s", readsAlone, slow()),
+    broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsLocally, stops()),
+    broken("sabotage-reads-alone-slow", base, "linearizable", 9, "s", readsLocally, slow()),
     // A backup accepts a read out of order, so the read returns a value that is not replicated yet.
     broken("sabotage-gap-taken", twice, "linearizable", 14, "s", {
       receive: {
@@ -297,7 +297,7 @@ export const primaryBackupSuite: Suite = suite({
     broken("sabotage-not-fenced", base, "linearizable", 11, "s", {
       receive: {
         Copy: (usual, state, message) =>
-          saying(
+          mapCommands(
             usual(state, { ...message, view: state.view.number, count: state.count + 1 }),
             (commands) =>
               commands.map((command) => ({

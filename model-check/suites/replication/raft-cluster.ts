@@ -10,51 +10,51 @@ import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suit
 import { suite } from "../shipped-suite.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
-import type { Past } from "./raft-cluster/past.ts"
+import type { InitialDisks } from "./raft-cluster/past.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
 import {
   afterCrash,
+  allFeatures,
   deafLeader,
-  everything,
   extended,
   inLockstep,
+  longTimeouts,
   removedServer,
   tinyMessages,
-  unhurried,
   unreachableJoiner,
 } from "./raft-cluster/scenarios.ts"
 import {
-  achieves,
   answers,
-  askingLeaders,
+  awaitingLeader,
   basicRaft,
   bounded,
   broken,
-  catches,
+  catchesUp,
   changes,
   changingTwice,
   claiming,
   constants,
   crashing,
+  duplicating,
   elects,
   fallingBehind,
   fuzzable,
-  inTime,
+  lazyHeartbeats,
+  leaderDiscovery,
   lemmas,
-  looksLikeOne,
+  linearizability,
+  makesProgress,
   patience,
-  patient,
   reaching,
-  repeating,
   retrying,
   safe,
   safeIfSkipped,
-  seek,
   served,
   settled,
   simulated,
   simulates,
   stable,
+  timerDurations,
   usesAll,
   violating,
   watched,
@@ -66,7 +66,7 @@ const base = { terms: [1, 0, 0], clients: 1, requests: 1, crashes: 0 }
 /** The first two servers lead in turn. */
 const changing = { ...base, terms: [1, 2, 0] }
 /** The first two servers lead in turn, without clients. */
-const undisturbed = { ...changing, clients: 0, requests: 0 }
+const withoutClients = { ...changing, clients: 0, requests: 0 }
 /** All servers may lead, without clients. */
 const elections = { terms: [1, 1, 1], clients: 0, requests: 0, crashes: 0 }
 
@@ -77,7 +77,7 @@ const seeking = { numbers: 1 }
  * Like figure 7 of the paper. All servers have the first entry. s2 led term 2 and s1 term 3, both with the vote of s3,
  * and neither replicated its entries.
  */
-const diverged: Past = {
+const diverged: InitialDisks = {
   s1: { term: 3, votedFor: "s1", log: [1, 3] },
   s2: { term: 2, votedFor: "s2", log: [1, 2, 2] },
   s3: { term: 3, votedFor: "s1", log: [1] },
@@ -87,7 +87,7 @@ const diverged: Past = {
  * s1 has committed two entries with s3, which is now unreachable, and has taken a snapshot. s2 has conflicting entries
  * of term 1.
  */
-const compacted: Past = {
+const compacted: InitialDisks = {
   s1: { term: 2, votedFor: "s1", log: [1, 2, 2], compacted: 2 },
   s2: { term: 1, votedFor: "s2", log: [1, 1, 1] },
   s3: { term: 2, votedFor: "s1", log: [1, 2], isDeaf: true },
@@ -97,7 +97,7 @@ const compacted: Past = {
 const ahead = { term: 2, votedFor: "s1", log: [] }
 
 /** s1 has a snapshot of two entries, and s2 an empty log. */
-const lagging: Past = {
+const lagging: InitialDisks = {
   s1: { term: 1, votedFor: "s1", log: [1, 1, 1], compacted: 2 },
   s2: { term: 1, votedFor: "s1", log: [] },
 }
@@ -106,14 +106,14 @@ const lagging: Past = {
 const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
 
 /** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */
-const repeatingAndCrashing = crashing({ ...repeating, obsolete: true, timers: (model) => model })
+const duplicatingAndCrashing = crashing({ ...duplicating, obsolete: true, timers: (model) => model })
 
 const mayPreVote = ({ role }: any) => role?._tag === "PreCandidate" && role.votes.length === 1
 const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3
 const mayLearn = ({ role }: any) => role?.learner !== undefined
 
 /** The leader of two servers may remove itself, and crash. */
-const selfRemoval = { ...undisturbed, terms: [3, 2], crashes: 1 }
+const selfRemoval = { ...withoutClients, terms: [3, 2], crashes: 1 }
 
 const features = {
   leaderChange,
@@ -158,12 +158,12 @@ export const raftClusterSuite: Suite = suite({
   },
   pairwise: { features, progress, excluded: { replacement: { violated: "disk-lost" } } },
   configurations: [
-    holds("one-leader", { ...base, requests: 2 }, claiming(repeating, safe), 24418, 294128, 27),
-    holds("answered-in-the-end", base, claiming(repeating, answers), 6310, 57056, 21),
+    holds("one-leader", { ...base, requests: 2 }, claiming(duplicating, safe), 24418, 294128, 27),
+    holds("answered-in-the-end", base, claiming(duplicating, answers), 6310, 57056, 21),
     holds(
       "client-seeks",
       { ...base, terms: [1, 2] },
-      claiming({ ...repeating, seeking }, safe, seek),
+      claiming({ ...duplicating, seeking }, safe, leaderDiscovery),
       4226,
       34281,
       25,
@@ -172,7 +172,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
-      claiming({ ...repeating, seeking }, safe, seek),
+      claiming({ ...duplicating, seeking }, safe, leaderDiscovery),
       52,
       241,
       14,
@@ -181,7 +181,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-crashes",
       { ...base, terms: [1, 0], requests: 2, crashes: 1 },
-      claiming(crashing({ ...repeating, seeking, of: ["c1"] }), looksLikeOne, seek),
+      claiming(crashing({ ...duplicating, seeking, of: ["c1"] }), linearizability, leaderDiscovery),
       860,
       4215,
       19,
@@ -194,13 +194,20 @@ export const raftClusterSuite: Suite = suite({
       12,
       "c",
       { forgets: ["reserved"] },
-      crashing({ ...repeating, seeking, of: ["c1"] }),
+      crashing({ ...duplicating, seeking, of: ["c1"] }),
     ),
-    holds("leader-change", changing, claiming({ timers: simulated }, safe, achieves, simulates), 135298, 555773, 40),
+    holds(
+      "leader-change",
+      changing,
+      claiming({ timers: simulated }, safe, makesProgress, simulates),
+      135298,
+      555773,
+      40,
+    ),
     holds(
       "split-vote",
       { ...base, terms: [1, 1, 1] },
-      claiming({ timers: simulated }, safe, achieves, simulates),
+      claiming({ timers: simulated }, safe, makesProgress, simulates),
       3763,
       11367,
       25,
@@ -208,7 +215,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "leads-again",
       { ...base, terms: [3, 2], clients: 2 },
-      claiming({ timers: simulated }, safe, achieves, simulates),
+      claiming({ timers: simulated }, safe, makesProgress, simulates),
       134228,
       454224,
       46,
@@ -218,7 +225,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "falls-behind",
       { ...changing, requests: 2 },
-      claiming({ isWatched: true, timers: fallingBehind(2) }, safe, lemmas, achieves, catches),
+      claiming({ isWatched: true, timers: fallingBehind(2) }, safe, lemmas, makesProgress, catchesUp),
       4395,
       15983,
       44,
@@ -226,7 +233,13 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "falls-behind-snapshot",
       { ...changing, requests: 2 },
-      claiming({ isWatched: true, takesSnapshots: true, timers: fallingBehind(2) }, safe, lemmas, achieves, catches),
+      claiming(
+        { isWatched: true, takesSnapshots: true, timers: fallingBehind(2) },
+        safe,
+        lemmas,
+        makesProgress,
+        catchesUp,
+      ),
       13660,
       55011,
       46,
@@ -234,7 +247,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "repeated",
       { ...base, terms: [1, 2] },
-      claiming({ ...repeating, isWatched: true }, safe, lemmas),
+      claiming({ ...duplicating, isWatched: true }, safe, lemmas),
       2524,
       19102,
       25,
@@ -242,7 +255,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "later-log-leads",
       { ...base, terms: [4, 0, 0] },
-      claiming({ ...watched, past: diverged, timers: askingLeaders }, safe, lemmas, settled, achieves),
+      claiming({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
       591,
       1457,
       27,
@@ -250,14 +263,14 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "longer-log-leads",
       { ...base, terms: [0, 4, 0] },
-      claiming({ ...watched, past: diverged, timers: askingLeaders }, safe, lemmas, settled, achieves),
+      claiming({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
       876,
       2072,
       33,
     ),
     holds(
       "logs-differ",
-      { ...undisturbed, terms: [4, 4, 4] },
+      { ...withoutClients, terms: [4, 4, 4] },
       claiming({ ...watched, past: diverged }, safe, lemmas, settled),
       2403,
       7493,
@@ -265,7 +278,7 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds(
       "candidate-behind",
-      { ...undisturbed, terms: [0, 1, 0] },
+      { ...withoutClients, terms: [0, 1, 0] },
       claiming({ ...watched, past: { s1: ahead, s3: ahead } }, safe, lemmas, settled),
       10,
       14,
@@ -274,7 +287,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "crash-repeated",
       { ...base, terms: [2, 0], crashes: 1 },
-      claiming(crashing({ ...repeating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
+      claiming(crashing({ ...duplicating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
       9132,
       83908,
       30,
@@ -282,7 +295,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "answer-lost",
       { ...base, terms: [1] },
-      claiming({ network: fifo({ loss: 1 }), seeking, timers: retrying }, looksLikeOne, seek, answers),
+      claiming({ network: fifo({ loss: 1 }), seeking, timers: retrying }, linearizability, leaderDiscovery, answers),
       16,
       23,
       7,
@@ -290,15 +303,15 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "snapshot-repeated",
       { ...base, terms: [3, 0, 0] },
-      claiming({ ...repeating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
+      claiming({ ...duplicating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
       249,
       1840,
       23,
     ),
     holds(
       "snapshot-late",
-      { ...undisturbed, terms: [3, 4, 0] },
-      claiming({ ...repeating, isWatched: true, past: compacted }, safe, lemmas),
+      { ...withoutClients, terms: [3, 4, 0] },
+      claiming({ ...duplicating, isWatched: true, past: compacted }, safe, lemmas),
       1120,
       7669,
       22,
@@ -306,22 +319,22 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "entries-repeated",
       { ...base, terms: [1, 0], requests: 2 },
-      claiming({ ...repeating, isWatched: true, takesSnapshots: true }, safe, lemmas),
+      claiming({ ...duplicating, isWatched: true, takesSnapshots: true }, safe, lemmas),
       266,
       1934,
       21,
     ),
     holds(
       "terms-repeated",
-      { ...undisturbed, terms: [3, 2] },
-      claiming({ ...repeating, isWatched: true }, safe, lemmas),
+      { ...withoutClients, terms: [3, 2] },
+      claiming({ ...duplicating, isWatched: true }, safe, lemmas),
       3274,
       18681,
       19,
     ),
     holds(
       "members-compacted",
-      { ...undisturbed, terms: [2, 2] },
+      { ...withoutClients, terms: [2, 2] },
       claiming(
         { ...watched, members: ["s1"], changes: 2, takesSnapshots: true, timers: changingTwice },
         safe,
@@ -336,9 +349,9 @@ export const raftClusterSuite: Suite = suite({
       "client-waits",
       { ...base, terms: [1], requests: 3 },
       claiming(
-        { ...repeating, isWatched: true, clock: {}, seeking: { numbers: 2, patience: 3 } },
-        looksLikeOne,
-        seek,
+        { ...duplicating, isWatched: true, clock: {}, seeking: { numbers: 2, patience: 3 } },
+        linearizability,
+        leaderDiscovery,
         patience,
       ),
       65,
@@ -348,7 +361,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "crash",
       { ...base, terms: [2, 0, 0], crashes: 1 },
-      claiming(crashing(), safe, achieves),
+      claiming(crashing(), safe, makesProgress),
       15745,
       50677,
       37,
@@ -358,7 +371,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "snapshots-leader-change",
         changing,
-        claiming({ takesSnapshots: true, timers: patient }, safe, achieves),
+        claiming({ takesSnapshots: true, timers: lazyHeartbeats }, safe, makesProgress),
         118224,
         506948,
         43,
@@ -368,7 +381,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "snapshots",
       { ...base, terms: [2, 0, 0], crashes: 1 },
-      claiming(crashing({ takesSnapshots: true }), safe, achieves),
+      claiming(crashing({ takesSnapshots: true }), safe, makesProgress),
       22779,
       73677,
       39,
@@ -376,26 +389,33 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "joins",
       base,
-      claiming({ ...watched, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, achieves),
+      claiming({ ...watched, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
       545,
       1139,
       24,
     ),
     holds(
       "leaves",
-      { ...undisturbed, terms: [1, 0, 0] },
-      claiming({ ...watched, changes: 2 }, safe, lemmas, changes, achieves),
+      { ...withoutClients, terms: [1, 0, 0] },
+      claiming({ ...watched, changes: 2 }, safe, lemmas, changes, makesProgress),
       470,
       939,
       23,
     ),
-    holds("every-tick", { ...undisturbed, terms: [1] }, claiming({ clock: {} }, safe, inTime), 5, 6, 5),
-    holds("members-change", undisturbed, claiming({ changes: 2, timers: patient }, safe, changes), 67606, 208707, 35),
+    holds("every-tick", { ...withoutClients, terms: [1] }, claiming({ clock: {} }, safe, timerDurations), 5, 6, 5),
+    holds(
+      "members-change",
+      withoutClients,
+      claiming({ changes: 2, timers: lazyHeartbeats }, safe, changes),
+      67606,
+      208707,
+      35,
+    ),
     covering(
       holds(
         "leader-crashes",
         { ...changing, crashes: 1 },
-        claiming(crashing({ of: ["s1"], timers: afterCrash }), safe, achieves),
+        claiming(crashing({ of: ["s1"], timers: afterCrash }), safe, makesProgress),
         23198,
         67497,
         39,
@@ -407,7 +427,7 @@ export const raftClusterSuite: Suite = suite({
         holds(
           "crash-two-candidates",
           { ...changing, crashes: 1 },
-          claiming(crashing(), safe, achieves),
+          claiming(crashing(), safe, makesProgress),
           1230691,
           5740819,
           42,
@@ -420,7 +440,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "three-terms-crash",
         { ...base, terms: [3, 0, 0], requests: 2, crashes: 1 },
-        claiming(crashing(), safe, achieves, usesAll),
+        claiming(crashing(), safe, makesProgress, usesAll),
         151237,
         465971,
         51,
@@ -431,7 +451,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "three-terms-crash-two-candidates",
         { ...base, terms: [3, 1, 0], requests: 2, crashes: 1 },
-        claiming(crashing(), safe, achieves, usesAll),
+        claiming(crashing(), safe, makesProgress, usesAll),
         51340925,
         231332106,
         67,
@@ -442,7 +462,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "crash-repeated-3",
         { ...base, terms: [2, 0, 0], crashes: 1 },
-        claiming(repeatingAndCrashing, safe, usesAll),
+        claiming(duplicatingAndCrashing, safe, usesAll),
         692720,
         13357403,
         40,
@@ -458,7 +478,7 @@ export const raftClusterSuite: Suite = suite({
         safe,
         lemmas,
         changes,
-        achieves,
+        makesProgress,
         reaching({
           mayLeadAsNonMember: ({ currentTerm, log, role }) =>
             role._tag === "Leader" && role.nextIndex.s2 > 0 &&
@@ -471,9 +491,9 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds(
       "pre-vote",
-      { ...undisturbed, terms: [2, 2, 0] },
+      { ...withoutClients, terms: [2, 2, 0] },
       claiming(
-        { isWatched: true, options: extended, timers: unhurried },
+        { isWatched: true, options: extended, timers: longTimeouts },
         safe,
         lemmas,
         reaching({
@@ -487,23 +507,23 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds(
       "pre-vote-repeated",
-      { ...undisturbed, terms: [1, 2] },
-      claiming({ ...repeating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
+      { ...withoutClients, terms: [1, 2] },
+      claiming({ ...duplicating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
       10274,
       64485,
       25,
     ),
     holds(
       "pre-vote-logs-differ",
-      { ...undisturbed, terms: [4, 4, 4] },
-      claiming({ isWatched: true, past: diverged, options: { preVote: true }, timers: unhurried }, safe, lemmas),
+      { ...withoutClients, terms: [4, 4, 4] },
+      claiming({ isWatched: true, past: diverged, options: { preVote: true }, timers: longTimeouts }, safe, lemmas),
       248,
       484,
       23,
     ),
     holds(
       "removed-server",
-      { ...undisturbed, terms: [1, 0, 2] },
+      { ...withoutClients, terms: [1, 0, 2] },
       claiming(
         removedServer,
         safe,
@@ -520,7 +540,7 @@ export const raftClusterSuite: Suite = suite({
     holds("check-quorum", changing, claiming(deafLeader, safe, served), 664, 1750, 33),
     holds(
       "random-timeouts",
-      { ...undisturbed, terms: [3, 3] },
+      { ...withoutClients, terms: [3, 3] },
       claiming(inLockstep(5), safe, elects, reaching({ mayLead: ({ role }) => role._tag === "Leader" })),
       101,
       119,
@@ -530,7 +550,7 @@ export const raftClusterSuite: Suite = suite({
       "learner-joins",
       { ...base, terms: [1, 0] },
       claiming(
-        { isWatched: true, members: ["s1"], changes: 1, options: extended, timers: unhurried },
+        { isWatched: true, members: ["s1"], changes: 1, options: extended, timers: longTimeouts },
         safe,
         lemmas,
         changes,
@@ -552,11 +572,11 @@ export const raftClusterSuite: Suite = suite({
       "batches",
       { ...base, terms: [2, 0] },
       claiming(
-        { ...limited, past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } }, timers: askingLeaders },
+        { ...limited, past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } }, timers: awaitingLeader },
         safe,
         lemmas,
         bounded,
-        achieves,
+        makesProgress,
         reaching({ mayBeBehind: ({ role }) => role?.behind !== undefined }),
       ),
       55,
@@ -565,8 +585,8 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds(
       "chunks-repeated",
-      { ...undisturbed, terms: [2, 0] },
-      claiming({ ...repeating, ...limited, past: lagging }, safe, lemmas, bounded, reaching({ mayGetChunks })),
+      { ...withoutClients, terms: [2, 0] },
+      claiming({ ...duplicating, ...limited, past: lagging }, safe, lemmas, bounded, reaching({ mayGetChunks })),
       21,
       122,
       15,
@@ -575,11 +595,11 @@ export const raftClusterSuite: Suite = suite({
       "chunks-crash",
       { ...base, terms: [2, 0], crashes: 1 },
       claiming(
-        crashing({ ...limited, of: ["s2"], past: lagging, timers: askingLeaders }),
+        crashing({ ...limited, of: ["s2"], past: lagging, timers: awaitingLeader }),
         safe,
         lemmas,
         bounded,
-        achieves,
+        makesProgress,
         reaching({ mayGetChunks }),
       ),
       283,
@@ -590,7 +610,12 @@ export const raftClusterSuite: Suite = suite({
       holds(
         "automatic-snapshots",
         { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-        claiming(crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }), safe, lemmas, achieves),
+        claiming(
+          crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }),
+          safe,
+          lemmas,
+          makesProgress,
+        ),
         902,
         1861,
         30,
@@ -601,9 +626,9 @@ export const raftClusterSuite: Suite = suite({
       "client-redirected",
       { ...base, terms: [0, 1] },
       claiming(
-        { ...repeating, seeking: { ...seeking, hints: true } },
+        { ...duplicating, seeking: { ...seeking, hints: true } },
         safe,
-        seek,
+        leaderDiscovery,
         reaching({ mayBeRedirected: ({ isRedirected }) => isRedirected === true }),
       ),
       95,
@@ -614,7 +639,7 @@ export const raftClusterSuite: Suite = suite({
       holds(
         "session-expires",
         { ...base, terms: [1], clients: 2 },
-        claiming({ ...repeating, seeking, options: { maxSessions: 1 } }, safeIfSkipped),
+        claiming({ ...duplicating, seeking, options: { maxSessions: 1 } }, safeIfSkipped),
         70,
         423,
         13,
@@ -626,7 +651,7 @@ export const raftClusterSuite: Suite = suite({
       "announced-client-crashes",
       { ...base, terms: [1], crashes: 1 },
       claiming(
-        crashing({ ...repeating, of: ["c1"] }),
+        crashing({ ...duplicating, of: ["c1"] }),
         safeIfSkipped,
         reaching({
           mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
@@ -639,7 +664,7 @@ export const raftClusterSuite: Suite = suite({
     fuzzed(
       "everything-2",
       { terms: [6, 6], clients: 3, requests: 3, crashes: 3 },
-      claiming(everything, fuzzable, reaching({ mayLearn, mayGetChunks })),
+      claiming(allFeatures, fuzzable, reaching({ mayLearn, mayGetChunks })),
       { walks: 120, depth: 150 },
       "leaderChange + membership + clientRestart + crashRecovery + loss",
       "leaderChange + snapshots + duplication + partitions",
@@ -658,7 +683,7 @@ export const raftClusterSuite: Suite = suite({
     fuzzed(
       "everything-5",
       { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
-      claiming(everything, fuzzable, reaching({ mayLearn })),
+      claiming(allFeatures, fuzzable, reaching({ mayLearn })),
       { walks: 20, depth: 250 },
       "snapshots + crashRecovery",
     ),
@@ -666,7 +691,7 @@ export const raftClusterSuite: Suite = suite({
       ...fuzzed(
         "everything-5-long",
         { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
-        claiming(everything, fuzzable, reaching({ mayLearn, mayGetChunks })),
+        claiming(allFeatures, fuzzable, reaching({ mayLearn, mayGetChunks })),
         { walks: 400, depth: 400 },
         "leaderChange + membership + crashRecovery",
         "snapshots + reads + loss + duplication + partitions",
@@ -682,7 +707,7 @@ export const raftClusterSuite: Suite = suite({
       sabotage.removedNeverCampaigns,
       crashing({ of: ["s1"], changes: 1 }),
     ),
-    violating("sabotage-removed-disrupts", { ...undisturbed, terms: [1, 0, 2] }, "leaderStays", 14, {
+    violating("sabotage-removed-disrupts", { ...withoutClients, terms: [1, 0, 2] }, "leaderStays", 14, {
       ...removedServer,
       options: basicRaft,
     }),
@@ -690,17 +715,17 @@ export const raftClusterSuite: Suite = suite({
       ...deafLeader,
       options: { ...extended, checkQuorum: false },
     }),
-    violating("sabotage-equal-timeouts", { ...undisturbed, terms: [3, 3] }, "splitVotesEnd", 45, inLockstep(0)),
+    violating("sabotage-equal-timeouts", { ...withoutClients, terms: [3, 3] }, "splitVotesEnd", 45, inLockstep(0)),
     violating("sabotage-no-catch-up", { ...base, terms: [1, 0] }, "nobodyWaits", 6, unreachableJoiner(false)),
-    violating("sabotage-unbounded-messages", { ...undisturbed, terms: [2, 0] }, "messagesAreBounded", 7, {
+    violating("sabotage-unbounded-messages", { ...withoutClients, terms: [2, 0] }, "messagesAreBounded", 7, {
       ...limited,
       options: {},
       past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } },
-      timers: patient,
+      timers: lazyHeartbeats,
     }),
     broken(
       "sabotage-changes-at-once",
-      undisturbed,
+      withoutClients,
       "leaderCompleteness",
       8,
       "s",
@@ -737,7 +762,7 @@ export const raftClusterSuite: Suite = suite({
       crashing({ of: ["s1"], timers: simulated }),
     ),
     broken("sabotage-answered-early", { ...changing, requests: 2 }, "linearizable", 14, "s", sabotage.answeredEarly),
-    broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.nobodyTold, repeating),
+    broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.nobodyTold, duplicating),
     broken("sabotage-applied-twice", { ...base, terms: [1, 2] }, "runsOnce", 21, "s", sabotage.appliedTwice),
     broken(
       "sabotage-snapshot-without-answers",

@@ -5,8 +5,13 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
-import { conduct, keeping } from "../../../spec/replication/conduct.ts"
-import { achievesWhileLed, asksOnce, leaseIsExclusive, replicatedService } from "../../../spec/replication/index.ts"
+import { ruleInvariants, ruleViolations } from "../../../spec/replication/conduct.ts"
+import {
+  leaseIsExclusive,
+  mayReadInOneRound,
+  raftMakesProgress,
+  replicatedService,
+} from "../../../spec/replication/index.ts"
 import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/replication/raft-lemmas.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
@@ -34,10 +39,10 @@ import {
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
-import { changed, type Instead, sabotaged, without } from "../sabotage.ts"
+import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
@@ -56,7 +61,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly clock?: HeartbeatClock
   readonly lease?: number
   readonly network?: Network
@@ -79,12 +84,12 @@ const isRead = ({ _tag }: { readonly _tag: string }): boolean => _tag === "Read"
 const rulesOf = (lease: number | undefined) => ({ ...raftRules, ...leaseRules(lease !== undefined) })
 
 /** A leader without periodic heartbeats. With bounded delays, it would otherwise never be replaced. */
-const silent: Instead = (usual) => without(usual(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
+const silent: HandlerOverride = (usual) =>
+  without(usual(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
 
 const clusters = (
   { reads, terms, writes }: Constants,
-  { clock, election = 2, isWatched = false, lease, network = fifo(), readers = 1, faults = {}, options = {} }:
-    Circumstances,
+  { clock, election = 2, isWatched = false, lease, network = fifo(), readers = 1, faults = {}, options = {} }: Scenario,
 ) => {
   const servers = names("s", terms.length)
   const { definition } = raftCluster({
@@ -106,20 +111,20 @@ const clusters = (
     recording: askedAndReplied,
   })
   return sabotaged(
-    system({ ...definition, ghosts: { ...isWatched && { conduct: conduct(servers, rulesOf(lease)) } } }),
+    system({ ...definition, ghosts: { ...isWatched && { conduct: ruleViolations(servers, rulesOf(lease)) } } }),
     "without heartbeats",
     (process, name) => name.startsWith("s") ? changed(process, { receive: silent, timers: silent }) : process,
   )
 }
 
-type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof clusters>, Constants, Scenario>
 
-const safe: Claims = (system, { reads, writes }, { readers = 1 }) =>
+const safe: PropertySet = (system, { reads, writes }, { readers = 1 }) =>
   replicatedService(system, { object, requests: readers * reads + writes })
 
 /** For a deposed leader that receives another read, which it cannot answer. */
-const unanswered: Claims = (system, constants, circumstances) => {
-  const { mayAnswerAll: _, ...others } = safe(system, constants, circumstances) as Properties
+const unanswered: PropertySet = (system, constants, scenario) => {
+  const { mayAnswerAll: _, ...others } = safe(system, constants, scenario) as Properties
   const mayBeAskedAgain = system.reachable(({ state }) => {
     const { role } = state["s1"] as Server
     return role._tag === "Leader" && role.asked === 2
@@ -128,30 +133,30 @@ const unanswered: Claims = (system, constants, circumstances) => {
 }
 
 /** The lemmas and step rules. Requires `isWatched`. */
-const lemmas: Claims = (system, { terms }, { lease }) => {
+const lemmas: PropertySet = (system, { terms }, { lease }) => {
   const servers = names("s", terms.length)
   return {
     ...raftLemmas(system, servers),
     ...readLemmas(system, { hasLeases: lease !== undefined, isRead, servers }),
-    ...keeping(system, rulesOf(lease)),
+    ...ruleInvariants(system, rulesOf(lease)),
   }
 }
 
 /** The lengths of the first server's timers. */
-const inTime: Claims = (system, _, { election = 2, lease = 0 }) => lasts(system, "s1", { election, lease })
+const timerDurations: PropertySet = (system, _, { election = 2, lease = 0 }) => lasts(system, "s1", { election, lease })
 
-const leased: Claims = (system, { terms }) => ({
+const leased: PropertySet = (system, { terms }) => ({
   leaseIsExclusive: leaseIsExclusive(system, names("s", terms.length)),
 })
 
 /** One round suffices for all reads, if there are no writes. */
-const once: Claims = (system, { reads, terms }) => ({
-  asksOnce: asksOnce(system, { reads, servers: names("s", terms.length) }),
+const singleRound: PropertySet = (system, { reads, terms }) => ({
+  asksOnce: mayReadInOneRound(system, { reads, servers: names("s", terms.length) }),
 })
 
 /** A leader is elected, and answers every request. */
-const achieves: Claims = (system, { terms, writes }, { readers = 1 }) => ({
-  achievesWhileLed: achievesWhileLed(system, {
+const makesProgress: PropertySet = (system, { terms, writes }, { readers = 1 }) => ({
+  achievesWhileLed: raftMakesProgress(system, {
     clients: names("c", readers + Math.min(writes, 1)),
     servers: names("s", terms.length),
     terms: Object.fromEntries(terms.map((last, index) => [`s${index + 1}`, last])),
@@ -159,23 +164,23 @@ const achieves: Claims = (system, { terms, writes }, { readers = 1 }) => ({
 })
 
 /** In a terminal state, some read has been answered. */
-const oldest: Claims = ({ deadlockFree }) => ({
+const oldest: PropertySet = ({ deadlockFree }) => ({
   oldestReadAnswered: deadlockFree(({ history }) =>
     Object.values(history).some(({ completed }) => completed.length > 0)
   ),
 })
 
 /** Linearizability alone, for a scenario in which not all reads complete. */
-const linearizable: Claims = (system, constants, circumstances) => ({
-  linearizable: (safe(system, constants, circumstances) as Properties)["linearizable"]!,
+const linearizable: PropertySet = (system, constants, scenario) => ({
+  linearizable: (safe(system, constants, scenario) as Properties)["linearizable"]!,
 })
 
 /** Two rounds with reads can be in flight together. */
-const overlapping: Claims = ({ reachable }) => ({
+const overlapping: PropertySet = ({ reachable }) => ({
   roundsMayOverlap: reachable(atSomeServer(({ role }) => role._tag === "Leader" && role.earlier !== undefined)),
 })
 
-const { broken, claiming, violating } = claims(clusters, [safe, leased, achieves, oldest], {})
+const { broken, claiming, violating } = configurationRows(clusters, [safe, leased, makesProgress, oldest], {})
 
 const sabotage = raftReadsSabotage(object)
 
@@ -242,7 +247,7 @@ const interrupted = (model: Model<any>): Model<any> =>
   )
 
 /** Under a steady stream of reads, the latest round is always unconfirmed. Here that is every round but the first. */
-const underLoad: Circumstances = {
+const underLoad: Scenario = {
   readers: 2,
   timers: (model) =>
     stepsWhen(model, "under load", "only the first round of confirmations is delivered", {
@@ -251,7 +256,7 @@ const underLoad: Circumstances = {
 }
 
 /** The second server fails, and the leader removes it, possibly while a read waits for its confirmation. */
-const shrinking: Circumstances = {
+const shrinking: Scenario = {
   options: { changes: 1 },
   timers: (model) =>
     dropping(
@@ -271,7 +276,7 @@ const features = {
 
 const base = { terms: [1, 2, 0], writes: 1, reads: 1 }
 /** Without writes. */
-const alone = { ...base, writes: 0 }
+const readOnly = { ...base, writes: 0 }
 
 /** Clocks of which one may run twice as fast as another. */
 const clock = { rate: { min: 1, max: 2 } }
@@ -303,11 +308,18 @@ export const raftReadsSuite: Suite = suite({
   },
   pairwise: { features, progress },
   configurations: [
-    holds("asks-each-time", { terms: [1, 0, 0], writes: 1, reads: 2 }, claiming({}, safe, achieves), 8523, 24511, 33),
+    holds(
+      "asks-each-time",
+      { terms: [1, 0, 0], writes: 1, reads: 2 },
+      claiming({}, safe, makesProgress),
+      8523,
+      24511,
+      33,
+    ),
     holds(
       "asks-once-in-a-while",
       { terms: [1, 0, 0], writes: 0, reads: 2 },
-      claiming({ clock: {}, lease: 2 }, safe, leased, once, achieves),
+      claiming({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
       15981,
       51035,
       36,
@@ -316,7 +328,7 @@ export const raftReadsSuite: Suite = suite({
     holds(
       "alone",
       { terms: [1], writes: 0, reads: 2 },
-      claiming({ clock: {}, lease: 2 }, safe, leased, once, achieves),
+      claiming({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
       38,
       67,
       16,
@@ -324,14 +336,14 @@ export const raftReadsSuite: Suite = suite({
     holds(
       "two-readers",
       { terms: [1, 0], writes: 0, reads: 1 },
-      claiming({ ...watched, readers: 2 }, safe, lemmas, achieves),
+      claiming({ ...watched, readers: 2 }, safe, lemmas, makesProgress),
       122,
       259,
       18,
     ),
     holds(
       "takes-over",
-      { ...alone, terms: [1, 2] },
+      { ...readOnly, terms: [1, 2] },
       claiming({ ...watched, network: unordered() }, safe, lemmas),
       502,
       1229,
@@ -339,7 +351,7 @@ export const raftReadsSuite: Suite = suite({
     ),
     holds(
       "leads-again",
-      { ...alone, terms: [3, 2] },
+      { ...readOnly, terms: [3, 2] },
       claiming({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
       1040,
       2620,
@@ -356,21 +368,21 @@ export const raftReadsSuite: Suite = suite({
     holds(
       "short-lease",
       { terms: [1, 0], writes: 0, reads: 2 },
-      claiming({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, once, inTime),
+      claiming({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, singleRound, timerDurations),
       121,
       236,
       27,
     ),
     holds(
       "loyal",
-      { ...alone, terms: [2, 3] },
-      claiming({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, inTime),
+      { ...readOnly, terms: [2, 3] },
+      claiming({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, timerDurations),
       906,
       2435,
       35,
     ),
-    holds("asks", base, claiming({ timers: inTurn }, safe, achieves), 125710, 493176, 46),
-    holds("lease", alone, claiming({ ...drifting, timers: inTurn }, safe, leased), 16139, 168933, 44),
+    holds("asks", base, claiming({ timers: inTurn }, safe, makesProgress), 125710, 493176, 46),
+    holds("lease", readOnly, claiming({ ...drifting, timers: inTurn }, safe, leased), 16139, 168933, 44),
     {
       ...holds(
         "lease-read",
@@ -384,7 +396,7 @@ export const raftReadsSuite: Suite = suite({
     },
     holds(
       "under-load",
-      { ...alone, terms: [1, 0, 0] },
+      { ...readOnly, terms: [1, 0, 0] },
       claiming(underLoad, linearizable, oldest, overlapping),
       1286,
       4159,
@@ -392,7 +404,7 @@ export const raftReadsSuite: Suite = suite({
     ),
     holds(
       "two-readers-lease",
-      { ...alone, terms: [1, 0] },
+      { ...readOnly, terms: [1, 0] },
       claiming(
         { ...watched, readers: 2, clock: {}, lease: 2, network: unordered() },
         safe,
@@ -405,7 +417,7 @@ export const raftReadsSuite: Suite = suite({
       27,
     ),
     covering(
-      holds("members-shrink", { ...alone, terms: [1, 0] }, claiming(shrinking, safe, achieves), 36, 64, 12),
+      holds("members-shrink", { ...readOnly, terms: [1, 0] }, claiming(shrinking, safe, makesProgress), 36, 64, 12),
       "membership",
     ),
     fuzzed(
@@ -431,7 +443,7 @@ export const raftReadsSuite: Suite = suite({
     ),
     broken(
       "sabotage-reads-restart",
-      { ...alone, terms: [1, 0, 0] },
+      { ...readOnly, terms: [1, 0, 0] },
       "oldestReadAnswered",
       19,
       "s",
@@ -440,7 +452,7 @@ export const raftReadsSuite: Suite = suite({
     ),
     broken(
       "sabotage-read-stranded",
-      { ...alone, terms: [1, 0] },
+      { ...readOnly, terms: [1, 0] },
       "achievesWhileLed",
       11,
       "s",
@@ -448,14 +460,14 @@ export const raftReadsSuite: Suite = suite({
       shrinking,
     ),
     // This lease would be safe without drift.
-    violating("clocks-apart", alone, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
+    violating("clocks-apart", readOnly, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {
       ...tooLong,
       timers: writeInTurn,
     }),
     // Up to 0.3.0, `longestLease` rounded the timeout up to whole global ticks. For clocks that advance by 2 per tick,
     // which do not drift at all, it allowed a lease of 4 with a timeout of 3.
-    violating("sabotage-lease-rounded-up", alone, "leaseIsExclusive", 27, {
+    violating("sabotage-lease-rounded-up", readOnly, "leaseIsExclusive", 27, {
       clock: {},
       election: 3,
       lease: 4,
@@ -474,7 +486,7 @@ export const raftReadsSuite: Suite = suite({
     ),
     broken(
       "sabotage-confirmed-late",
-      alone,
+      readOnly,
       "leaseIsExclusive",
       25,
       "s",

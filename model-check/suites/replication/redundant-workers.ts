@@ -5,12 +5,12 @@
  * @module
  */
 import { Schema } from "effect"
-import { doneInTheEnd, doneOnce, supervised } from "../../../spec/replication/index.ts"
+import { doneOnce, supervised, taskEventuallyDone } from "../../../spec/replication/index.ts"
 import { type Budget, ignore, names, unordered, view } from "../../../src/index.ts"
 import { type KeyOf, redundantWorkers } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { redundantWorkersPage } from "./redundant-workers/page.ts"
@@ -27,7 +27,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network faults of a configuration. `attempts` overrides the constant of that name. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
   readonly attempts?: Budget
@@ -35,7 +35,7 @@ interface Circumstances extends Timing {
 
 const task = (
   { attempts, crashes, keyOf, workers }: Constants,
-  { attempts: given = attempts, duplication = 0, loss = 0 }: Circumstances,
+  { attempts: given = attempts, duplication = 0, loss = 0 }: Scenario,
 ) =>
   redundantWorkers({
     workers,
@@ -48,16 +48,18 @@ const task = (
 type Task = ReturnType<typeof task>
 
 const once = (system: Task, { workers }: Constants) => doneOnce(system, names("w", workers))
-const startsAgain = (system: Task, { attempts, workers }: Constants) =>
+const supervision = (system: Task, { attempts, workers }: Constants) =>
   supervised(system, names("w", workers), attempts)
-const inTheEnd = (system: Task, { workers }: Constants) => ({ inTheEnd: doneInTheEnd(system, names("w", workers)) })
+const completion = (system: Task, { workers }: Constants) => ({
+  inTheEnd: taskEventuallyDone(system, names("w", workers)),
+})
 
-const { broken, claiming, violating } = claims(task, [once, inTheEnd], {})
+const { broken, claiming, violating } = configurationRows(task, [once, completion], {})
 
 const base = { workers: 2, keyOf: "task", attempts: 1, crashes: 0 } as const
 
 /** Unbounded loss and retries. The view ignores the attempt counter, which keeps the state space finite. */
-const lossy: Circumstances = {
+const lossy: Scenario = {
   loss: "unbounded",
   duplication: "unbounded",
   attempts: "unbounded",
@@ -78,22 +80,22 @@ export const redundantWorkersSuite: Suite = suite({
       Object.keys(after.isDone).some((worker) => after.isDone[worker] && !before.isDone[worker]),
   },
   configurations: [
-    holds("same-key", base, claiming({}, once, startsAgain, inTheEnd), 9, 13, 5),
+    holds("same-key", base, claiming({}, once, supervision, completion), 9, 13, 5),
     holds(
       "crashes",
       { ...base, attempts: 3, crashes: 2 },
-      claiming({ loss: 1, duplication: 1 }, once, startsAgain),
+      claiming({ loss: 1, duplication: 1 }, once, supervision),
       52452,
       353130,
       19,
     ),
-    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, startsAgain), 1193, 4811, 11),
+    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, supervision), 1193, 4811, 11),
     // Under unbounded loss, each worker retries until it learns that the task is done.
-    holds("lossy", base, claiming(lossy, once, inTheEnd), 149, 767, 9),
+    holds("lossy", base, claiming(lossy, once, completion), 149, 767, 9),
     fuzzed(
       "all-faults-5",
       { ...base, workers: 4, attempts: 3, crashes: 2 },
-      claiming({ loss: 2, duplication: 2 }, once, startsAgain),
+      claiming({ loss: 2, duplication: 2 }, once, supervision),
       { walks: 100, depth: 100 },
       "retry + loss + duplication + crashRecovery",
     ),

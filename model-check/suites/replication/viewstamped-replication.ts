@@ -11,10 +11,11 @@ import { andThen, defer, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { omitting } from "../claims.ts"
-import { changed, type Instead, next, without } from "../sabotage.ts"
+import { changed, type HandlerOverride, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
 import {
+  allFaults,
   answers,
   backupsCrash,
   backupsRestart,
@@ -24,23 +25,22 @@ import {
   claiming,
   clientRestarts,
   constants,
+  crashesDetected,
   crashing,
-  everything,
+  duplicating,
   finish,
-  knows,
   lastRestarts,
   learns,
   lemmas,
-  noticed,
+  onlySecondTimesOut,
   overlapping,
-  repeated,
   responsesLost,
   safe,
-  secondBegins,
-  silent,
   supersedes,
+  viewsSettle,
   violating,
   watched,
+  withoutCommitMessages,
 } from "./viewstamped-replication/service.ts"
 import { completes, everyPair, reusesNumbers, serviceFeatures } from "./workload.ts"
 
@@ -60,16 +60,19 @@ const fOthers = (self: string, all: ReadonlyArray<string>): ReadonlyArray<string
 
 /** Seeded bug: a replica sends `DoViewChange` without waiting for f `StartViewChange` messages. */
 const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess => {
-  const hearsOf = (other: string) => (state: any) =>
+  const receiveFrom = (other: string) => (state: any) =>
     state.status._tag === "ViewChange"
       ? process.receive["StartViewChange"]!(state, { view: state.view }, { now: 0, from: other })
       : ignore
-  const atOnce: Instead = (usual) => andThen(usual(), ...fOthers(self, all).map(hearsOf))
-  return changed(process, { timers: atOnce, receive: { StartViewChange: atOnce, DoViewChange: atOnce } })
+  const withoutWaiting: HandlerOverride = (usual) => andThen(usual(), ...fOthers(self, all).map(receiveFrom))
+  return changed(process, {
+    timers: withoutWaiting,
+    receive: { StartViewChange: withoutWaiting, DoViewChange: withoutWaiting },
+  })
 }
 
 /** Seeded bug: a recovering replica adopts the first log that it receives, without waiting for a quorum. */
-const oneAnswer = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess =>
+const recoversFromOneResponse = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess =>
   changed(process, {
     receive: {
       RecoveryResponse: (usual, state, message) => {
@@ -81,16 +84,16 @@ const oneAnswer = (process: AnyProcess, self: string, all: ReadonlyArray<string>
   })
 
 /** Seeded bug: a replica treats every message as belonging to its current view. */
-const asOfNow: Instead = (usual, state, message) => usual(state, { ...message, view: state.view })
+const ignoringView: HandlerOverride = (usual, state, message) => usual(state, { ...message, view: state.view })
 
 /** Seeded bug: the new primary adopts the log of a replica that missed the previous view. */
-const missed: Instead = (usual, state, message) => {
+const adoptsStaleLog: HandlerOverride = (usual, state, message) => {
   const own = state.status.lastNormal ?? state.view
   return usual(state, { ...message, lastNormal: message.lastNormal < own ? own + 1 : message.lastNormal })
 }
 
 /** Events among five replicas that need a view change beyond the second view. */
-const later = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
+const laterViewEvents = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
   ...["r2", "r3", "r4", "r5"].filter((primary) => primary !== replica && (replica > "r3" || primary > "r3"))
     .map((primary) => `${replica}: timer ${primary}`),
   ...replica > "r3"
@@ -112,7 +115,7 @@ export const viewstampedReplicationSuite: Suite = suite({
   constants,
   page: viewstampedReplicationPage,
   unreachable: Object.fromEntries([
-    ...later.map((name) => [name, "five replicas are explored exhaustively only up to the second view"]),
+    ...laterViewEvents.map((name) => [name, "five replicas are explored exhaustively only up to the second view"]),
     ...["r1", "r2"].map((
       name,
     ) => [`${name} receives Recovered`, "of five replicas, it restarts only in fuzzed configurations"]),
@@ -123,20 +126,27 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds("stops", { ...base, stops: 1 }, claiming(watched({}), safe, lemmas, answers, learns), 2470, 12004, 20),
     violating("majority-stops", { ...base, stops: 2 }, "answers", 4, {}),
     holds("writes-again", base, claiming(watched({ writes: 2 }), safe, lemmas, answers, learns), 714, 2531, 20),
-    holds("next-view", slow, claiming(watched({ ...repeated, timers: secondBegins }), safe, lemmas), 1403, 4544, 16),
+    holds(
+      "next-view",
+      slow,
+      claiming(watched({ ...duplicating, timers: onlySecondTimesOut }), safe, lemmas),
+      1403,
+      4544,
+      16,
+    ),
     holds(
       "two-views",
       { ...base, writers: 0, suspicions: 2 },
-      claiming(watched(repeated), safe, lemmas),
+      claiming(watched(duplicating), safe, lemmas),
       1359,
       4610,
       14,
     ),
-    holds("only-slow", slow, claiming({ timers: silent }, safe, answers), 135361, 784410, 21),
+    holds("only-slow", slow, claiming({ timers: withoutCommitMessages }, safe, answers), 135361, 784410, 21),
     holds(
       "restarts",
       { ...base, crashes: 1 },
-      claiming(watched(noticed), safe, lemmas, answers, knows),
+      claiming(watched(crashesDetected), safe, lemmas, answers, viewsSettle),
       9760,
       39457,
       25,
@@ -144,7 +154,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds(
       "restarts-view-on-disk",
       { ...base, crashes: 1, recovery: "viewOnDisk" },
-      claiming(noticed, safe, answers, knows),
+      claiming(crashesDetected, safe, answers, viewsSettle),
       9760,
       39457,
       25,
@@ -157,9 +167,16 @@ export const viewstampedReplicationSuite: Suite = suite({
       5120,
       19,
     ),
-    holds("read-while-slow", { ...slow, readers: 1 }, claiming(repeated, safe), 149431, 674800, 24),
-    holds("slow-again", { ...base, suspicions: 2 }, claiming({ network: repeated.network }, safe), 538120, 2348728, 28),
-    holds("three-views", { ...base, writers: 0, suspicions: 3 }, claiming(repeated, safe), 22681, 83925, 20),
+    holds("read-while-slow", { ...slow, readers: 1 }, claiming(duplicating, safe), 149431, 674800, 24),
+    holds(
+      "slow-again",
+      { ...base, suspicions: 2 },
+      claiming({ network: duplicating.network }, safe),
+      538120,
+      2348728,
+      28,
+    ),
+    holds("three-views", { ...base, writers: 0, suspicions: 3 }, claiming(duplicating, safe), 22681, 83925, 20),
     holds(
       "five-undisturbed",
       { ...base, replicas: 5 },
@@ -171,12 +188,12 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds(
       "five-next-view",
       { ...base, replicas: 5, writers: 0, stops: 1 },
-      claiming({ timers: secondBegins }, safe, supersedes, knows),
+      claiming({ timers: onlySecondTimesOut }, safe, supersedes, viewsSettle),
       47078,
       247504,
       20,
     ),
-    holds("five-slow", { ...slow, replicas: 5, writers: 0 }, claiming(repeated, safe), 662669, 5600987, 18),
+    holds("five-slow", { ...slow, replicas: 5, writers: 0 }, claiming(duplicating, safe), 662669, 5600987, 18),
     holds("one-crash", { ...slow, crashes: 1 }, claiming(backupsCrash, safe), 85441, 450344, 27),
     {
       ...holds("one-crash-of-any", { ...slow, crashes: 1 }, claiming(crashing, safe), 605554, 3176811, 34),
@@ -225,24 +242,38 @@ export const viewstampedReplicationSuite: Suite = suite({
       holds("client-restarts", base, claiming(clientRestarts, safe, finish), 530, 1295, 17),
       "clientRestart + crashRecovery",
     ),
-    holds("restarts-in-view-change", recovering, claiming(watched(lastRestarts), safe, lemmas, knows), 7062, 27116, 17),
+    holds(
+      "restarts-in-view-change",
+      recovering,
+      claiming(watched(lastRestarts), safe, lemmas, viewsSettle),
+      7062,
+      27116,
+      17,
+    ),
     fuzzed(
       "all-faults-5",
       { ...slow, replicas: 5, writers: 2, readers: 1, recovery: "viewOnDisk" },
-      omitting(claiming(everything, safe, finish, knows), "mayAnswerAll"),
+      omitting(claiming(allFaults, safe, finish, viewsSettle), "mayAnswerAll"),
       { walks: 20, depth: 500 },
       ...everyPair(...Object.keys(serviceFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
     fuzzed(
       "overlapping-recoveries-5",
       { ...slow, replicas: 5, crashes: 4, recovery: "crashVectors" },
-      claiming(noticed, safe, answers, knows),
+      claiming(crashesDetected, safe, answers, viewsSettle),
       { walks: 25, depth: 400 },
       "crashRecovery + wrongSuspicions",
     ),
     broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),
-    holds("recoveries-overlap", { ...threeRestart, crashes: 2 }, claiming(overlapping, safe, knows), 47112, 266399, 29),
-    holds("responses-lost", threeRestart, claiming(responsesLost, safe, knows), 1654, 1951, 45),
+    holds(
+      "recoveries-overlap",
+      { ...threeRestart, crashes: 2 },
+      claiming(overlapping, safe, viewsSettle),
+      47112,
+      266399,
+      29,
+    ),
+    holds("responses-lost", threeRestart, claiming(responsesLost, safe, viewsSettle), 1654, 1951, 45),
     // A recovering replica does not ask again when the view changes.
     broken("sabotage-recovery-asks-once", recovering, "viewsBegin", 11, "r", {
       receive: { StartView: (usual, state) => state.status._tag === "Recovering" ? defer : usual() },
@@ -258,13 +289,21 @@ export const viewstampedReplicationSuite: Suite = suite({
     ),
     violated("too-short", { ...base, writers: 0 }, byHeartbeats(1), "nobodySuspected", 5),
     broken("sabotage-no-round", { ...slow, crashes: 1 }, "keepsAcknowledged", 12, "r", withoutRound, crashing),
-    broken("sabotage-one-answer", { ...slow, crashes: 1 }, "keepsAcknowledged", 12, "r", oneAnswer, crashing),
+    broken(
+      "sabotage-one-answer",
+      { ...slow, crashes: 1 },
+      "keepsAcknowledged",
+      12,
+      "r",
+      recoversFromOneResponse,
+      crashing,
+    ),
     broken("sabotage-not-fenced", slow, "keepsAcknowledged", 10, "r", {
-      receive: { Prepare: asOfNow, PrepareOk: asOfNow },
-    }, repeated),
+      receive: { Prepare: ignoringView, PrepareOk: ignoringView },
+    }, duplicating),
     broken("sabotage-missed-view", { ...base, suspicions: 2 }, "keepsAcknowledged", 15, "r", {
-      receive: { DoViewChange: missed },
-    }, repeated),
+      receive: { DoViewChange: adoptsStaleLog },
+    }, duplicating),
     // The primary commits after an acknowledgement from one of four backups.
     broken("sabotage-minority-has-it", { ...base, replicas: 5 }, "committedByMajority", 4, "r", {
       receive: {
@@ -280,7 +319,7 @@ export const viewstampedReplicationSuite: Suite = suite({
         Request: (usual, state) =>
           andThen(usual({ ...state, log: [] }), (after: any) => next({ ...after, log: [...state.log, ...after.log] })),
       },
-    }, repeated),
+    }, duplicating),
     broken("sabotage-silent-primary", base, "learns", 8, "r", { timers: { commit: () => ignore } }, {}),
     // Clients are not notified of a new view.
     broken("sabotage-clients-not-told", { ...base, stops: 1 }, "answers", 7, "r", {

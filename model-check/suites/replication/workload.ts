@@ -17,7 +17,7 @@ import {
 } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/action.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
-import { type Change, type Instead, next } from "../sabotage.ts"
+import { type Change, type HandlerOverride, next } from "../sabotage.ts"
 
 /** The object and the requests of a configuration. */
 export interface Workload extends SessionLimit {
@@ -142,7 +142,7 @@ export const leaderFailsAfterJoin = {
 /** Seeded bug: a restarted client numbers its requests from 1 again. */
 export const reusesNumbers: Change = { restart: (_, state) => next(state) }
 
-const changingSessions = (change: (sessions: any) => object): Instead => (usual, state) =>
+const changingSessions = (change: (sessions: any) => object): HandlerOverride => (usual, state) =>
   usual({ ...state, sessions: state.sessions && { ...state.sessions, ...change(state.sessions) } })
 
 /** Seeded bug: a server executes the requests in these messages without consulting the session table. */

@@ -7,7 +7,7 @@ import { sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { type Faults, ignore, type Network, unordered } from "../../../src/index.ts"
 import { choreographedSaga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { choreographedSagaPage } from "./choreographed-saga/page.ts"
@@ -18,35 +18,35 @@ import {
   orderConstants,
   ordersOf,
   outcomeOf,
-  type Peculiarity,
   refused,
-  refusedSoon,
+  rejectedEarly,
   sagaEnded,
   shopOf,
+  type ShopVariant,
 } from "./order.ts"
 
 /** The network and faults of a configuration. By default, events are duplicated and delayed. */
-interface Circumstances extends Timing, Peculiarity {
+interface Scenario extends Timing, ShopVariant {
   readonly network?: Network
   readonly faults?: Faults
 }
 
 const shop = (
   constants: OrderConstants,
-  { faults = {}, network = unordered({ duplication: "unbounded" }), ...peculiarity }: Circumstances,
-) => choreographedSaga({ ...shopOf(constants, peculiarity), network, faults })
+  { faults = {}, network = unordered({ duplication: "unbounded" }), ...shopOptions }: Scenario,
+) => choreographedSaga({ ...shopOf(constants, shopOptions), network, faults })
 
-type Claims = Claim<ReturnType<typeof shop>, OrderConstants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof shop>, OrderConstants, Scenario>
 
-const safety: Claims = (system, constants) => sagaProperties(system, ordersOf(constants))
-const ends: Claims = (system, constants) => ({
+const safety: PropertySet = (system, constants) => sagaProperties(system, ordersOf(constants))
+const ends: PropertySet = (system, constants) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => [outcomeOf(constants)(order)]),
 })
 
-const { broken, claiming, violating } = claims(shop, [safety, ends], {})
+const { broken, claiming, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Services crash and recover without bound, one at a time. */
-const crashes: Circumstances = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
+const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
 
 /** The suite `service/choreographed-saga`. */
 export const choreographedSagaSuite: Suite = suite({
@@ -70,9 +70,9 @@ export const choreographedSagaSuite: Suite = suite({
       "compensation + duplication + crashRecovery",
     ),
     // Whenever one of two services is up, the other is down.
-    violating("never-up-together", refusedSoon, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
+    violating("never-up-together", rejectedEarly, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
     // A service does not republish events that a crash may have lost.
-    broken("sabotage-event-lost", refusedSoon, "ends", 2, "payment", { restart: (_, log) => next(log) }, {
+    broken("sabotage-event-lost", rejectedEarly, "ends", 2, "payment", { restart: (_, log) => next(log) }, {
       faults: { crashRecovery: 1 },
     }),
     // A service repeats its step on every duplicate of the previous step's event.
@@ -86,7 +86,7 @@ export const choreographedSagaSuite: Suite = suite({
       },
     }),
     // The payment service does not subscribe to the stock service's failure event.
-    broken("sabotage-nobody-listens", refusedSoon, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
+    broken("sabotage-nobody-listens", rejectedEarly, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
   ],
   unreachable: {
     "payment receives StepDone": "payment is the first step",

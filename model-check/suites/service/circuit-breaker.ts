@@ -5,15 +5,15 @@
  */
 import { Schema } from "effect"
 import {
+  boundedOutages,
   breakerProperties,
   breakerWaits,
   callsEnd,
-  closesInTheEnd,
-  failsNowAndThen,
+  eventuallyCloses,
   oneCallAtATime,
-  opensForAReason,
+  opensOnlyDuringOutage,
   passesAll,
-  rememberingCalls,
+  withCallGhosts,
 } from "../../../spec/service/index.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
@@ -41,7 +41,7 @@ import {
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -60,7 +60,7 @@ type Constants = ConstantsOf<typeof constants>
  * The network, clock and faults of a configuration. `calls` overrides the constant of that name, and `isDue` adds the
  * fairness assumption that callers keep calling.
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly network?: AnyNetwork
   readonly clock?: Clock
   readonly faults?: Faults
@@ -70,9 +70,9 @@ interface Circumstances extends Timing {
 
 const breaker = (
   { callers, calls, failures, outages }: Constants,
-  { calls: given = calls, clock, faults = {}, isDue = false, network = unordered() }: Circumstances,
+  { calls: given = calls, clock, faults = {}, isDue = false, network = unordered() }: Scenario,
 ) =>
-  rememberingCalls(
+  withCallGhosts(
     callsThroughBreaker({ callers, calls: given, isDue, failures, outages, timeout: 3, network, clock, faults }),
   )
 
@@ -84,13 +84,13 @@ const always = (system: Breaker, { callers, failures }: Constants) => ({
   waits: breakerWaits(system),
 })
 const passes = (system: Breaker, { callers }: Constants) => ({ passesAll: passesAll(system, callers) })
-const rests = (system: Breaker) => lasts(system, "breaker", { rest: 1, "call-c1": 3 })
-const closes = (system: Breaker) => ({ closes: closesInTheEnd(system) })
+const timerDurations = (system: Breaker) => lasts(system, "breaker", { rest: 1, "call-c1": 3 })
+const closes = (system: Breaker) => ({ closes: eventuallyCloses(system) })
 const ends = (system: Breaker, { callers }: Constants) => ({ callsEnd: callsEnd(system, names("c", callers)) })
-const recovers = (system: Breaker, { outages }: Constants) => failsNowAndThen(system, outages)
-const hasReason = (system: Breaker) => ({ opensForAReason: opensForAReason(system) })
+const recovers = (system: Breaker, { outages }: Constants) => boundedOutages(system, outages)
+const hasReason = (system: Breaker) => ({ opensForAReason: opensOnlyDuringOutage(system) })
 
-const { broken, claiming, violating } = claims(breaker, [always, closes, ends, hasReason], {})
+const { broken, claiming, violating } = configurationRows(breaker, [always, closes, ends, hasReason], {})
 
 const base = { callers: 1, calls: 2, failures: 1, outages: 0 }
 
@@ -98,7 +98,7 @@ const base = { callers: 1, calls: 2, failures: 1, outages: 0 }
  * Unbounded calls and service crashes. Messages take at most one tick, so the timeout exceeds a round trip. The view
  * keeps only differences between call ids.
  */
-const forEver: Circumstances = {
+const unboundedCalls: Scenario = {
   network: connections({ delay: { min: 0, max: 1 } }),
   clock: {},
   faults: { crashRecovery: { total: "unbounded", of: ["service"] } },
@@ -161,7 +161,7 @@ export const circuitBreakerSuite: Suite = suite({
     holds(
       "somebody-calls",
       base,
-      claiming({ ...forEver, isDue: true }, always, rests, closes, ends),
+      claiming({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends),
       1104,
       3905,
       30,

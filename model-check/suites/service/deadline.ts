@@ -4,12 +4,12 @@
  * @module
  */
 import { Schema } from "effect"
-import { deadlineTimers, mayEnd, nobodyWorksInVain } from "../../../spec/service/index.ts"
+import { deadlineTimers, mayEnd, noOrphanedCalls } from "../../../spec/service/index.ts"
 import { fifo, ignore, names } from "../../../src/index.ts"
-import { callsWithDeadline, leastAllowance } from "../../../src/service/index.ts"
+import { callsWithDeadline, minAllowance } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { deadlinePage } from "./deadline/page.ts"
@@ -27,32 +27,32 @@ type Constants = ConstantsOf<typeof constants>
  * `mayOutlive` allows timeouts that do not shrink. `missing` is the number of ticks by which the allowance for message
  * delay is too small.
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly mayOutlive?: boolean
   readonly missing?: number
 }
 
 const delay = { min: 0, max: 1 }
 
-const calls = ({ horizon, timeouts }: Constants, { mayOutlive = false, missing = 0 }: Circumstances) =>
+const calls = ({ horizon, timeouts }: Constants, { mayOutlive = false, missing = 0 }: Scenario) =>
   callsWithDeadline({
     timeouts,
     horizon,
     mayOutlive,
-    allowance: leastAllowance(delay) - missing,
+    allowance: minAllowance(delay) - missing,
     network: fifo({ delay }),
   })
 
 type Calls = ReturnType<typeof calls>
 
-const claimed = (system: Calls, { timeouts }: Constants) => ({
-  notInVain: nobodyWorksInVain(system, names("s", timeouts.length)),
+const properties = (system: Calls, { timeouts }: Constants) => ({
+  notInVain: noOrphanedCalls(system, names("s", timeouts.length)),
   ...mayEnd(system),
 })
 
-const alarms = (system: Calls, { timeouts }: Constants) => deadlineTimers(system, names("s", timeouts.length))
+const timerProperties = (system: Calls, { timeouts }: Constants) => deadlineTimers(system, names("s", timeouts.length))
 
-const { broken, claiming, violating } = claims(calls, [claimed], {})
+const { broken, claiming, violating } = configurationRows(calls, [properties], {})
 
 /** The suite `service/deadline`. */
 export const deadlineSuite: Suite = suite({
@@ -62,14 +62,26 @@ export const deadlineSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing Cascading Failures",
   constants,
   configurations: [
-    holds("two-services", { timeouts: [7, 3], horizon: 9 }, claiming({}, claimed, alarms), 834, 1388, 17),
-    holds("three-services", { timeouts: [8, 4, 2], horizon: 9 }, claiming({}, claimed, alarms), 2292, 3852, 20),
+    holds("two-services", { timeouts: [7, 3], horizon: 9 }, claiming({}, properties, timerProperties), 834, 1388, 17),
+    holds(
+      "three-services",
+      { timeouts: [8, 4, 2], horizon: 9 },
+      claiming({}, properties, timerProperties),
+      2292,
+      3852,
+      20,
+    ),
     // The second service has one tick.
-    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, claimed, alarms), 342, 546, 14),
-    fuzzed("chain-5", { timeouts: [12, 8, 6, 4], horizon: 13 }, omitting(claiming({}, claimed, alarms), "gone"), {
-      walks: 100,
-      depth: 80,
-    }),
+    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, properties, timerProperties), 342, 546, 14),
+    fuzzed(
+      "chain-5",
+      { timeouts: [12, 8, 6, 4], horizon: 13 },
+      omitting(claiming({}, properties, timerProperties), "gone"),
+      {
+        walks: 100,
+        depth: 80,
+      },
+    ),
     violating("same-timeout", { timeouts: [4, 4], horizon: 6 }, "notInVain", 7, { mayOutlive: true }),
     violating("way-not-counted", { timeouts: [4], horizon: 6 }, "notInVain", 7, { mayOutlive: true, missing: 1 }),
     broken("sabotage-never-stops", { timeouts: [4], horizon: 6 }, "notInVain", 8, "s", { timers: () => ignore }),

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { answeredInTheEnd, effectOnce, effectPerClient, keyedTimers } from "../../../spec/service/index.ts"
+import { clientsEventuallyGetResults, effectOnce, effectPerClient, keyedTimers } from "../../../spec/service/index.ts"
 import { appendLog } from "../../../src/history/objects/log.ts"
 import { andThen, type Budget, type Faults, names, type Ticks, unordered, view } from "../../../src/index.ts"
 import {
@@ -12,11 +12,11 @@ import {
   idempotencyKey,
   type KeyClock,
   type KeyScope,
-  leastKeyLife,
+  minKeyLifetime,
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -37,7 +37,7 @@ interface Time {
 }
 
 /** The faults and key settings of a configuration. `attempts` overrides the constant of that name. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
   readonly attempts?: Budget
@@ -51,23 +51,22 @@ interface Circumstances extends Timing {
 }
 
 /** The value that each client appends to the log. */
-const appends = ({ clients }: Constants, { reused = false }: Circumstances) =>
+const appends = ({ clients }: Constants, { reused = false }: Scenario) =>
   names("c", clients).map((client) => ({ client, value: reused ? `order of ${client}` : "order" }))
 
-const keyed = (constants: Constants, circumstances: Circumstances) => {
-  const { attempts = constants.attempts, duplication = 0, faults, forgotten, keyScope = "global", loss = 0 } =
-    circumstances
+const keyed = (constants: Constants, scenario: Scenario) => {
+  const { attempts = constants.attempts, duplication = 0, faults, forgotten, keyScope = "global", loss = 0 } = scenario
   const retries: Attempts = { attempts, backOff: { min: 1, max: 2 } }
   return idempotencyKey({
     object: appendLog(),
-    requests: appends(constants, circumstances).map(({ value }) => ({ key: "k", request: { _tag: "Append", value } })),
+    requests: appends(constants, scenario).map(({ value }) => ({ key: "k", request: { _tag: "Append", value } })),
     ...retries,
     keyScope,
     network: unordered({ duplication, loss, ...forgotten && { delay: forgotten.delay } }),
     faults: faults ?? { crashRecovery: constants.crashes },
     ...forgotten && {
       clock: forgotten.clock,
-      life: leastKeyLife(retries, forgotten.clock, forgotten.delay) - forgotten.missing,
+      life: minKeyLifetime(retries, forgotten.clock, forgotten.delay) - forgotten.missing,
       mayBeForgotten: forgotten.missing > 0,
     },
   })
@@ -75,23 +74,23 @@ const keyed = (constants: Constants, circumstances: Circumstances) => {
 
 type Keyed = ReturnType<typeof keyed>
 
-const once = (system: Keyed, constants: Constants, circumstances: Circumstances) =>
-  effectOnce(system, appends(constants, circumstances))
-const alarms = (system: Keyed, { attempts, clients }: Constants) =>
+const once = (system: Keyed, constants: Constants, scenario: Scenario) =>
+  effectOnce(system, appends(constants, scenario))
+const timerProperties = (system: Keyed, { attempts, clients }: Constants) =>
   keyedTimers(system, { attempts, clients: names("c", clients) })
-const inTheEnd = (system: Keyed, { clients }: Constants) => ({
-  inTheEnd: answeredInTheEnd(system, names("c", clients)),
+const liveness = (system: Keyed, { clients }: Constants) => ({
+  inTheEnd: clientsEventuallyGetResults(system, names("c", clients)),
 })
 
-const own = (system: Keyed, { clients }: Constants) => effectPerClient(system, names("c", clients))
+const perClient = (system: Keyed, { clients }: Constants) => effectPerClient(system, names("c", clients))
 
-const { broken, claiming, violating } = claims(keyed, [once, inTheEnd, own], {})
+const { broken, claiming, violating } = configurationRows(keyed, [once, liveness, perClient], {})
 
 const base = { clients: 2, attempts: 1, crashes: 0 }
-const alone = { ...base, clients: 1, attempts: 2 }
+const singleClient = { ...base, clients: 1, attempts: 2 }
 
 /** Unbounded loss and retries. The view ignores the attempt counter, which keeps the state space finite. */
-const lossy: Circumstances = {
+const lossy: Scenario = {
   loss: "unbounded",
   duplication: "unbounded",
   attempts: "unbounded",
@@ -123,36 +122,36 @@ export const idempotencyKeySuite: Suite = suite({
   },
   configurations: [
     // Each client sends one request, and both can get a result.
-    holds("asked-twice", base, claiming({}, once, alarms), 23, 31, 6),
+    holds("asked-twice", base, claiming({}, once, timerProperties), 23, 31, 6),
     holds(
       "crashes",
       { ...base, attempts: 2, crashes: 1 },
-      claiming({ loss: 1, duplication: 1 }, once, alarms),
+      claiming({ loss: 1, duplication: 1 }, once, timerProperties),
       40874,
       230723,
       17,
     ),
-    holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, inTheEnd), 60, 240, 9),
+    holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, liveness), 60, 240, 9),
     // Two clients choose the same key for different requests.
     holds(
       "key-reused",
       { ...base, attempts: 2, crashes: 1 },
-      claiming({ reused: true }, once, alarms),
+      claiming({ reused: true }, once, timerProperties),
       4414,
       14034,
       16,
     ),
     holds(
       "forgotten-in-time",
-      { ...alone, attempts: 3 },
-      claiming({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, alarms),
+      { ...singleClient, attempts: 3 },
+      claiming({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, timerProperties),
       188,
       284,
       19,
     ),
     holds(
       "forgotten-drifting",
-      alone,
+      singleClient,
       claiming({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once),
       5581,
       16358,
@@ -162,7 +161,7 @@ export const idempotencyKeySuite: Suite = suite({
       holds(
         "keys-per-client",
         { ...base, attempts: 2 },
-        claiming({ keyScope: "client", loss: 1 }, own, alarms),
+        claiming({ keyScope: "client", loss: 1 }, perClient, timerProperties),
         786,
         2401,
         13,
@@ -180,18 +179,21 @@ export const idempotencyKeySuite: Suite = suite({
           faults: { crashRecovery: { total: 1, of: ["service"] } },
           forgotten: { clock: { horizon: 12 }, delay: exact.delay, missing: 0 },
         },
-        own,
-        alarms,
+        perClient,
+        timerProperties,
       ),
       { walks: 100, depth: 150 },
       "retry + clientScope + expiry + loss + duplication + crashRecovery",
     ),
     // Unrelated clients share one namespace of keys, as in release 0.3.0.
     violating("sabotage-keys-not-scoped", base, "ownResult", 5, {}),
-    violating("forgotten-too-soon", alone, "once", 8, { forgotten: { ...exact, missing: 1 } }),
-    violating("forgotten-too-soon-drifting", alone, "once", 10, { loss: 1, forgotten: { ...drifting, missing: 1 } }),
+    violating("forgotten-too-soon", singleClient, "once", 8, { forgotten: { ...exact, missing: 1 } }),
+    violating("forgotten-too-soon-drifting", singleClient, "once", 10, {
+      loss: 1,
+      forgotten: { ...drifting, missing: 1 },
+    }),
     // The client retries after a crash, when its key has already expired.
-    violating("client-down-too-long", alone, "once", 9, {
+    violating("client-down-too-long", singleClient, "once", 9, {
       forgotten: { ...exact, missing: 0 },
       faults: { crashRecovery: { total: 1, of: ["c1"] } },
     }),
@@ -218,7 +220,7 @@ export const idempotencyKeySuite: Suite = suite({
     // The service persists its claims on keys, but does not resume their work after a crash.
     broken(
       "sabotage-claim-outlives-crash",
-      { ...alone, crashes: 1 },
+      { ...singleClient, crashes: 1 },
       "inTheEnd",
       6,
       "service",

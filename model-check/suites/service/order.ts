@@ -26,7 +26,7 @@ export const orderConstants = {
 export type OrderConstants = ConstantsOf<typeof orderConstants>
 
 /** Variations of the services' behaviour. All are off by default. */
-export interface Peculiarity {
+export interface ShopVariant {
   /** The last step is a pivot: it has no compensation, and needs none. */
   readonly hasPivot?: boolean
   /** The compensation of the first step never succeeds. */
@@ -40,7 +40,7 @@ export interface Peculiarity {
 /** The steps of each order, shared by all orders. Each step increments its service's counter. */
 export const ordersOf = (
   { orders, refused, steps }: OrderConstants,
-  { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false }: Peculiarity = {},
+  { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false }: ShopVariant = {},
 ): Sagas => {
   const all = SERVICES.slice(0, steps).map((service, index): SagaStep<number> => ({
     name: ["charge", "take", "ship"][index] as string,
@@ -57,9 +57,9 @@ export const ordersOf = (
 }
 
 /** Orders and their services, with a journal. */
-export const shopOf = (constants: OrderConstants, peculiarity: Peculiarity = {}): ReturnType<typeof withJournal> =>
+export const shopOf = (constants: OrderConstants, options: ShopVariant = {}): ReturnType<typeof withJournal> =>
   withJournal({
-    sagas: ordersOf(constants, peculiarity),
+    sagas: ordersOf(constants, options),
     services: Object.fromEntries(SERVICES.slice(0, constants.steps).map((name) => [name, 0])),
   })
 
@@ -77,4 +77,4 @@ export const hasCompensated = ({ kept }: AnyState): boolean =>
 /** Constants for an order that completes, one whose last step is rejected, and a two-step version of the latter. */
 export const accepted = { orders: 1, steps: 3, refused: 0 } as const
 export const refused = { ...accepted, refused: 3 } as const
-export const refusedSoon = { orders: 1, steps: 2, refused: 2 } as const
+export const rejectedEarly = { orders: 1, steps: 2, refused: 2 } as const

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { callsEnd, countingCalls, loadIsKnown, oneCallAtATime, retriesAddUp } from "../../../spec/service/index.ts"
+import { callsEnd, countingCalls, oneCallAtATime, retriesAddUp, tightLoadBound } from "../../../spec/service/index.ts"
 import { type AnyNetwork, names, unordered } from "../../../src/index.ts"
 import { type BreakerThresholds, type RetrierState, type Retries, retriesInChain } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -26,7 +26,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly breaker?: BreakerThresholds
   readonly network?: AnyNetwork
 }
@@ -36,7 +36,7 @@ const retriesOf = ({ attempts, callsPerRetry, reserve }: Constants): Retries => 
   budget: reserve === 0 ? undefined : { reserve, callsPerRetry },
 })
 
-const chain = (constants: Constants, { breaker, network = unordered() }: Circumstances) => {
+const chain = (constants: Constants, { breaker, network = unordered() }: Scenario) => {
   const { callers, calls, services } = constants
   return countingCalls(
     retriesInChain({ callers, calls, services, ...retriesOf(constants), breaker, outages: 1, network }),
@@ -49,7 +49,7 @@ const total = ({ callers, calls }: Constants): number => callers * calls
 const each = (constants: Constants): ReadonlyArray<Retries> =>
   names("s", constants.services).map(() => retriesOf(constants))
 
-const load = (system: Chain, constants: Constants) => loadIsKnown(system, total(constants), each(constants))
+const load = (system: Chain, constants: Constants) => tightLoadBound(system, total(constants), each(constants))
 const addUp = (system: Chain, constants: Constants) => ({
   addUp: retriesAddUp(system, total(constants), each(constants)),
 })
@@ -58,7 +58,7 @@ const ends = (system: Chain, { callers }: Constants) => ({
   oneAtATime: oneCallAtATime(system, names("c", callers)),
 })
 
-const { broken, claiming, violating } = claims(chain, [load, addUp, ends], {})
+const { broken, claiming, violating } = configurationRows(chain, [load, addUp, ends], {})
 
 const base = { callers: 1, calls: 1, services: 2, attempts: 2, reserve: 0, callsPerRetry: 10 }
 const budgeted = { ...base, services: 3, attempts: 3, reserve: 1 }

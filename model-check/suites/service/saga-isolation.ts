@@ -3,28 +3,28 @@
  *
  * @module
  */
-import { isolated, type Kept, sagaEnds, type Sagas, withJournal } from "../../../spec/service/index.ts"
+import { isolated, sagaEnds, type Sagas, type ServiceData, withJournal } from "../../../spec/service/index.ts"
 import { type Faults, type Network, unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"
 
 /** Sagas, and the initial data of their services. */
-interface Scene extends Timing {
+interface Scenario extends Timing {
   readonly sagas: Sagas
-  readonly services: Kept
+  readonly services: ServiceData
   /** Whether the orchestrators may abort at a deadline. */
   readonly deadline?: boolean
   readonly network?: Network
   readonly faults?: Faults
 }
 
-const sceneOf = (
+const systemOf = (
   _: {},
-  { deadline = false, faults = {}, network = unordered({ duplication: "unbounded" }), sagas, services }: Scene,
+  { deadline = false, faults = {}, network = unordered({ duplication: "unbounded" }), sagas, services }: Scenario,
 ) =>
   saga({
     ...withJournal({ sagas, services }),
@@ -33,12 +33,12 @@ const sceneOf = (
     faults,
   })
 
-type Claims = Claim<ReturnType<typeof sceneOf>, {}, Scene>
+type PropertySet = PropertySource<ReturnType<typeof systemOf>, {}, Scenario>
 
-const isolation: Claims = (system, _, { sagas, services }) => ({ isolated: isolated(system, sagas, services) })
-const ends: Claims = (system, _, { sagas }) => ({ ends: sagaEnds(system, sagas) })
+const isolation: PropertySet = (system, _, { sagas, services }) => ({ isolated: isolated(system, sagas, services) })
+const ends: PropertySet = (system, _, { sagas }) => ({ ends: sagaEnds(system, sagas) })
 
-const { claiming, violating } = claims(sceneOf, [isolation, ends], { sagas: {}, services: {} })
+const { claiming, violating } = configurationRows(systemOf, [isolation, ends], { sagas: {}, services: {} })
 
 /** Takes an item, if one is left. */
 const take: SagaStep<number> = {
@@ -65,22 +65,22 @@ const charge: SagaStep<number> = { name: "charge", service: "payment", does: () 
 const lockedTake = semanticLock(take)
 const lockedPutBack = semanticLock(putBack)
 
-const nothing: Kept = { stock: 0, shipping: 0 }
-const dirtyRead: Scene = { sagas: { cancel1: [putBack, callBack], order1: [take] }, services: nothing }
-const locked: Scene = {
+const emptyStock: ServiceData = { stock: 0, shipping: 0 }
+const dirtyRead: Scenario = { sagas: { cancel1: [putBack, callBack], order1: [take] }, services: emptyStock }
+const locked: Scenario = {
   sagas: {
     cancel1: [lockedPutBack.mark, callBack, lockedPutBack.clear],
     order1: [lockedTake.mark, lockedTake.clear],
   },
-  services: { ...nothing, stock: { value: 0, pending: null } },
+  services: { ...emptyStock, stock: { value: 0, pending: null } },
 }
-const pessimistic: Scene = {
+const pessimistic: Scenario = {
   sagas: { cancel1: [callBack, { ...putBack, isRetriable: true }], order1: [take] },
-  services: nothing,
+  services: emptyStock,
 }
 
 /** Two orders take an item each, and the first one's card is declined. */
-const refusedOrder = (first: SagaStep, second: SagaStep, stock: Kept[string]): Scene => ({
+const declinedOrder = (first: SagaStep, second: SagaStep, stock: ServiceData[string]): Scenario => ({
   sagas: { order1: [first, charge], order2: [second] },
   services: { stock, payment: 0 },
 })
@@ -109,7 +109,7 @@ const simplyTaken: SagaStep<Restorable> = {
 
 /** Two orders read the stock in one step, and write the new count in a later one. */
 const reread = rereadValue(take)
-const readFirst = (change: SagaStep): Scene => ({
+const readFirst = (change: SagaStep): Scenario => ({
   sagas: { order1: [reread.read, change], order2: [reread.read, change] },
   services: { stock: { value: 2, read: {} } },
 })
@@ -121,7 +121,7 @@ const stale: typeof reread.change = {
 
 /** Two sagas take two semantic locks in opposite orders. */
 const lockedCharge = semanticLock({ ...putBack, name: "charge", service: "payment" })
-const crossed: Scene = {
+const crossed: Scenario = {
   sagas: {
     order1: [lockedTake.mark, lockedCharge.mark, lockedTake.clear, lockedCharge.clear],
     order2: [lockedCharge.mark, lockedTake.mark, lockedTake.clear, lockedCharge.clear],
@@ -161,8 +161,8 @@ export const sagaIsolationSuite: Suite = suite({
     holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends), 1403, 9311, 18),
     holds("pessimistic-view", {}, claiming(pessimistic, isolation, ends), 36, 133, 9),
     // One order's compensation overwrites another order's update.
-    violating("old-value-restored", {}, "isolated", 10, refusedOrder(restored, simplyTaken, { left: 2, found: {} })),
-    holds("commutative-updates", {}, claiming(refusedOrder(take, take, 2), isolation, ends), 228, 1301, 15),
+    violating("old-value-restored", {}, "isolated", 10, declinedOrder(restored, simplyTaken, { left: 2, found: {} })),
+    holds("commutative-updates", {}, claiming(declinedOrder(take, take, 2), isolation, ends), 228, 1301, 15),
     // Lost update: two orders compute their writes from the same value.
     violating("stale-value", {}, "isolated", 10, readFirst(stale)),
     holds("reread-value", {}, claiming(readFirst(reread.change), isolation, ends), 772, 5125, 18),

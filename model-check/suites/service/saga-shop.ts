@@ -8,7 +8,7 @@ import { type Budget, type Faults, unordered } from "../../../src/index.ts"
 import { sagaShop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { sagaEnded } from "./order.ts"
@@ -22,7 +22,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
   readonly faults?: Faults
@@ -32,7 +32,7 @@ const servicesOf = ({ books, money }: Constants) => ({ stock: books, payment: mo
 
 const takesOne = (left: number) => left > 0 ? left - 1 : undefined
 
-const shopOf = (constants: Constants, { duplication = "unbounded", faults, loss = 0 }: Circumstances) =>
+const shopOf = (constants: Constants, { duplication = "unbounded", faults, loss = 0 }: Scenario) =>
   sagaShop({
     steps: [
       { name: "take", service: "stock", does: takesOne, undoes: (left: number) => left + 1 },
@@ -46,9 +46,9 @@ const shopOf = (constants: Constants, { duplication = "unbounded", faults, loss 
 type Shop = ReturnType<typeof shopOf>
 
 const safe = (system: Shop, constants: Constants) => sagaShopProperties(system, servicesOf(constants))
-const inTheEnd = (system: Shop) => ({ ends: sagaShopEnds(system) })
+const liveness = (system: Shop) => ({ ends: sagaShopEnds(system) })
 
-const { broken, claiming } = claims(shopOf, [safe, inTheEnd], {})
+const { broken, claiming } = configurationRows(shopOf, [safe, liveness], {})
 
 const base = { books: 1, money: 1, crashes: 0 }
 
@@ -65,10 +65,10 @@ export const sagaShopSuite: Suite = suite({
     progress: sagaEnded,
   },
   configurations: [
-    holds("bought", base, claiming({}, safe, inTheEnd), 56, 316, 13),
-    holds("no-money", { ...base, money: 0 }, claiming({}, safe, inTheEnd), 152, 1036, 16),
-    holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, inTheEnd), 1611, 12237, 19),
-    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, safe, inTheEnd), {
+    holds("bought", base, claiming({}, safe, liveness), 56, 316, 13),
+    holds("no-money", { ...base, money: 0 }, claiming({}, safe, liveness), 152, 1036, 16),
+    holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, liveness), 1611, 12237, 19),
+    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, safe, liveness), {
       walks: 60,
       depth: 150,
     }, "compensation + loss + duplication + crashRecovery"),

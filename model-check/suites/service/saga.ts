@@ -9,7 +9,7 @@ import { lasts } from "../../../spec/timer-discipline.ts"
 import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { suite } from "../shipped-suite.ts"
 import {
   accepted,
@@ -18,16 +18,16 @@ import {
   orderConstants,
   ordersOf,
   outcomeOf,
-  type Peculiarity,
   refused,
-  refusedSoon,
+  rejectedEarly,
   sagaEnded,
   shopOf,
+  type ShopVariant,
 } from "./order.ts"
 import { sagaPage } from "./saga/page.ts"
 
 /** The network and faults of a configuration. By default, messages are duplicated and delayed. */
-interface Circumstances extends Timing, Peculiarity {
+interface Scenario extends Timing, ShopVariant {
   readonly network?: AnyNetwork
   readonly faults?: Faults
   readonly clock?: Clock
@@ -35,37 +35,37 @@ interface Circumstances extends Timing, Peculiarity {
   readonly deadline?: boolean
 }
 
-const shop = (constants: OrderConstants, circumstances: Circumstances) =>
+const shop = (constants: OrderConstants, scenario: Scenario) =>
   saga({
-    ...shopOf(constants, circumstances),
-    ...circumstances.deadline === true && { deadline: 10 },
-    clock: circumstances.clock,
-    network: circumstances.network ?? unordered({ duplication: "unbounded" }),
-    faults: circumstances.faults ?? {},
+    ...shopOf(constants, scenario),
+    ...scenario.deadline === true && { deadline: 10 },
+    clock: scenario.clock,
+    network: scenario.network ?? unordered({ duplication: "unbounded" }),
+    faults: scenario.faults ?? {},
   })
 
-type Claims = Claim<ReturnType<typeof shop>, OrderConstants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof shop>, OrderConstants, Scenario>
 
-const safety: Claims = (system, constants, circumstances) => ({
+const safety: PropertySet = (system, constants, scenario) => ({
   ...sagaProperties(system, ordersOf(constants)),
   orchestratorsWait: orchestratorsWait(
     system,
-    ordersOf(constants, circumstances),
-    circumstances.deadline === true,
+    ordersOf(constants, scenario),
+    scenario.deadline === true,
   ),
 })
-const asksAgain: Claims = (system) => lasts(system, "order1", { retry: 1, deadline: 10 })
-const ends: Claims = (system, constants, { deadline = false }) => ({
+const timerDurations: PropertySet = (system) => lasts(system, "order1", { retry: 1, deadline: 10 })
+const ends: PropertySet = (system, constants, { deadline = false }) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => deadline ? ["done", "undone"] : [outcomeOf(constants)(order)]),
 })
 
-const { broken, claiming, violating } = claims(shop, [safety, ends], {})
+const { broken, claiming, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Any message may be lost, at any time. */
-const lossy: Circumstances = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
+const lossy: Scenario = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
 
 /** Processes crash and recover without bound, one at a time. */
-const crashes: Circumstances = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
+const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
 
 /** The suite `service/saga`. */
 export const sagaSuite: Suite = suite({
@@ -86,14 +86,14 @@ export const sagaSuite: Suite = suite({
   configurations: [
     holds("all-done", accepted, claiming({ network: unordered(), timers: failStop }, safety, ends), 8, 8, 8),
     holds("refused", refused, claiming({}, safety, ends), 222, 1312, 17),
-    holds("refused-at-once", { ...refusedSoon, refused: 1 }, claiming({}, safety, ends), 6, 12, 5),
-    holds("lossy", refusedSoon, claiming(lossy, safety, ends), 849, 5502, 15),
-    holds("crashes", refusedSoon, claiming(crashes, safety, ends), 434, 2908, 15),
+    holds("refused-at-once", { ...rejectedEarly, refused: 1 }, claiming({}, safety, ends), 6, 12, 5),
+    holds("lossy", rejectedEarly, claiming(lossy, safety, ends), 849, 5502, 15),
+    holds("crashes", rejectedEarly, claiming(crashes, safety, ends), 434, 2908, 15),
     holds("crashes-3", refused, claiming({ ...crashes, deadline: true }, safety), 1319, 9379, 19),
-    holds("deadline", refusedSoon, claiming({ ...crashes, deadline: true }, safety, ends), 2843, 21756, 17),
+    holds("deadline", rejectedEarly, claiming({ ...crashes, deadline: true }, safety, ends), 2843, 21756, 17),
     holds(
       "deadline-pivot",
-      { ...refusedSoon, refused: 0 },
+      { ...rejectedEarly, refused: 0 },
       claiming({ ...lossy, deadline: true, hasPivot: true }, safety, ends),
       289,
       1305,
@@ -101,13 +101,17 @@ export const sagaSuite: Suite = suite({
     ),
     holds(
       "in-time",
-      refusedSoon,
-      claiming({ deadline: true, clock: {}, network: unordered({ delay: { min: 0, max: 1 } }) }, safety, asksAgain),
+      rejectedEarly,
+      claiming(
+        { deadline: true, clock: {}, network: unordered({ delay: { min: 0, max: 1 } }) },
+        safety,
+        timerDurations,
+      ),
       775,
       2270,
       18,
     ),
-    holds("two-orders", { ...refusedSoon, orders: 2 }, claiming({ deadline: true }, safety), 1638, 14272, 22),
+    holds("two-orders", { ...rejectedEarly, orders: 2 }, claiming({ deadline: true }, safety), 1638, 14272, 22),
     holds("last-item", { ...refused, orders: 2 }, claiming({ hasOneItem: true }, safety), 264, 2335, 22),
     holds("item-comes-back", { ...refused, orders: 2 }, claiming({ isPatient: true }, safety, ends), 6660, 63925, 27),
     fuzzed(
@@ -122,7 +126,7 @@ export const sagaSuite: Suite = suite({
       "compensation + deadline + loss + duplication + crashRecovery",
     ),
     // The compensation of the first step never succeeds.
-    violating("cannot-be-undone", refusedSoon, "ends", 5, { isStuck: true }),
+    violating("cannot-be-undone", rejectedEarly, "ends", 5, { isStuck: true }),
     // The orchestrator has its log in memory only.
     broken("sabotage-log-forgotten", accepted, "ends", 4, "order", { forgets: ["phase", "at"] }, {
       faults: { crashRecovery: 1 },
@@ -134,7 +138,7 @@ export const sagaSuite: Suite = suite({
       receive: { StepUndone: (usual, state, message) => usual({ ...state, at: 0 }, { ...message, step: "charge" }) },
     }),
     // The payment service refunds again on every duplicate compensation request.
-    broken("sabotage-undone-twice", refusedSoon, "once", 7, "payment", {
+    broken("sabotage-undone-twice", rejectedEarly, "once", 7, "payment", {
       receive: { UndoStep: (usual, log) => usual({ ...log, steps: { "order1: charge": "done" } }) },
     }),
     // The stock service forgets that it rejected the second order, and accepts a duplicate once the item is returned.

@@ -9,7 +9,7 @@ import {
   orderProperties,
   ordersAnswered,
   ordersFinish,
-  refusedIsGivenBack,
+  rejectionReleasesStock,
   shopProperties,
 } from "../../../spec/service/index.ts"
 import { rendezvous, roundRobin } from "../../../src/balance/index.ts"
@@ -18,7 +18,7 @@ import { atomicService, primaryBackup } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, shown, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { primaryBackupSuite } from "../replication/primary-backup.ts"
 import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.ts"
@@ -55,7 +55,7 @@ type Constants = ConstantsOf<typeof constants>
  * The retries and faults of a configuration. With `patience`, customers retry and messages are duplicated without
  * bound.
  */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly patience?: "endless"
   /** Whether the balancer recovers abandoned orders. It repeats work as a customer's retry does, so most configurations omit it. */
   readonly recovers?: boolean
@@ -83,10 +83,10 @@ const moneyOf = (constants: Constants): { readonly [card: string]: number } =>
 /** Resets a customer's attempt counter after each step, which keeps the state space finite. */
 const uncounted = afterEachStep((state) => next({ ...state, attempts: 1 }))
 
-const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = false }: Circumstances) => {
+const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = false }: Scenario) => {
   const { attempts, balancer, commitment, goods, inventory, payment, services, stops, transactionOf } = constants
   const orders = ordersOf(constants)
-  const made = shop({
+  const original = shop({
     orders,
     stock: stockOf(constants),
     money: moneyOf(constants),
@@ -106,16 +106,20 @@ const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = fa
     },
   })
   return patience === "endless"
-    ? sabotaged(made, "with unlimited retries", (process, name) => name.startsWith("c") ? uncounted(process) : process)
-    : made
+    ? sabotaged(
+      original,
+      "with unlimited retries",
+      (process, name) => name.startsWith("c") ? uncounted(process) : process,
+    )
+    : original
 }
 
 type Shop = ReturnType<typeof shopOf>
 
 const safe = (system: Shop, constants: Constants) =>
   shopProperties(system, ordersOf(constants), { ...stockOf(constants), ...moneyOf(constants) })
-const givesBack = (system: Shop, constants: Constants) => ({
-  refusedIsGivenBack: refusedIsGivenBack(system, ordersOf(constants)),
+const releasesReservations = (system: Shop, constants: Constants) => ({
+  refusedIsGivenBack: rejectionReleasesStock(system, ordersOf(constants)),
 })
 const costs = (system: Shop, constants: Constants) =>
   orderProperties(system, {
@@ -123,13 +127,13 @@ const costs = (system: Shop, constants: Constants) =>
     outcome: constants.money > 0 ? "ordered" : "refused",
     services: names("o", constants.services),
   })
-const inTheEnd = (system: Shop, constants: Constants) => ({ answered: ordersAnswered(system, ordersOf(constants)) })
+const liveness = (system: Shop, constants: Constants) => ({ answered: ordersAnswered(system, ordersOf(constants)) })
 
 const finishes = (system: Shop, constants: Constants) => ordersFinish(system, ordersOf(constants))
 
-const { broken, claiming, violating } = claims(shopOf, [safe, inTheEnd, finishes], {})
+const { broken, claiming, violating } = configurationRows(shopOf, [safe, liveness, finishes], {})
 
-const patient: Circumstances = { patience: "endless" }
+const unboundedRetries: Scenario = { patience: "endless" }
 
 const base = {
   orders: 1,
@@ -191,13 +195,13 @@ export const shopSuite: Suite = suite({
     holds(
       "no-money",
       { ...base, orders: 2, attempts: 1, money: 0 },
-      claiming({}, safe, givesBack, costs),
+      claiming({}, safe, releasesReservations, costs),
       517,
       881,
       23,
     ),
     holds("service-stops", { ...base, orders: 2, stops: 1 }, claiming({}, safe), 63347, 207121, 44),
-    holds("answered-in-the-end", { ...base, stops: 1 }, claiming(patient, safe, inTheEnd), 5371, 57821, 31),
+    holds("answered-in-the-end", { ...base, stops: 1 }, claiming(unboundedRetries, safe, liveness), 5371, 57821, 31),
     holds(
       "stores-fail-over",
       { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 },
@@ -249,8 +253,8 @@ export const shopSuite: Suite = suite({
     // One-phase commit is harmless as long as the card has funds.
     holds("one-phase-paid", { ...base, commitment: "onePhase" }, claiming({}, safe, costs), 251, 467, 28),
     violating("one-phase", { ...base, attempts: 1, money: 0, commitment: "onePhase" }, "agree", 9, {}),
-    violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, patient),
-    violating("sticky-balancer", { ...base, stops: 1, balancer: "rendezvous" }, "answered", 2, patient),
+    violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, unboundedRetries),
+    violating("sticky-balancer", { ...base, stops: 1, balancer: "rendezvous" }, "answered", 2, unboundedRetries),
     violating("one-server", { ...base, services: 1, attempts: 1, inventory: 1 }, "keepsOrders", 14, {}),
     broken(
       "sabotage-answers-early",
@@ -268,7 +272,7 @@ export const shopSuite: Suite = suite({
       3,
       "c",
       { timers: { retry: () => ignore } },
-      patient,
+      unboundedRetries,
     ),
   ],
   unreachable: {

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { eventsInTheEnd, eventsOfOrders, numberedOnce } from "../../../spec/service/index.ts"
+import { eventsOfOrders, numberedOnce, outboxLiveness } from "../../../spec/service/index.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import { appendLog } from "../../../src/history/objects/log.ts"
 import { andThen, type Budget, type Clock, names, unordered } from "../../../src/index.ts"
 import { transactionalOutbox } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { next, send } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
@@ -24,7 +24,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network faults of a configuration. Loss and duplication are unbounded by default. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly loss?: Budget
   readonly duplication?: Budget
   readonly clock?: Clock
@@ -33,7 +33,7 @@ interface Circumstances extends Timing {
 const ordersOf = ({ orders }: Constants) => names("o", orders)
 
 /** The relay retransmits indefinitely, so by default any sent message can be redelivered at any time. */
-const ordering = (constants: Constants, { clock, duplication = "unbounded", loss = "unbounded" }: Circumstances) =>
+const ordering = (constants: Constants, { clock, duplication = "unbounded", loss = "unbounded" }: Scenario) =>
   transactionalOutbox({
     orders: ordersOf(constants),
     eventOf: (order) => ({ _tag: "Append", value: order }),
@@ -46,12 +46,12 @@ const ordering = (constants: Constants, { clock, duplication = "unbounded", loss
 type Ordering = ReturnType<typeof ordering>
 
 const events = (system: Ordering, constants: Constants) => eventsOfOrders(system, ordersOf(constants))
-const inTheEnd = (system: Ordering, constants: Constants) => eventsInTheEnd(system, ordersOf(constants))
+const liveness = (system: Ordering, constants: Constants) => outboxLiveness(system, ordersOf(constants))
 
 const numbered = (system: Ordering) => ({ numberedOnce: numberedOnce(system) })
-const looks = (system: Ordering) => lasts(system, "service", { relay: 1 })
+const pollInterval = (system: Ordering) => lasts(system, "service", { relay: 1 })
 
-const { broken, claiming } = claims(ordering, [events, inTheEnd], {})
+const { broken, claiming } = configurationRows(ordering, [events, liveness], {})
 
 const base = { orders: 1, crashes: 0 }
 
@@ -75,10 +75,10 @@ export const transactionalOutboxSuite: Suite = suite({
     progress: (before, after) => after.object.consumer.length > before.object.consumer.length,
   },
   configurations: [
-    holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, inTheEnd), 1909, 10648, 16),
-    holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, inTheEnd), 12006, 73429, 20),
-    holds("every-tick", base, claiming({ clock: {} }, events, looks), 24, 65, 10),
-    fuzzed("all-faults", { orders: 5, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, events, inTheEnd), {
+    holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, liveness), 1909, 10648, 16),
+    holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, liveness), 12006, 73429, 20),
+    holds("every-tick", base, claiming({ clock: {} }, events, pollInterval), 24, 65, 10),
+    fuzzed("all-faults", { orders: 5, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, events, liveness), {
       walks: 100,
       depth: 120,
     }, "concurrentTransactions + loss + duplication + crashRecovery"),

@@ -15,7 +15,7 @@ const constants = { threads: atLeast(1, "threads") }
 type Constants = ConstantsOf<typeof constants>
 
 /** The same threads, checked for the property that no update is lost. */
-const claimsNothingLost = ({ threads }: Constants): Model<Increment> =>
+const withNothingLost = ({ threads }: Constants): Model<Increment> =>
   variant(increment({ threads }), "Increment, nothing lost", ({ always }) => ({
     properties: {
       nothingLost: always((s) => s.counter === names("t", threads).filter((t) => s.pc[t] === "done").length),
@@ -35,6 +35,6 @@ export const incrementSuite: Suite = suite({
     holds("3-threads", { threads: 3 }, increment, 84),
     holds("4-threads", { threads: 4 }, increment, 755),
     holds("5-threads", { threads: 5 }, increment, 8638),
-    violated("sabotage-no-lock", { threads: 2 }, claimsNothingLost, "nothingLost", 4),
+    violated("sabotage-no-lock", { threads: 2 }, withNothingLost, "nothingLost", 4),
   ],
 })

@@ -13,7 +13,7 @@ import { viewstampedReplicationSpecificationPage } from "./viewstamped-replicati
  * The last replica starts every view change, and starts the second before the first replica has learned of any, so it
  * must resend its message.
  */
-const beginsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
+const startsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
   const model = VR_INC_RESEND(constants)
   const timer = model.actions["TimerSendSVC"]!
   return variant(model, `${model.name}, whose last replica begins early`, () => ({
@@ -39,7 +39,7 @@ const alone = (constants: VRConstants): Model<VR_INC_RESEND> =>
   }))
 
 /** Replicas ignore the view changes that others start. */
-const unheard = (constants: VRConstants): Model<VR_INC_RESEND> =>
+const ignoresViewChanges = (constants: VRConstants): Model<VR_INC_RESEND> =>
   variant(VR_INC_RESEND(constants), "VR_INC_RESEND, where nobody follows", ({ action }) => ({
     actions: { ReceiveHigherSVC: action(() => false) },
   }))
@@ -60,12 +60,12 @@ export const viewstampedReplicationSpecificationSuite: Suite = suite({
   },
   configurations: [
     holds("3-replicas", base, VR_INC_RESEND, 52635, 135162, 24),
-    holds("begins-early", { ...base, values: 0, startViewOnTimerLimit: 2 }, beginsEarly, 247942, 727918, 29),
+    holds("begins-early", { ...base, values: 0, startViewOnTimerLimit: 2 }, startsEarly, 247942, 727918, 29),
     {
       ...holds("2-view-changes", { ...base, values: 0, startViewOnTimerLimit: 2 }, VR_INC_RESEND, 2195938, 6620156, 31),
       long: true,
     },
     violated("sabotage-alone", base, alone, "AcknowledgedWritesExistOnMajority", 2),
-    violated("sabotage-unheard", base, unheard, "ConvergenceToView", 5),
+    violated("sabotage-unheard", base, ignoresViewChanges, "ConvergenceToView", 5),
   ],
 })

@@ -26,7 +26,7 @@ import {
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialConsensusPage } from "./paxos/page.ts"
@@ -36,7 +36,7 @@ const constants = { proposers: atLeast(1, "proposers"), voters: atLeast(1, "vote
 type Constants = ConstantsOf<typeof constants>
 
 /** The tutorial's rules and the faults. Default: no faults. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   /** The quorums. Default: all voters. */
   readonly quorums?: (voters: ReadonlyArray<string>) => QuorumSystem
   readonly changes?: boolean
@@ -56,7 +56,7 @@ const votesCast = (voters: ReadonlyArray<string>) =>
 
 const consensus = (
   { proposers, voters }: Constants,
-  { changes = false, faults = {}, network = unordered(), quorums = unanimous }: Circumstances,
+  { changes = false, faults = {}, network = unordered(), quorums = unanimous }: Scenario,
 ) => {
   const { definition } = tutorialConsensus({
     values: names("v", proposers),
@@ -68,9 +68,9 @@ const consensus = (
   return system({ ...definition, ghosts: { votes: votesCast(names("a", voters)) } })
 }
 
-type Claims = Claim<ReturnType<typeof consensus>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof consensus>, Constants, Scenario>
 
-const safety: Claims = (system, { proposers, voters }, { quorums = unanimous }) =>
+const safety: PropertySet = (system, { proposers, voters }, { quorums = unanimous }) =>
   agreement(system, {
     deciders: names("p", proposers),
     values: names("v", proposers),
@@ -79,15 +79,15 @@ const safety: Claims = (system, { proposers, voters }, { quorums = unanimous }) 
   })
 
 /** Eventually every proposer knows the decision (`decides`), or at least one does (`isDecided`). */
-const decided: Claims = (system, { proposers }) => ({
+const decided: PropertySet = (system, { proposers }) => ({
   decides: decides(system, names("p", proposers)),
   isDecided: system.eventually(({ decided }) => names("p", proposers).some((p) => decided[p] !== null)),
 })
 
-const { broken, claiming, violating } = claims(consensus, [safety, decided], {})
+const { broken, claiming, violating } = configurationRows(consensus, [safety, decided], {})
 
 /** Any number of messages can be delayed, duplicated or lost, and every process can crash repeatedly. */
-const anything: Circumstances = {
+const anything: Scenario = {
   network: unordered({ duplication: "unbounded" }),
   faults: { crashRecovery: "unbounded" },
 }

@@ -8,7 +8,7 @@ import { type Faults, names, unordered } from "../../../src/index.ts"
 import { tutorialLock, type TutorialLockRules } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
-import { claims, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialLockPage } from "./redis-lock/page.ts"
@@ -22,13 +22,13 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The tutorial's rules and the faults. Default: all fixes, and no faults. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly rules?: TutorialLockRules
   readonly faults?: Faults
 }
 
 /** A message takes at most one tick, and all clocks are exact. */
-const locks = (constants: Constants, { faults = {}, rules = { set: "ifAbsent", del: "ifOwner" } }: Circumstances) =>
+const locks = (constants: Constants, { faults = {}, rules = { set: "ifAbsent", del: "ifOwner" } }: Scenario) =>
   withReleases(
     tutorialLock({ ...constants, rules, network: unordered({ delay: { min: 0, max: 1 } }), clock: {}, faults }),
   )
@@ -43,7 +43,7 @@ const answered = (system: ReturnType<typeof locks>, { clients }: Constants) => (
   ),
 })
 
-const { claiming, violating } = claims(locks, [mutualExclusion, { onlyTheOwnerReleases }], {})
+const { claiming, violating } = configurationRows(locks, [mutualExclusion, { onlyTheOwnerReleases }], {})
 
 /** Every client finishes before its lease expires. */
 const inTime = claiming({}, mutualExclusion, { onlyTheOwnerReleases }, answered)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { chosenWell, evenly } from "../../../spec/balance/fairness.ts"
+import { balancerProperties, evenly } from "../../../spec/balance/fairness.ts"
 import { type LoadBalancing, loadBalancing } from "../../../spec/balance/load-balancing.ts"
 import {
   backends,
@@ -44,7 +44,7 @@ const among = <S extends Membership, C>(
 /** All fixes: the balancer rotates through a fixed list, and skips unhealthy backends. */
 const inTurn = (constants: Constants): Model<any> => {
   const balanced = among(constants, roundRobin, ["fail", "die"])
-  return balanced.model({ ...chosenWell(balanced), evenly: evenly(balanced) })
+  return balanced.model({ ...balancerProperties(balanced), evenly: evenly(balanced) })
 }
 
 /** Random selection under the name of round robin: `servers[Math.floor(Math.random() * servers.length)]`. */
@@ -69,7 +69,7 @@ const noHealthCheck = (constants: Constants): Model<any> => {
     }),
   }
   const balanced = among(constants, balancer, ["fail"])
-  return showing(balanced, chosenWell(balanced), "onlyHealthy")
+  return showing(balanced, balancerProperties(balanced), "onlyHealthy")
 }
 
 /**

@@ -9,7 +9,7 @@ import { tutorialCommit, type TutorialCommitRules } from "../../../src/commit/in
 import { type Faults, fifo, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
-import { type Claim, claims, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialCommitPage } from "./two-phase-commit/page.ts"
@@ -22,18 +22,18 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The tutorial's rules and the faults. Default: all fixes, and no faults. */
-interface Circumstances extends Timing {
+interface Scenario extends Timing {
   readonly rules?: TutorialCommitRules
   readonly faults?: Faults
 }
 
-const commits = (constants: Constants, { faults = {}, rules = {} }: Circumstances) =>
+const commits = (constants: Constants, { faults = {}, rules = {} }: Scenario) =>
   tutorialCommit({ ...constants, rules, network: fifo(), faults })
 
-type Claims = Claim<ReturnType<typeof commits>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof commits>, Constants, Scenario>
 
 /** If the client receives `committed`, every participant that does not crash eventually commits. */
-const kept: Claims = (system, { participants }) => ({
+const commitHonoured: PropertySet = (system, { participants }) => ({
   kept: system.leadsTo(
     { p: names("p", participants) },
     ({ replies }) => replies.some({ _tag: "Reply", value: "committed" }),
@@ -42,7 +42,7 @@ const kept: Claims = (system, { participants }) => ({
 })
 
 /** Selects some properties of atomic commitment, for variants in which not all can hold. */
-const only = (...names: ReadonlyArray<string>): Claims => (system) =>
+const only = (...names: ReadonlyArray<string>): PropertySet => (system) =>
   Object.fromEntries(Object.entries(atomicCommitment(system)).filter(([name]) => names.includes(name)))
 
 /**
@@ -52,9 +52,9 @@ const only = (...names: ReadonlyArray<string>): Claims => (system) =>
 const agreeing = only("agreement", "validity", "stability", "votedWhenAsked")
 
 /** Participants that can still reject a commit need not agree. */
-const asked = only("validity", "stability", "votedWhenAsked", "mayCommit", "mayAbort")
+const withoutAgreement = only("validity", "stability", "votedWhenAsked", "mayCommit", "mayAbort")
 
-const { claiming, violating } = claims(commits, [atomicCommitment, { terminates }, kept], {})
+const { claiming, violating } = configurationRows(commits, [atomicCommitment, { terminates }, commitHonoured], {})
 
 /** A participant can crash permanently. */
 const stopping: Faults = { crashStop: { total: 1, of: ["p1"] } }
@@ -76,18 +76,25 @@ export const tutorialCommitSuite: Suite = suite({
     holds(
       "nothing-fails-2",
       base,
-      claiming({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, kept),
+      claiming({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, commitHonoured),
       61,
       115,
       9,
     ),
-    holds("repaired-2", base, claiming({ faults: stopping }, atomicCommitment, { terminates }, kept), 490, 1387, 11),
+    holds(
+      "repaired-2",
+      base,
+      claiming({ faults: stopping }, atomicCommitment, { terminates }, commitHonoured),
+      490,
+      1387,
+      11,
+    ),
     holds("two-at-once-2", { ...base, coordinators: 2 }, claiming({}, agreeing, { terminates }), 45228, 199549, 17),
     holds("coordinator-crashes-2", base, claiming({ faults: forgetting }, atomicCommitment), 1060, 3128, 12),
     holds(
       "asks-again-2",
       base,
-      claiming({ rules: { commit: "asksAgain" } }, asked, { terminates }, kept),
+      claiming({ rules: { commit: "asksAgain" } }, withoutAgreement, { terminates }, commitHonoured),
       311,
       744,
       13,

@@ -120,8 +120,8 @@ const scenarioOf =
     }
 
     /** The first retries are quick, to duel. Later ones back off, to outlast an election. */
-    const insist = async (node: SimulatedNode<Proposer>, goesOn: () => boolean): Promise<void> => {
-      for (let retry = 0; goesOn() && !await propose(node); retry++) {
+    const proposeWithRetries = async (node: SimulatedNode<Proposer>, shouldRetry: () => boolean): Promise<void> => {
+      for (let retry = 0; shouldRetry() && !await propose(node); retry++) {
         await sleep(Math.min(3 ** retry, 250) * world.choose(node.name, [1, 2, 3, 4]))
       }
     }
@@ -130,7 +130,7 @@ const scenarioOf =
       world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
       let active = nodes.length
       const proposers = starts.map(async (start, id) => {
-        if (start !== null) await sleep(start * spread / 8).then(() => insist(nodes[id]!, () => isFaulty))
+        if (start !== null) await sleep(start * spread / 8).then(() => proposeWithRetries(nodes[id]!, () => isFaulty))
         active--
       })
       let steps = 0
@@ -141,7 +141,7 @@ const scenarioOf =
       for (const node of live) {
         // Only one node decides a second time: asking all again would take half of the budget.
         const decided = proposers[nodes.indexOf(node)]!.then(() =>
-          insist(node, () => !deciders.has(node) || node === live[0])
+          proposeWithRetries(node, () => !deciders.has(node) || node === live[0])
         ).then(() => true)
         if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
         const reason = failures.get(node)?.() ?? "its proposal is pending"

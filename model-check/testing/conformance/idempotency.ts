@@ -54,7 +54,7 @@ const MAX_DELAY = 30_000
 const FAULTS = ["lost", "crash", "late"] as const
 
 /** The caller's timeout, in milliseconds. Like an HTTP client, it then retries while its first request still runs. */
-const PATIENCE = 2_000
+const CLIENT_TIMEOUT = 2_000
 const RETRY_DELAY = 100
 
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
@@ -85,7 +85,7 @@ const scenarioOf = <Store extends object>(
    * Starts a server. The returned function sends a request, and reports whether the server has returned a receipt for
    * that key.
    */
-  const start = (id: string): (key: string, patience?: number) => Promise<boolean> => {
+  const start = (id: string): (key: string, clientTimeout?: number) => Promise<boolean> => {
     const handle = subject.handler(store, effect)
     if (typeof handle !== "function") {
       throw invalid(`handler of checkIdempotency returns ${shown(handle)}; it must return a function (key) => receipt`)
@@ -105,13 +105,13 @@ const scenarioOf = <Store extends object>(
       const truth = receipt === undefined ? "has not happened" : `returned ${shown(receipt)}`
       world.fail("sameResponse", `${text()}, but effect(${shown(key)}) ${truth}`)
     }
-    return (key, patience = PATIENCE) =>
+    return (key, clientTimeout = CLIENT_TIMEOUT) =>
       new Promise((resolve) => {
         const end = (): void => {
           clearTimeout(timer)
           resolve(answered.has(key))
         }
-        const timer = setTimeout(end, patience)
+        const timer = setTimeout(end, clientTimeout)
         void request(key).then(end)
       })
   }
@@ -150,7 +150,7 @@ const scenarioOf = <Store extends object>(
       const isRequired = key === "new" || subject.recovers || world.faults.length === 0
       if (await send(key) || !(isRequired || retriesLate)) continue
       await sleep(timeout)
-      if (await send(key, isRequired ? timeout : PATIENCE)) continue
+      if (await send(key, isRequired ? timeout : CLIENT_TIMEOUT)) continue
       if (isRequired) {
         return world.fail(
           "progress",

@@ -4,7 +4,7 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import { drawnIn } from "../../report/failure-page.ts"
+import { writeFailurePage } from "../../report/failure-page.ts"
 import { tracePage } from "../../report/page.ts"
 import {
   type Scenario,
@@ -126,7 +126,7 @@ export class KitRun<Case extends string> {
     )
     const report = [
       story,
-      ...drawnIn(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
+      ...writeFailurePage(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
       `  rerun: { replay: "${replay}" }`,
       `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
     ].join("\n")

@@ -66,11 +66,11 @@ const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [s
   }
   for (const { amount, name, results } of updates) {
     const times = Math.floor(value / amount) % BASE
-    const least = results.filter((result) => result === "success").length
-    const most = results.filter((result) => result !== "conflict").length
+    const min = results.filter((result) => result === "success").length
+    const max = results.filter((result) => result !== "conflict").length
     if (times > results.length) return ["atMostOnce", `it contains ${name} ${times} times`]
-    if (times < least) return ["noLostUpdate", `it lacks ${name}, which succeeded`]
-    if (times > most) return ["noEffectOnConflict", `it contains ${name}, which returned false`]
+    if (times < min) return ["noLostUpdate", `it lacks ${name}, which succeeded`]
+    if (times > max) return ["noEffectOnConflict", `it contains ${name}, which returned false`]
   }
   return undefined
 }

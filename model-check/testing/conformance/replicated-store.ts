@@ -202,7 +202,7 @@ const scenarioOf = (
   const nodeOf = (node: number | "leader"): SimulatedNode<Replica> => node === "leader" ? clients.leader! : nodes[node]!
   let election = 0
 
-  const demand = async (live: typeof nodes, method: Method, key: Key): Promise<void> => {
+  const requireProgress = async (live: typeof nodes, method: Method, key: Key): Promise<void> => {
     // Late messages may arrive for three more elections.
     if (await clients.retry(live, method, key, settings.timeout + 3 * election)) return
     const reason = clients.lastFailure
@@ -249,7 +249,7 @@ const scenarioOf = (
   }
 
   world.process("kit", async () => {
-    await demand(nodes, "write", "x")
+    await requireProgress(nodes, "write", "x")
     election = Math.max(MIN_ELECTION, world.now)
     const maxDelay = [MIN_ELECTION, election, 3 * election]
     world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay, stallingPartition: 0.5 }, settings))
@@ -258,10 +258,10 @@ const scenarioOf = (
     const live = recover(world, nodes, recovery)
     if (!live.includes(clients.leader!)) reach("failover")
     // The reads come first, since a write would hide that an earlier one was lost.
-    await demand(live, "read", "x")
-    await demand(live, "read", "y")
-    await demand(live, "write", "x")
-    await demand(live.toReversed(), "read", "x")
+    await requireProgress(live, "read", "x")
+    await requireProgress(live, "read", "y")
+    await requireProgress(live, "write", "x")
+    await requireProgress(live.toReversed(), "read", "x")
     clients.check("x")
     clients.check("y")
     if (clients.hadContention) reach("contention")

@@ -16,11 +16,11 @@ const settings = JSON.parse(process.argv[2] as string) as ClientSettings
 const { answersWithin, client, due, hasWords, owned, plainAnswers, servers, turns } = settings
 const name = `client ${client}`
 
-const tell = (message: ClientMessage, told = () => {}): void => void process.send?.(message, told)
+const notify = (message: ClientMessage, onSent = () => {}): void => void process.send?.(message, onSent)
 /** Sends a final message, and exits once it is flushed. */
-const end = (message: ClientMessage): void => tell(message, () => process.exit())
+const end = (message: ClientMessage): void => notify(message, () => process.exit())
 const stackOf = (thrown: unknown): string => thrown instanceof Error ? thrown.stack ?? thrown.message : String(thrown)
-const gates = new Gates(due, (fault) => tell({ _tag: "Reached", fault }))
+const gates = new Gates(due, (fault) => notify({ _tag: "Reached", fault }))
 
 let turn = 0
 /** A write error, such as a full disk, ends the client instead of counting as a failed operation. */
@@ -42,14 +42,14 @@ let hasFailed = false
  * Watchdog ticks without progress; ten make a timeout. A paused process counts none, so it can handle queued responses
  * when it resumes.
  */
-let moments = 0
+let idleTicks = 0
 
 const seed = draw(settings.seed, client, 2 ** 32)
 let drawn = 0
 const random = (): number => draw(seed, drawn++, 2 ** 32) / 2 ** 32
 
 /** Describes an invalid result, such as the handle that a lock library returns. */
-const noAnswer = (tag: string, result: unknown): string => {
+const invalidResult = (tag: string, result: unknown): string => {
   const given = result === undefined ? "nothing" : inspect(result, { depth: 0, breakLength: Infinity })
   const plain = tag in plainAnswers ? ", or nothing, like \"async () => { await … }\"" : ""
   return `${given} is not a result of ${tag}; its function must return { _tag: "${tag}Ok", … }${plain}`
@@ -61,7 +61,7 @@ const call: Client["call"] = async (operation, work) => {
     throw new Error(`${name} calls ${tag} while ${open} is pending; await each call before the next`)
   }
   open = tag
-  moments = 0
+  idleTicks = 0
   let answered: unknown
   try {
     await gates.reach(turn, "before", tag)
@@ -72,11 +72,11 @@ const call: Client["call"] = async (operation, work) => {
         const answer = work()
         // The request is now in flight. Hold back its result until the fault has been injected.
         const fault = gates.reach(turn, "during", tag)
-        const told = await answer
+        const returned = await answer
         await fault
-        const result = told === undefined ? plainAnswers[tag] : told
-        const isAnswer = hasWords ? Object(result)._tag !== undefined : result !== undefined
-        if (!isAnswer) end({ _tag: "Threw", turn, reason: noAnswer(tag, result) })
+        const result = returned === undefined ? plainAnswers[tag] : returned
+        const isValid = hasWords ? Object(result)._tag !== undefined : result !== undefined
+        if (!isValid) end({ _tag: "Threw", turn, reason: invalidResult(tag, result) })
         return result
       },
     )
@@ -86,21 +86,21 @@ const call: Client["call"] = async (operation, work) => {
     throw error
   } finally {
     open = undefined
-    moments = 0
+    idleTicks = 0
   }
   return answered
 }
 
 const takeTurns = async (take: (client: Client) => unknown): Promise<void> => {
   setInterval(() => {
-    if (gates.isClosed) moments = 0
-    else if (++moments > 10) end({ _tag: "Stuck", turn, operation: open })
+    if (gates.isClosed) idleTicks = 0
+    else if (++idleTicks > 10) end({ _tag: "Stuck", turn, operation: open })
   }, answersWithin / 10)
   /** How many turns in a row have failed. */
   let failed = 0
   for (; turn < turns; turn++) {
     hasFailed = false
-    moments = 0
+    idleTicks = 0
     try {
       await gates.reach(turn, "begin")
       await take({ call, client, random, servers, turn })
@@ -130,7 +130,7 @@ try {
       process.on("message", ({ fault }: FaultHappened) => gates.open(fault))
       void takeTurns(take as (client: Client) => unknown)
     })
-    tell({ _tag: "Ready" })
+    notify({ _tag: "Ready" })
   } else end({ _tag: "Refused", reason: "its default export is not a function" })
 } catch (error) {
   end({ _tag: "Refused", reason: stackOf(error) })

@@ -8,7 +8,7 @@ import { type ChildProcess, fork } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import type { ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { HistoryFile } from "./history-file.ts"
-import { killTree, whenThisEnds } from "./process-tree.ts"
+import { killTree, signalOnExit } from "./process-tree.ts"
 
 /**
  * A client file is missing, fails to load, or has no function as its default export.
@@ -48,13 +48,13 @@ export interface ClientProcess {
   /** Runs its turns. Succeeds with the operation that timed out, if any. */
   readonly run: Effect.Effect<string | undefined, ClientRefused | ClientFailed>
   /** Resumes it after the fault that it was waiting for. */
-  readonly goOn: (fault: number) => void
+  readonly resume: (fault: number) => void
   /** Kills it, without reporting a failure. */
   readonly kill: () => void
 }
 
 /** In milliseconds; generous, because the machine may be heavily loaded. */
-const LOADS_WITHIN = 120_000
+const LOAD_TIMEOUT = 120_000
 
 const host = fileURLToPath(new URL(`client-process.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url))
 
@@ -62,7 +62,7 @@ const host = fileURLToPath(new URL(`client-process.${import.meta.url.endsWith(".
  * A killed client's lock may legitimately pass to another client. So record an `Unlock` on its behalf, with an unknown
  * outcome.
  */
-const bury = ({ client, history, owned }: ClientSettings): void => {
+const recordUnlock = ({ client, history, owned }: ClientSettings): void => {
   if (!owned.includes("Unlock")) return
   const file = new HistoryFile(history)
   const owner = `client ${client}`
@@ -86,7 +86,7 @@ export const startClient = Effect.fnUntraced(function*(
     Deferred.doneUnsafe(ready, Effect.fail(error))
     Deferred.doneUnsafe(ended, Effect.fail(error))
   }
-  const heard = (message: ClientMessage) => {
+  const onMessage = (message: ClientMessage) => {
     if (message._tag === "Ready") Deferred.doneUnsafe(ready, Effect.void)
     else if (message._tag === "Reached") reached(message.fault)
     else if (message._tag === "Done") Deferred.doneUnsafe(ended, Effect.succeed(undefined))
@@ -101,40 +101,40 @@ export const startClient = Effect.fnUntraced(function*(
   const start = Effect.sync(() =>
     // Do not inherit the test runner's flags, and silence Node 22's warning about type stripping.
     fork(host, [JSON.stringify(settings)], { execArgv: ["--disable-warning=ExperimentalWarning"] })
-      .on("message", heard)
+      .on("message", onMessage)
       // Not "exit", which can fire before the client's last message arrives.
       .on("close", (code, signal) => {
         const reason = `its process exited unexpectedly, with ${signal ?? `status ${code}`}`
         fail(new ClientFailed({ client, turn: undefined, reason }))
       })
   )
-  const isOver = (child: ChildProcess) => child.exitCode !== null || child.signalCode !== null
+  const hasExited = (child: ChildProcess) => child.exitCode !== null || child.signalCode !== null
   const child = yield* Effect.acquireRelease(start, (child) =>
     Effect.callback<void>((resume) => {
-      if (isOver(child)) return resume(Effect.void)
+      if (hasExited(child)) return resume(Effect.void)
       child.on("exit", () => resume(Effect.void)).kill("SIGKILL")
     }))
   yield* Effect.acquireRelease(
-    Effect.sync(() => whenThisEnds("KILL", [child.pid as number])),
+    Effect.sync(() => signalOnExit("KILL", [child.pid as number])),
     (release) => Effect.sync(release),
   )
-  const say = (message: FaultHappened | "begin") => {
+  const send = (message: FaultHappened | "begin") => {
     // The client may have exited, or be about to.
     if (child.connected) child.send(message, () => {})
   }
   return {
     pid: child.pid as number,
     ready: Effect.timeoutOrElse(Deferred.await(ready), {
-      duration: LOADS_WITHIN,
+      duration: LOAD_TIMEOUT,
       orElse: () =>
         Effect.fail(new ClientRefused({ file: fileURLToPath(file), reason: "it did not load within two minutes" })),
     }),
-    run: Effect.andThen(Effect.sync(() => say("begin")), Deferred.await(ended)),
-    goOn: (fault) => say({ fault }),
+    run: Effect.andThen(Effect.sync(() => send("begin")), Deferred.await(ended)),
+    resume: (fault) => send({ fault }),
     kill: () => {
       Deferred.doneUnsafe(ended, Effect.succeed(undefined))
       killTree(child.pid as number)
-      bury(settings)
+      recordUnlock(settings)
     },
   }
 })

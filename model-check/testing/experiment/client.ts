@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Due } from "./fault-plan.ts"
+import type { Trigger } from "./fault-plan.ts"
 
 /**
  * The address at which a client reaches a server. It is a proxy of the experiment if a network fault targets that
@@ -71,7 +71,7 @@ export interface ClientSettings {
   /** The operations that have an owner. */
   readonly owned: ReadonlyArray<string>
   /** The steps at which it waits for a fault. */
-  readonly due: ReadonlyArray<Due>
+  readonly due: ReadonlyArray<Trigger>
 }
 
 /** Tells a running client that a fault has been injected. */

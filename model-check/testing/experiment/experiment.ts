@@ -12,13 +12,13 @@ import { fileURLToPath, pathToFileURL } from "node:url"
 import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/show.ts"
-import { placeOf } from "../../../src/model/user-code.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
 import { isJudgedObject, type JudgedObject } from "../../oracle/histories/consistency.ts"
 import { vocabularyOf } from "../vocabulary.ts"
 import { ClientFailed, type ClientProcess, ClientRefused, startClient } from "./client-start.ts"
 import type { Address, ClientSettings } from "./client.ts"
 import { type ClientLink, faultInjection } from "./fault-injection.ts"
-import { isOnTheWay, planOf } from "./fault-plan.ts"
+import { needsProxy, planOf } from "./fault-plan.ts"
 import type { InjectedFault } from "./fault.ts"
 import { openLink } from "./link.ts"
 import { eventsIn } from "./read-history.ts"
@@ -71,9 +71,9 @@ export interface ExperimentOptions<Operation = any, Result = any> {
 const OPTIONS = ["object", "clients", "servers", "seed", "faults", "answersWithin", "maxSeconds", "signal"] as const
 
 /** @throws InvalidDefinition */
-const whole = (what: string, number: number, least: number): number => {
-  if (Number.isSafeInteger(number) && number >= least) return number
-  throw new InvalidDefinition({ reason: `${what} is ${show(number)}; expected an integer of at least ${least}` })
+const validateInteger = (what: string, number: number, min: number): number => {
+  if (Number.isSafeInteger(number) && number >= min) return number
+  throw new InvalidDefinition({ reason: `${what} is ${show(number)}; expected an integer of at least ${min}` })
 }
 
 /**
@@ -81,7 +81,7 @@ const whole = (what: string, number: number, least: number): number => {
  *
  * @throws InvalidDefinition
  */
-const refuseOnWindows = ({ faults = [], servers = {} }: ExperimentOptions): void => {
+const validatePlatform = ({ faults = [], servers = {} }: ExperimentOptions): void => {
   if (process.platform !== "win32" || (faults.length === 0 && Object.keys(servers).length === 0)) return
   const reason =
     "an experiment with servers or faults needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL"
@@ -118,7 +118,7 @@ const connected = Effect.fnUntraced(function*(
   const links: Array<ClientLink> = []
   const addresses: { [name: string]: Address } = {}
   for (const [name, server] of Object.entries(servers)) {
-    const isLinked = faults.some((fault) => fault.server === server && isOnTheWay(fault))
+    const isLinked = faults.some((fault) => fault.server === server && needsProxy(fault))
     const opened = isLinked ? yield* openLink(server.port) : undefined
     if (opened !== undefined) links.push({ client, server, link: opened.link })
     addresses[name] = { host: "127.0.0.1", port: opened?.port ?? server.port }
@@ -126,7 +126,7 @@ const connected = Effect.fnUntraced(function*(
   return { addresses, links }
 })
 
-const conducted = Effect.fnUntraced(function*<Operation, Result>(
+const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
   options: ExperimentOptions<Operation, Result>,
   caller: string | undefined,
 ) {
@@ -161,20 +161,20 @@ const conducted = Effect.fnUntraced(function*<Operation, Result>(
       servers: connections[client]?.addresses ?? {},
       turns,
     }
-    processes.push(yield* startClient(settings, (fault) => injection.happen(fault, processes[client])))
+    processes.push(yield* startClient(settings, (fault) => injection.inject(fault, processes[client])))
   }
   const together = { concurrency: "unbounded" } as const
   yield* Effect.forEach(processes, ({ ready }) => ready, together)
-  for (const [number, { due }] of plan.entries()) if (due === undefined) injection.happen(number)
+  for (const [number, { due }] of plan.entries()) if (due === undefined) injection.inject(number)
   const reason = `it did not finish within ${maxSeconds} s; if it is not stuck in a loop, raise maxSeconds`
   const late = (client: number) => Effect.fail(new ClientFailed({ client, turn: undefined, reason }))
   const runs = processes.map(({ run }, client) =>
     Effect.timeoutOrElse(run, { duration: 1_000 * maxSeconds, orElse: () => late(client) })
   )
-  const givenUp = yield* Effect.all(runs, together).pipe(
+  const timedOut = yield* Effect.all(runs, together).pipe(
     Effect.raceFirst(Effect.andThen(injection.failed, Effect.never)),
   )
-  const unanswered = givenUp.filter((operation) => operation !== undefined).length
+  const unanswered = timedOut.filter((operation) => operation !== undefined).length
   return runOf<Operation, Result>(object, eventsIn(history).events, unanswered, plan, injection.happened)
 })
 
@@ -207,7 +207,7 @@ export const experiment = async <Operation, Result>(
   options: ExperimentOptions<Operation, Result>,
 ): Promise<Run<Operation, Result>> => {
   // Strip the line and column.
-  const caller = placeOf(new Error())?.replace(/:\d+:\d+$/, "")
+  const caller = userLocationOf(new Error())?.replace(/:\d+:\d+$/, "")
   const { answersWithin = 1, clients, maxSeconds = 1, object, seed = 0, signal } = withKnownKeys(
     "an experiment",
     options,
@@ -217,11 +217,11 @@ export const experiment = async <Operation, Result>(
   if (!isJudgedObject(object)) {
     throw new InvalidDefinition({ reason: "an experiment needs a specification as its object, such as mutex()" })
   }
-  whole("the number of clients", count, 1)
-  whole("the number of turns", turns, 1)
-  whole("answersWithin", answersWithin, 1)
-  whole("maxSeconds", maxSeconds, 1)
-  whole("the seed", seed, Number.MIN_SAFE_INTEGER)
-  refuseOnWindows(options)
-  return Effect.runPromise(Effect.scoped(conducted(options, caller)), signal && { signal })
+  validateInteger("the number of clients", count, 1)
+  validateInteger("the number of turns", turns, 1)
+  validateInteger("answersWithin", answersWithin, 1)
+  validateInteger("maxSeconds", maxSeconds, 1)
+  validateInteger("the seed", seed, Number.MIN_SAFE_INTEGER)
+  validatePlatform(options)
+  return Effect.runPromise(Effect.scoped(runExperiment(options, caller)), signal && { signal })
 }

@@ -7,7 +7,7 @@ import { Effect, FiberSet, type Scope } from "effect"
 import type { ClientProcess } from "./client-start.ts"
 import type { InjectedFault } from "./fault.ts"
 import { now } from "./history-file.ts"
-import type { Link, Trouble } from "./link.ts"
+import type { Link, LinkFault } from "./link.ts"
 import { killTree, pauseTree } from "./process-tree.ts"
 import { checkServer, type Server, ServerRefused } from "./server.ts"
 
@@ -21,14 +21,14 @@ export interface ClientLink {
 /** Injects each fault once. */
 export interface FaultInjection {
   /** Starts a fault unless it has already started, and then resumes the client that triggered it. */
-  readonly happen: (fault: number, client?: ClientProcess) => void
+  readonly inject: (fault: number, client?: ClientProcess) => void
   /** The start time of each fault, in milliseconds. */
   readonly happened: ReadonlyMap<number, number>
   /** Fails if a fault cannot be carried out. */
   readonly failed: Effect.Effect<void, ServerRefused>
 }
 
-const troubleOf = ({ _tag, by = 0 }: InjectedFault): Trouble =>
+const linkFaultOf = ({ _tag, by = 0 }: InjectedFault): LinkFault =>
   _tag === "Late" ? { _tag, milliseconds: by } : { _tag: _tag === "Cut" ? "Cut" : "Silent" }
 
 /** Injects faults until the scope closes, and then undoes them. Killed processes stay dead. */
@@ -43,10 +43,10 @@ export const faultInjection = Effect.fnUntraced(function*(
   const successors = new Map<Server, Server>()
 
   /** Keeps a fault active for a duration, or until the scope closes. */
-  const lasting = (milliseconds: number | undefined, begin: () => () => void, begun: Effect.Effect<void>) =>
+  const lasting = (milliseconds: number | undefined, begin: () => () => void, onStarted: Effect.Effect<void>) =>
     Effect.acquireUseRelease(
       Effect.sync(begin),
-      () => Effect.andThen(begun, milliseconds === undefined ? Effect.never : Effect.sleep(milliseconds)),
+      () => Effect.andThen(onStarted, milliseconds === undefined ? Effect.never : Effect.sleep(milliseconds)),
       (end) => Effect.sync(end),
     )
 
@@ -62,26 +62,26 @@ export const faultInjection = Effect.fnUntraced(function*(
   })
 
   const begin = Effect.fnUntraced(
-    function*(fault: InjectedFault, client: ClientProcess | undefined, begun: Effect.Effect<void>) {
+    function*(fault: InjectedFault, client: ClientProcess | undefined, onStarted: Effect.Effect<void>) {
       const { client: only, milliseconds, restart, server } = fault
       const pid = server === undefined ? client?.pid : (successors.get(server) ?? server).pid
       switch (fault._tag) {
         case "Pause":
-          return yield* lasting(milliseconds, () => pauseTree(pid as number), begun)
+          return yield* lasting(milliseconds, () => pauseTree(pid as number), onStarted)
         case "Kill":
           if (server === undefined) return client?.kill()
           killTree(pid as number)
-          yield* begun
+          yield* onStarted
           if (restart !== undefined) yield* Effect.andThen(Effect.sleep(milliseconds ?? 0), restarted(server, restart))
           return
         default: {
           const concerned = links.filter((one) => one.server === server && (only === undefined || one.client === only))
-          const trouble = troubleOf(fault)
-          const troubled = () => {
-            const ends = concerned.map(({ link }) => link.begin(trouble))
+          const linkFault = linkFaultOf(fault)
+          const activate = () => {
+            const ends = concerned.map(({ link }) => link.begin(linkFault))
             return () => ends.forEach((end) => end())
           }
-          return yield* lasting(milliseconds, troubled, begun)
+          return yield* lasting(milliseconds, activate, onStarted)
         }
       }
     },
@@ -89,13 +89,13 @@ export const faultInjection = Effect.fnUntraced(function*(
 
   return {
     happened,
-    happen: (number, client) => {
+    inject: (number, client) => {
       const fault = faults[number] as InjectedFault
-      const begun = Effect.sync(() => client?.goOn(number))
+      const onStarted = Effect.sync(() => client?.resume(number))
       // Several clients may reach the same trigger; only the first injects the fault.
-      if (happened.has(number)) return void run(begun)
+      if (happened.has(number)) return void run(onStarted)
       happened.set(number, now())
-      run(begin(fault, client, begun))
+      run(begin(fault, client, onStarted))
     },
     failed: FiberSet.join(fibers),
   }

@@ -10,7 +10,7 @@ import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
 
 /** The trigger of a fault: a point in a client's turn. */
-export interface Due {
+export interface Trigger {
   /** The number of the fault. */
   readonly fault: number
   /** The earliest turn. */
@@ -29,7 +29,7 @@ export interface Due {
 export interface PlannedFault {
   readonly fault: InjectedFault
   readonly client: number | undefined
-  readonly due: Due | undefined
+  readonly due: Trigger | undefined
 }
 
 const stepsOf = ({ after, before, during }: InjectedFault): ReadonlyArray<string> =>
@@ -49,7 +49,7 @@ const KNOWN = [
 ] as const
 
 /** The possible targets of faults. */
-export interface Scene {
+export interface FaultTargets {
   /** How many clients there are. */
   readonly clients: number
   /** How many turns each takes. */
@@ -60,37 +60,37 @@ export interface Scene {
 }
 
 /** Whether a fault requires clients to reach its server through a proxy. */
-export const isOnTheWay = ({ _tag, restart }: InjectedFault): boolean =>
+export const needsProxy = ({ _tag, restart }: InjectedFault): boolean =>
   restart !== undefined || ["Late", "Cut", "Silent"].includes(_tag)
 
 /** @throws InvalidDefinition if the fault is invalid. */
-const validate = (fault: InjectedFault, { clients, servers, steps, turns }: Scene): void => {
+const validate = (fault: InjectedFault, { clients, servers, steps, turns }: FaultTargets): void => {
   const text = faultText(fault)
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     throw new InvalidDefinition({ reason: `${text}: ${reason}` })
   }
   const { after, before, by, client, during, milliseconds, turn } = withKnownKeys(text, fault, KNOWN)
   if ([after, before, during].filter((step) => step !== undefined).length > 1) {
-    refuse(
+    reject(
       "use only one of before, after and during; for the time between two operations, write during: \"Lock..Unlock\"",
     )
   }
   const below = (what: string, number: number | undefined, end: number) => {
     if (number === undefined || (Number.isSafeInteger(number) && number >= 0 && number < end)) return
-    refuse(`${what} ${number} does not exist; expected 0 to ${end - 1}`)
+    reject(`${what} ${number} does not exist; expected 0 to ${end - 1}`)
   }
   below("client", client, clients)
   below("turn", turn, turns)
   for (const time of [milliseconds, by]) {
     if (time !== undefined && !(time > 0 && Number.isFinite(time))) {
-      refuse(`${time} is not a positive number of milliseconds`)
+      reject(`${time} is not a positive number of milliseconds`)
     }
   }
-  if (isOnTheWay(fault) && !servers.some((server) => server === fault.server)) {
-    refuse(`${fault.server?.name} is not one of the \`servers\` of this experiment; add it there`)
+  if (needsProxy(fault) && !servers.some((server) => server === fault.server)) {
+    reject(`${fault.server?.name} is not one of the \`servers\` of this experiment; add it there`)
   }
   for (const step of steps.length === 0 ? [] : stepsOf(fault)) oneOf("step", step, steps)
-  if (fault._tag === "Pause" && milliseconds === undefined) refuse("a pause needs milliseconds")
+  if (fault._tag === "Pause" && milliseconds === undefined) reject("a pause needs milliseconds")
 }
 
 /**
@@ -101,18 +101,18 @@ const validate = (fault: InjectedFault, { clients, servers, steps, turns }: Scen
 export const planOf = (
   faults: ReadonlyArray<InjectedFault>,
   seed: number,
-  scene: Scene,
+  targets: FaultTargets,
 ): ReadonlyArray<PlannedFault> =>
   faults.map((fault, number) => {
-    validate(fault, scene)
+    validate(fault, targets)
     const own = draw(seed, number, 2 ** 32)
-    const { after, before, client, during, turn = draw(own, 0, scene.turns) } = fault
+    const { after, before, client, during, turn = draw(own, 0, targets.turns) } = fault
     const due = { fault: number, turn }
     if (after !== undefined) return { fault, client, due: { ...due, where: "after", step: after } }
     if (before !== undefined) return { fault, client, due: { ...due, where: "before", step: before } }
     if (during === undefined) {
-      const isThere = fault._tag === "Late" && fault.turn === undefined
-      return { fault, client, due: isThere ? undefined : { ...due, where: "begin" } }
+      const isActiveFromStart = fault._tag === "Late" && fault.turn === undefined
+      return { fault, client, due: isActiveFromStart ? undefined : { ...due, where: "begin" } }
     }
     const [first = "", second] = during.split("..")
     if (second === undefined) return { fault, client, due: { ...due, where: "during", step: first } }

@@ -12,7 +12,7 @@ import type { Server } from "./server.ts"
  *
  * @category Faults
  */
-export interface Moment {
+export interface FaultTrigger {
   /** The 0-based client; by default, the first to get there. A network fault then affects only this client's link. */
   readonly client?: number
   /** The earliest turn, 0-based. By default the seed chooses it. */
@@ -33,13 +33,13 @@ export interface Moment {
  *
  * @category Faults
  */
-export interface Period extends Moment {
+export interface Period extends FaultTrigger {
   /** The duration; until the end of the experiment by default. */
   readonly milliseconds?: number
 }
 
 /**
- * A fault to inject. Created by {@link pause}, {@link kill}, {@link late}, {@link cut} or {@link silent}.
+ * A fault to inject. Created by {@link pause}, {@link kill}, {@link latency}, {@link partition} or {@link silent}.
  *
  * @category Faults
  */
@@ -68,7 +68,7 @@ const isServer = (given: object): given is Server => "pid" in given
  *
  * @category Faults
  */
-export type PauseOptions = Moment & { readonly milliseconds: number }
+export type PauseOptions = FaultTrigger & { readonly milliseconds: number }
 
 /**
  * Pauses the process of a client or a server (`SIGSTOP`, then `SIGCONT`), like a long garbage collection or a VM
@@ -116,9 +116,9 @@ export interface KillOptions extends Period {
  * @category Faults
  */
 export const kill: {
-  (client?: Moment): InjectedFault
+  (client?: FaultTrigger): InjectedFault
   (server: Server, when?: KillOptions): InjectedFault
-} = (given: Server | Moment = {}, when?: KillOptions): InjectedFault =>
+} = (given: Server | FaultTrigger = {}, when?: KillOptions): InjectedFault =>
   isServer(given) ? { ...when, _tag: "Kill", server: given } : { ...given, _tag: "Kill" }
 
 /**
@@ -137,7 +137,7 @@ export const kill: {
  *
  * @category Faults
  */
-export const late = (server: Server, by: number, when?: Period): InjectedFault => ({
+export const latency = (server: Server, by: number, when?: Period): InjectedFault => ({
   ...when,
   _tag: "Late",
   server,
@@ -157,7 +157,7 @@ export const late = (server: Server, by: number, when?: Period): InjectedFault =
  *
  * @category Faults
  */
-export const cut = (server: Server, when?: Period): InjectedFault => ({ ...when, _tag: "Cut", server })
+export const partition = (server: Server, when?: Period): InjectedFault => ({ ...when, _tag: "Cut", server })
 
 /**
  * Partitions the clients from a server silently: traffic in both directions is held back without an error, and is

@@ -3,34 +3,34 @@
  *
  * @module
  */
-import type { Due } from "./fault-plan.ts"
+import type { Trigger } from "./fault-plan.ts"
 
 /** The fault triggers of one client. */
 export class Gates {
-  readonly #due: Set<Due>
-  readonly #tell: (fault: number) => void
+  readonly #due: Set<Trigger>
+  readonly #notify: (fault: number) => void
   /** The callbacks that resume the client, by awaited fault. */
   readonly #waiting = new Map<number, () => void>()
   /** The operations that have completed in this turn. */
-  readonly #answered = new Set<string>()
+  readonly #completed = new Set<string>()
 
   /** @param notify - reports that the client has reached the trigger of a fault. */
-  constructor(due: ReadonlyArray<Due>, tell: (fault: number) => void) {
+  constructor(due: ReadonlyArray<Trigger>, notify: (fault: number) => void) {
     this.#due = new Set(due)
-    this.#tell = tell
+    this.#notify = notify
   }
 
   /** Resolves when all faults that are due at this point have been injected. */
-  async reach(turn: number, where: Due["where"], step?: string): Promise<void> {
-    if (where === "begin") this.#answered.clear()
-    if (where === "after") this.#answered.add(step as string)
+  async reach(turn: number, where: Trigger["where"], step?: string): Promise<void> {
+    if (where === "begin") this.#completed.clear()
+    if (where === "after") this.#completed.add(step as string)
     for (const due of this.#due) {
       const isNow = turn >= due.turn && where === due.where && step === due.step
-      if (!isNow || (due.since !== undefined && !this.#answered.has(due.since))) continue
+      if (!isNow || (due.since !== undefined && !this.#completed.has(due.since))) continue
       this.#due.delete(due)
       const { promise, resolve } = Promise.withResolvers<void>()
       this.#waiting.set(due.fault, resolve)
-      this.#tell(due.fault)
+      this.#notify(due.fault)
       await promise
     }
   }

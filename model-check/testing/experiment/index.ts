@@ -15,14 +15,15 @@
  */
 export { ClientFailed, ClientRefused } from "./client-start.ts"
 export type { Address, Client } from "./client.ts"
+export * from "./deprecated.ts"
 export { type Clients, experiment, type ExperimentOptions } from "./experiment.ts"
 export {
-  cut,
+  type FaultTrigger,
   type InjectedFault,
   kill,
   type KillOptions,
-  late,
-  type Moment,
+  latency,
+  partition,
   pause,
   type PauseOptions,
   type Period,

@@ -9,7 +9,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
 
 /** A fault of a link: added latency in each direction, held-back traffic, or reset connections. */
-export type Trouble =
+export type LinkFault =
   | { readonly _tag: "Late"; readonly milliseconds: number }
   | { readonly _tag: "Silent" }
   | { readonly _tag: "Cut" }
@@ -18,10 +18,10 @@ export type Trouble =
 export class Link {
   /** The server's current port. */
   port: number
-  readonly #troubles = new Set<Trouble>()
+  readonly #faults = new Set<LinkFault>()
   readonly #sockets = new Set<Socket>()
   /** Resolves when a fault ends, to release held-back traffic. */
-  #heard = Promise.withResolvers<void>()
+  #healed = Promise.withResolvers<void>()
 
   /** @param port - of a server on 127.0.0.1. */
   constructor(port: number) {
@@ -29,13 +29,13 @@ export class Link {
   }
 
   /** Starts a fault, and returns the function that ends it. */
-  begin(trouble: Trouble): () => void {
-    this.#troubles.add(trouble)
-    if (trouble._tag === "Cut") this.close()
+  begin(fault: LinkFault): () => void {
+    this.#faults.add(fault)
+    if (fault._tag === "Cut") this.close()
     return () => {
-      this.#troubles.delete(trouble)
-      this.#heard.resolve()
-      this.#heard = Promise.withResolvers()
+      this.#faults.delete(fault)
+      this.#healed.resolve()
+      this.#healed = Promise.withResolvers()
     }
   }
 
@@ -43,8 +43,8 @@ export class Link {
   readonly accept = (client: Socket): void => {
     if (this.#has("Cut")) return void client.resetAndDestroy()
     const server = connect({ host: "127.0.0.1", port: this.port, noDelay: true })
-    this.#carry(client, server)
-    this.#carry(server, client)
+    this.#forward(client, server)
+    this.#forward(server, client)
   }
 
   /** Resets all connections. */
@@ -52,23 +52,23 @@ export class Link {
     for (const socket of this.#sockets) socket.resetAndDestroy()
   }
 
-  #has(tag: Trouble["_tag"]): boolean {
-    return [...this.#troubles].some(({ _tag }) => _tag === tag)
+  #has(tag: LinkFault["_tag"]): boolean {
+    return [...this.#faults].some(({ _tag }) => _tag === tag)
   }
 
   /** Forwards traffic in one direction, preserving its order. */
-  #carry(from: Socket, to: Socket): void {
+  #forward(from: Socket, to: Socket): void {
     this.#sockets.add(from)
     let before = Promise.resolve()
     const next = (deliver: () => void): void => {
-      const late = [...this.#troubles].reduce(
-        (sum, trouble) => trouble._tag === "Late" ? sum + trouble.milliseconds : sum,
+      const latency = [...this.#faults].reduce(
+        (sum, fault) => fault._tag === "Late" ? sum + fault.milliseconds : sum,
         0,
       )
-      const due = performance.now() + late
+      const due = performance.now() + latency
       before = before.then(async () => {
-        if (late > 0) await pause(Math.max(0, due - performance.now()))
-        while (this.#has("Silent")) await this.#heard.promise
+        if (latency > 0) await pause(Math.max(0, due - performance.now()))
+        while (this.#has("Silent")) await this.#healed.promise
         deliver()
       })
     }

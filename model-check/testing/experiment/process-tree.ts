@@ -62,15 +62,15 @@ export const killTree = (pid: number): void => {
  *
  * @returns a function that cancels this.
  */
-export const whenThisEnds = (name: "KILL" | "CONT", pids: ReadonlyArray<number>): () => void => {
+export const signalOnExit = (name: "KILL" | "CONT", pids: ReadonlyArray<number>): () => void => {
   // `read` fails with EOF when this process exits. The shell is detached, so that it survives an interrupted test.
-  const heir = spawn("sh", ["-c", "read line || kill -s \"$0\" \"$@\"", name, ...pids.map(String)], {
+  const watchdog = spawn("sh", ["-c", "read line || kill -s \"$0\" \"$@\"", name, ...pids.map(String)], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   })
   // Without `sh`, clients still exit when their IPC channel closes.
-  heir.on("error", () => {}).stdin.on("error", () => {})
-  return () => void heir.stdin.end("all is well\n")
+  watchdog.on("error", () => {}).stdin.on("error", () => {})
+  return () => void watchdog.stdin.end("all is well\n")
 }
 
 /**
@@ -80,7 +80,7 @@ export const whenThisEnds = (name: "KILL" | "CONT", pids: ReadonlyArray<number>)
  */
 export const pauseTree = (pid: number): () => void => {
   const all = stopped(pid)
-  const release = whenThisEnds("CONT", all)
+  const release = signalOnExit("CONT", all)
   return () => {
     for (const each of all) signal(each, "SIGCONT")
     release()

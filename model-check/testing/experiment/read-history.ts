@@ -29,7 +29,7 @@ const isEvent = eventValidator()
 /** @throws UnreadableHistory */
 const eventIn = (text: string, line: number, column: number): HistoryEvent<any, any> => {
   const json = new JsonText({ text, line, column })
-  json.must(isEvent)
+  json.validate(isEvent)
   const event = json.value as HistoryEvent<any, any>
   // The file may identify a process by number.
   return { ...event, process: String(event.process) }

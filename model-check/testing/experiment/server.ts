@@ -50,19 +50,19 @@ const listens = (port: number): Effect.Effect<void, Error> =>
  */
 export const checkServer = (server: Server): Effect.Effect<void, ServerRefused> => {
   const { name, pid, port } = server
-  const refuse = (reason: string) => Effect.fail(new ServerRefused({ server: name, reason }))
+  const reject = (reason: string) => Effect.fail(new ServerRefused({ server: name, reason }))
   const { host = HOST } = server as { readonly host?: unknown }
   if (host !== HOST && host !== "localhost") {
-    return refuse(`it is on ${String(host)}, but an experiment only touches ${HOST}`)
+    return reject(`it is on ${String(host)}, but an experiment only touches ${HOST}`)
   }
-  if (!Number.isSafeInteger(port) || port < 1 || port > 65_535) return refuse(`${port} is not a valid port`)
+  if (!Number.isSafeInteger(port) || port < 1 || port > 65_535) return reject(`${port} is not a valid port`)
   if (!isStartedHere(pid)) {
-    return refuse(
+    return reject(
       `process ${pid} was not started by this test, and an experiment touches no other; start it in the test`,
     )
   }
   return listens(port).pipe(
     Effect.retry({ schedule: Schedule.spaced(100), times: 50 }),
-    Effect.catch(() => refuse(`nothing listens on port ${port} of ${HOST}`)),
+    Effect.catch(() => reject(`nothing listens on port ${port} of ${HOST}`)),
   )
 }

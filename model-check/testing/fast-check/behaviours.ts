@@ -14,7 +14,7 @@ import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
-import type { Course, Violation, Walk, Walker } from "../../engine/walk/walk.ts"
+import type { Violation, Walk, Walker, WalkPath } from "../../engine/walk/walk.ts"
 import { showAction, showArguments } from "../../report/value.ts"
 
 /**
@@ -62,7 +62,7 @@ export interface FuzzedBehaviours<S = PlainState> extends fc.Arbitrary<FuzzedBeh
 interface Origin {
   /** Instance numbers are valid only for the walker that assigned them. */
   readonly walker: Walker
-  readonly course: Course
+  readonly course: WalkPath
   readonly size: number
   readonly at: number
 }
@@ -148,7 +148,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
 
   /** @param walk - the walker's last walk. */
   #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<FuzzedBehaviour> {
-    const walked = walker.went
+    const walked = walker.lastPath
     const lasso = walk.violation === undefined ? this.#lassosOf?.(walker).find(walked) : undefined
     const course = lasso?.course ?? walked
     const violation = lasso?.violation ?? walk.violation

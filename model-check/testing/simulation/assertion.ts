@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect } from "effect"
-import { drawnIn } from "../../report/failure-page.ts"
+import { writeFailurePage } from "../../report/failure-page.ts"
 import { tracePage } from "../../report/page.ts"
 import { NotAsExpected } from "../not-as-expected.ts"
 import { OPTIONS, type SimulationOptions } from "./options.ts"
@@ -23,7 +23,7 @@ export interface SimulationAssertionOptions extends SimulationOptions {
 }
 
 /** The result, and the message with which a test fails, if it does. */
-export const judgeSimulation = async (
+export const evaluateSimulation = async (
   scenario: Scenario,
   given: SimulationAssertionOptions = {},
   signal?: AbortSignal,
@@ -35,7 +35,7 @@ export const judgeSimulation = async (
   const { diagram, report, verdict, violation, warning } = result
   if (diagram !== undefined) {
     const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0]!)
-    return { result, failure: [report, ...drawnIn("simulation", report, page)].join("\n") }
+    return { result, failure: [report, ...writeFailurePage("simulation", report, page)].join("\n") }
   }
   if (verdict === "holds" || (allowIncomplete && passed > 0)) {
     if (warning !== undefined) process.emitWarning(warning, "SimulationWarning")
@@ -71,7 +71,7 @@ export const assertSimulation = async (
   scenario: Scenario,
   options?: SimulationAssertionOptions,
 ): Promise<SimulationResult> => {
-  const { failure, result } = await judgeSimulation(scenario, options)
+  const { failure, result } = await evaluateSimulation(scenario, options)
   if (failure === undefined) return result
   throw new Error(failure, result.violation?.error === undefined ? {} : { cause: result.violation.error })
 }
@@ -102,7 +102,7 @@ export const holdsInSimulation = (
   options?: SimulationAssertionOptions,
 ): Effect.Effect<SimulationResult, NotAsExpected | SimulationError> =>
   Effect.callback((resume, signal) => {
-    const ended = judgeSimulation(scenario, options, signal).then(
+    const ended = evaluateSimulation(scenario, options, signal).then(
       ({ failure, result }) =>
         resume(failure === undefined ? Effect.succeed(result) : Effect.fail(new NotAsExpected({ message: failure }))),
       (error) => resume(error instanceof SimulationError ? Effect.fail(error) : Effect.die(error)),

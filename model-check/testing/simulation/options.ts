@@ -106,11 +106,11 @@ const check = <A>(name: string, value: A, isValid: boolean, expected: string): A
   return value
 }
 
-const integer = (name: string, value: number, least: number): number =>
-  check(name, value, Number.isSafeInteger(value) && value >= least, `an integer of at least ${least}`)
+const integer = (name: string, value: number, min: number): number =>
+  check(name, value, Number.isSafeInteger(value) && value >= min, `an integer of at least ${min}`)
 
-const limit = (name: string, value: number, least: number): number =>
-  value === Infinity ? value : integer(name, value, least)
+const limit = (name: string, value: number, min: number): number =>
+  value === Infinity ? value : integer(name, value, min)
 
 const seconds = (name: string, value: number): number =>
   check(name, value, typeof value === "number" && value > 0, "a positive number")

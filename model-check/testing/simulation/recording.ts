@@ -6,7 +6,7 @@
 import type { JudgedObject } from "../../oracle/histories/consistency.ts"
 import { explain } from "../../oracle/histories/explanation.ts"
 import { judge } from "../../oracle/histories/judge.ts"
-import { HistoryRecorder, isAnswered } from "../../oracle/histories/recorded-operation.ts"
+import { HistoryRecorder, isCompleted } from "../../oracle/histories/recorded-operation.ts"
 import { type Vocabulary, vocabularyOf } from "../vocabulary.ts"
 import { type Actor, currentActor } from "./actor.ts"
 import type { Network } from "./remote/connection.ts"
@@ -33,7 +33,7 @@ export type RecordedCall<Operation, Result> = (
 ) => Promise<Result>
 
 /** The real time limit for checking one history, in milliseconds. */
-const JUDGING_TIME = 10_000
+const CHECK_MILLISECONDS = 10_000
 
 /** Records the operations on one object. */
 export class Recording {
@@ -54,7 +54,7 @@ export class Recording {
   }
 
   get hasResults(): boolean {
-    return this.#history.operations.some(isAnswered)
+    return this.#history.operations.some(isCompleted)
   }
 
   readonly call: RecordedCall<any, any> = async (given, perform) => {
@@ -107,7 +107,7 @@ export class Recording {
 
   /** The oracle's explanation, unless the history is linearizable. */
   problem(): { readonly isUndecided: boolean; readonly explanation: string } | undefined {
-    const verdict = judge(this.#object as never, this.#history.operations, { milliseconds: JUDGING_TIME })
+    const verdict = judge(this.#object as never, this.#history.operations, { milliseconds: CHECK_MILLISECONDS })
     if (verdict.verdict === "consistent") return undefined
     if (verdict.verdict === "inconsistent" && verdict.slip !== undefined) throw invalid(explain(verdict))
     return { isUndecided: verdict.verdict === "unknown", explanation: explain(verdict) }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Look, Message, SpaceTime } from "../../report/space-time.ts"
+import type { LaneStatus, Message, SpaceTime } from "../../report/space-time.ts"
 import type { Actor } from "./actor.ts"
 import type { TracedStep } from "./trace.ts"
 
@@ -44,7 +44,7 @@ export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
   const keyOf = ({ kind, name }: Actor): string => `${kind} ${name}`
   const lanes = [...new Map(actors.toSorted((one, other) => one.order - other.order).map((one) => [keyOf(one), one]))]
   const laneOf = (actor: Actor | undefined): number => lanes.findIndex(([key]) => actor && key === keyOf(actor))
-  const looks = lanes.map((): Look => "free")
+  const looks = lanes.map((): LaneStatus => "free")
   const messages: Array<Message> = []
   const rows = steps.map(({ choice: { action, actor, event }, place, role, text, time }, row) => {
     let lane = laneOf(actor)

@@ -51,9 +51,11 @@ const REMOTE_OPTIONS = {
 }
 
 /** Runs a value from user code if it is an Effect. A generator would never run, so it is an error. */
-export const performed = (network: Network, who: string, result: unknown): unknown => {
+export const performed = (network: Network, subject: string, result: unknown): unknown => {
   if (types.isGeneratorObject(result)) {
-    throw network.abort(invalid(`${who} is a generator, which nothing would run; use an async function or Effect.gen`))
+    throw network.abort(
+      invalid(`${subject} is a generator, which nothing would run; use an async function or Effect.gen`),
+    )
   }
   return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
 }

@@ -9,7 +9,7 @@ import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { TransactionOutcome } from "../decision.ts"
 import { PresumedAbortMessage } from "./message.ts"
-import { oneLess, RetriesLeft } from "./retries-left.ts"
+import { decrement, RetriesLeft } from "./retries-left.ts"
 
 /**
  * The coordinator of presumed abort. It starts by asking all participants to vote.
@@ -98,7 +98,7 @@ export const presumedAbortCoordinator = (
     if (state.phase === "voting") return abort(state)
     // The coordinator is committing, because it has no timers once it has forgotten the transaction.
     if (state.patience === 0) return ignore
-    return next({ ...state, patience: oneLess(state.patience) }, send(name, { _tag: "Commit" }), setTimer(name))
+    return next({ ...state, patience: decrement(state.patience) }, send(name, { _tag: "Commit" }), setTimer(name))
   }
   return process({
     initial: {

@@ -8,7 +8,7 @@ import type { Budget } from "../../system/budget.ts"
 import { ignore } from "../../system/process.ts"
 import { machine, type MachineState } from "../../system/shipped-machine.ts"
 import { PresumedAbortMessage } from "./message.ts"
-import { oneLess, RetriesLeft } from "./retries-left.ts"
+import { decrement, RetriesLeft } from "./retries-left.ts"
 
 /**
  * The vote of a presumed-abort participant.
@@ -77,12 +77,16 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
   const { cancelTimer, due, input, next, process, send, setTimer } = participant
   type State = MachineState<typeof participant>
 
-  const tell = (_tag: "Yes" | "No" | "ReadOnly" | "Ack" | "DecisionRequest") => send(coordinator, { _tag })
+  const sendToCoordinator = (_tag: "Yes" | "No" | "ReadOnly" | "Ack" | "DecisionRequest") => send(coordinator, { _tag })
   /** Rolls the transaction back. */
   const aborted = (state: State): State => ({ ...state, abortRecord: true, phase: "forgotten" })
   const requestDecision = (state: State) => {
     if (state.patience === 0) return next(state)
-    return next({ ...state, patience: oneLess(state.patience) }, tell("DecisionRequest"), setTimer(coordinator))
+    return next(
+      { ...state, patience: decrement(state.patience) },
+      sendToCoordinator("DecisionRequest"),
+      setTimer(coordinator),
+    )
   }
   return process({
     initial: {
@@ -98,11 +102,15 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
         if (state.phase !== "asked") return ignore
         switch (vote) {
           case "yes":
-            return next({ ...state, prepareRecord: true, phase: "prepared" }, tell("Yes"), setTimer(coordinator))
+            return next(
+              { ...state, prepareRecord: true, phase: "prepared" },
+              sendToCoordinator("Yes"),
+              setTimer(coordinator),
+            )
           case "no":
-            return next(aborted(state), tell("No"))
+            return next(aborted(state), sendToCoordinator("No"))
           case "readOnly":
-            return next({ ...state, phase: "forgotten" }, tell("ReadOnly"))
+            return next({ ...state, phase: "forgotten" }, sendToCoordinator("ReadOnly"))
         }
       })),
     },
@@ -112,7 +120,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
           case "working":
             return next({ ...state, phase: "asked" }, cancelTimer(coordinator))
           case "forgotten":
-            return next(state, tell("No"))
+            return next(state, sendToCoordinator("No"))
           default:
             return ignore
         }
@@ -120,9 +128,13 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
       Commit: (state) => {
         switch (state.phase) {
           case "prepared":
-            return next({ ...state, commitRecord: true, phase: "forgotten" }, cancelTimer(coordinator), tell("Ack"))
+            return next(
+              { ...state, commitRecord: true, phase: "forgotten" },
+              cancelTimer(coordinator),
+              sendToCoordinator("Ack"),
+            )
           case "forgotten":
-            return next(state, tell("Ack"))
+            return next(state, sendToCoordinator("Ack"))
           default:
             return ignore
         }
@@ -137,7 +149,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
           case "forgotten":
             return ignore
           default:
-            return next(aborted(state), tell("No"))
+            return next(aborted(state), sendToCoordinator("No"))
         }
       },
     },

@@ -11,4 +11,4 @@ import type { Budget } from "../../system/budget.ts"
 export const RetriesLeft = Schema.Union([Schema.Int, Schema.Literal("unbounded")])
 
 /** The counter after one retry. */
-export const oneLess = (left: Budget): Budget => left === "unbounded" ? left : left - 1
+export const decrement = (left: Budget): Budget => left === "unbounded" ? left : left - 1

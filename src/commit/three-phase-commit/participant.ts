@@ -39,11 +39,11 @@ export const threePhaseParticipant = (
   self: string,
   maxDecisionRequests: Budget = Infinity,
 ) => {
-  const line = [coordinator, ...participants]
-  const rank = line.indexOf(self)
-  const behind = line.slice(rank + 1)
-  const others = line.filter((name) => name !== self)
-  const nameAt = (position: number) => line[position] as string
+  const succession = [coordinator, ...participants]
+  const rank = succession.indexOf(self)
+  const successors = succession.slice(rank + 1)
+  const others = succession.filter((name) => name !== self)
+  const nameAt = (position: number) => succession[position] as string
 
   const participant = machine({
     durable: { vote: Vote, decision: Decision },
@@ -70,17 +70,17 @@ export const threePhaseParticipant = (
   const isUndecided = (state: State) => state.decision === "none"
   const isLeading = (state: State) => state.leader === rank
   /** Safe because the participant has not voted yes. */
-  const abortOnItsOwn = (state: State) =>
+  const abortUnilaterally = (state: State) =>
     next({ ...state, decision: "aborted" }, unwatch, send(coordinator, { _tag: "No" }))
-  const refuse = (state: State, from: string) =>
-    andThen(abortOnItsOwn(state), (after) => next(after, send(from, { _tag: "Abort" })))
+  const abortAndNotify = (state: State, from: string) =>
+    andThen(abortUnilaterally(state), (after) => next(after, send(from, { _tag: "Abort" })))
   const learn = (state: State, decision: TransactionOutcome) => {
     if (!isUndecided(state)) return ignore
     return isLeading(state)
       ? conclude(state, decision)
       : next({ ...state, decision }, unwatch, cancelTimer("inquiry"))
   }
-  const tell = (state: State, to: string) =>
+  const sendDecision = (state: State, to: string) =>
     state.decision === "none" ? ignore : next(state, send(to, announcement(state.decision)))
   const requestDecision = (state: State) => {
     if (state.decisionRequests === maxDecisionRequests) return next(state)
@@ -94,12 +94,12 @@ export const threePhaseParticipant = (
 
   /** Takes over as backup once all predecessors have failed, and moves the successors to its own state. */
   const lead = (state: State) => {
-    const leading = { ...state, leader: rank, awaited: behind }
-    return behind.length === 0 ? conclude(leading, outcome(leading)) : next(
+    const leading = { ...state, leader: rank, awaited: successors }
+    return successors.length === 0 ? conclude(leading, outcome(leading)) : next(
       leading,
       cancelTimer(nameAt(state.leader)),
-      broadcast(behind, { _tag: state.preCommitted ? "PreCommit" : "FallBack" }),
-      behind.map((name) => setTimer(name)),
+      broadcast(successors, { _tag: state.preCommitted ? "PreCommit" : "FallBack" }),
+      successors.map((name) => setTimer(name)),
     )
   }
   const outcome = (state: State): TransactionOutcome => state.preCommitted ? "committed" : "aborted"
@@ -107,7 +107,7 @@ export const threePhaseParticipant = (
     next(
       { ...state, decision, awaited: [] },
       unwatch,
-      broadcast(behind, announcement(decision)),
+      broadcast(successors, announcement(decision)),
       reply(decision),
     )
   /** Stops waiting for a participant that has acknowledged or failed. Decides after the last one. */
@@ -126,10 +126,10 @@ export const threePhaseParticipant = (
   }
   /** Handles `PreCommit` and `FallBack` by adopting the leader's state. Superseded leaders are ignored. */
   const move = (state: State, preCommitted: boolean, from: string) => {
-    const leader = line.indexOf(from)
-    if (!isUndecided(state)) return tell(state, from)
+    const leader = succession.indexOf(from)
+    if (!isUndecided(state)) return sendDecision(state, from)
     if (leader < state.leader || state.recovering) return ignore
-    if (state.vote === "none") return refuse(state, from)
+    if (state.vote === "none") return abortAndNotify(state, from)
     return next(
       { ...state, preCommitted, leader },
       cancelTimer(nameAt(state.leader)),
@@ -160,23 +160,23 @@ export const threePhaseParticipant = (
       Commit: (state) => learn(state, "committed"),
       Abort: (state) => learn(state, "aborted"),
       TakeOver: (state, _, { from }) => {
-        if (!isUndecided(state)) return tell(state, from)
+        if (!isUndecided(state)) return sendDecision(state, from)
         if (isLeading(state) || state.recovering) return ignore
-        return state.vote === "yes" ? lead(state) : refuse(state, from)
+        return state.vote === "yes" ? lead(state) : abortAndNotify(state, from)
       },
-      DecisionRequest: (state, _, { from }) => tell(state, from),
+      DecisionRequest: (state, _, { from }) => sendDecision(state, from),
     },
     inputs: {
       vote: due(input({ yes: [true, false] }, (state, { yes }) => {
         if (!state.asked || state.vote !== "none" || !isUndecided(state)) return ignore
         return yes
           ? next({ ...state, vote: "yes" }, send(coordinator, { _tag: "Yes" }), setTimer(coordinator))
-          : abortOnItsOwn({ ...state, vote: "no" })
+          : abortUnilaterally({ ...state, vote: "no" })
       })),
     },
     timers: {
       ...Object.fromEntries(others.map((name) => [name, (state: State) => {
-        if (state.vote === "none") return abortOnItsOwn(state)
+        if (state.vote === "none") return abortUnilaterally(state)
         return isLeading(state) ? acknowledged(state, name) : followNext(state)
       }])),
       inquiry: requestDecision,
@@ -186,7 +186,7 @@ export const threePhaseParticipant = (
       if (state.decision !== "none") {
         return next(state, broadcast(others, announcement(state.decision)), reply(state.decision))
       }
-      return state.vote === "yes" ? requestDecision({ ...state, recovering: true }) : abortOnItsOwn(state)
+      return state.vote === "yes" ? requestDecision({ ...state, recovering: true }) : abortUnilaterally(state)
     },
     exhausted: (state) => state.recovering && isUndecided(state) && state.decisionRequests === maxDecisionRequests,
     observed: ["asked", "vote", "decision", "recovering"],

@@ -26,13 +26,13 @@ export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<Sl
  * @param negativeAnswers - whether it sends a nack to a leader whose ballot is too low.
  */
 export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> => {
-  const refuse = (state: State, from: string) =>
+  const nack = (state: State, from: string) =>
     negativeAnswers ? next(state, send(from, { _tag: "Preempted", ballot: state.promised })) : ignore
 
   return {
     receive: {
       Prepare: (state, { ballot, slot }, { from }) => {
-        if (ballot < state.promised) return refuse(state, from)
+        if (ballot < state.promised) return nack(state, from)
         const after = { ...state, promised: ballot }
         // If it has voted in this ballot, the leader is past phase 1 and this is a heartbeat. Otherwise its promise may
         // have been lost.
@@ -41,7 +41,7 @@ export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> =
         return next(after, send(from, { _tag: "Promise", ballot, votes }))
       },
       Accept: (state, { ballot, entry, slot }, { from }) =>
-        ballot < state.promised ? refuse(state, from) : next(
+        ballot < state.promised ? nack(state, from) : next(
           { ...state, promised: ballot, votes: withVotes(state.votes, [{ slot, ballot, entry }]) },
           send(from, { _tag: "Accepted", ballot, slot }),
         ),

@@ -58,14 +58,14 @@ export const multiPaxosClient = (definition: {
     "operations",
     "requests",
   ])
-  const most = atMost("requests", requests)
+  const maxRequests = atMost("requests", requests)
   const { broadcast, cancelTimer, input, next, process, reply, setTimer } = client
   type State = MachineState<typeof client>
 
   /** Sends a request to the servers, for the first time or as a retry. */
-  const ask = (asked: NonNullable<State["asked"]>) =>
+  const transmit = (asked: NonNullable<State["asked"]>) =>
     next({ asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
-  const askAgain = ({ asked }: State) => asked === null ? ignore : ask(asked)
+  const retransmit = ({ asked }: State) => asked === null ? ignore : transmit(asked)
 
   return process({
     initial: { asked: null, waiting: false },
@@ -75,12 +75,12 @@ export const multiPaxosClient = (definition: {
           ? next({ ...state, waiting: false }, cancelTimer("retry"), reply(result))
           : ignore,
     },
-    timers: { retry: askAgain },
-    restart: askAgain,
+    timers: { retry: retransmit },
+    restart: retransmit,
     inputs: {
       ask: input({ operation: operations }, ({ asked, waiting }, { operation }) => {
         const sequence = (asked?.sequence ?? 0) + 1
-        return waiting || sequence > most ? ignore : ask({ _tag: "Request", sequence, operation })
+        return waiting || sequence > maxRequests ? ignore : transmit({ _tag: "Request", sequence, operation })
       }),
     },
   })

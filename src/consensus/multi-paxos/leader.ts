@@ -15,7 +15,7 @@ import type { MachineRole } from "../../system/role.ts"
 import { hasQuorum, type QuorumSystem } from "../quorum-system.ts"
 import { withVotes } from "./acceptor.ts"
 import type { ChosenEntry, LogEntry } from "./message.ts"
-import { answer, isKnown, learn } from "./replica.ts"
+import { isKnown, learn, responseFor } from "./replica.ts"
 import { server, type State, type Step } from "./state.ts"
 
 const { broadcast, cancelTimer, next, setTimer } = server
@@ -31,13 +31,13 @@ export const leader = ({ object, quorums, rounds, self }: {
   const peers = quorums.members.filter((name) => name !== self)
 
   /** Resets the election timer, unless the server has used up its candidacies. */
-  const wait = (state: State): Step => next(state, state.begun < rounds ? setTimer("election") : [])
+  const resetElectionTimer = (state: State): Step => next(state, state.begun < rounds ? setTimer("election") : [])
 
   /** Steps down to follow another server's ballot. */
   const follow = (state: State): Step =>
     andThen(
       next({ ...state, role: { _tag: "Follower" } }, state.role._tag === "Follower" ? [] : cancelTimer("heartbeat")),
-      wait,
+      resetElectionTimer,
     )
 
   /** The leader proposes entries, and votes for them. */
@@ -88,14 +88,14 @@ export const leader = ({ object, quorums, rounds, self }: {
   }
 
   /** A `Prepare` or `Accept` in an acceptable ballot shows that its sender leads, or soon may. */
-  const hear = (state: State, { ballot }: { readonly ballot: number }) =>
+  const followIfCurrent = (state: State, { ballot }: { readonly ballot: number }) =>
     ballot < state.promised ? ignore : follow(state)
 
   return {
-    start: wait,
+    start: resetElectionTimer,
     receive: {
-      Prepare: hear,
-      Accept: hear,
+      Prepare: followIfCurrent,
+      Accept: followIfCurrent,
       /** A preempted server abandons its ballot and promises the higher one, so that its next ballot exceeds it. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
@@ -104,7 +104,7 @@ export const leader = ({ object, quorums, rounds, self }: {
         const { role } = state
         const last = state.applied.answers[client]?.sequence ?? 0
         if (role._tag !== "Leader" || last > sequence) return ignore
-        if (last === sequence) return next(state, answer(state.applied, { client, sequence }))
+        if (last === sequence) return next(state, responseFor(state.applied, { client, sequence }))
         const entry: LogEntry = { _tag: "Operation", client, sequence, operation }
         const underway = [...state.ahead, ...role.proposals]
         if (underway.some((choice) => encode(choice.entry) === encode(entry))) return ignore
@@ -144,7 +144,7 @@ export const leader = ({ object, quorums, rounds, self }: {
             broadcast(peers, { _tag: "Prepare", ballot, slot }),
             setTimer("heartbeat"),
           ),
-          wait,
+          resetElectionTimer,
           lead,
         )
       },

@@ -43,7 +43,7 @@ export const isKnown = ({ ahead, log }: State, slot: number): boolean =>
   slot < log.length || ahead.some((choice) => choice.slot === slot)
 
 /** The response to a client's request, if that request is the client's most recently answered one. */
-export const answer = (
+export const responseFor = (
   { answers }: Applied,
   { client, sequence }: { readonly client: string; readonly sequence: number },
 ): Commands => {
@@ -67,19 +67,19 @@ export const learn = (
 ): Step => {
   const ahead = [...state.ahead, ...choices].toSorted((one, other) => one.slot - other.slot)
   const log = [...state.log]
-  const answers: Array<MachineCommand<typeof server>> = []
+  const responses: Array<MachineCommand<typeof server>> = []
   let { applied, role } = state
   for (; ahead[0]?.slot === log.length; ahead.shift()) {
     const [{ entry }] = ahead as [ChosenEntry]
     log.push(entry)
     applied = applyEntry(object, applied, entry)
-    if (role._tag === "Leader" && entry._tag === "Operation") answers.push(...answer(applied, entry))
+    if (role._tag === "Leader" && entry._tag === "Operation") responses.push(...responseFor(applied, entry))
   }
   if (role._tag === "Leader") {
     const isOpen = ({ slot }: ChosenEntry) => !choices.some((choice) => choice.slot === slot)
     role = { ...role, proposals: role.proposals.filter(isOpen) }
   }
-  return next({ ...state, log, ahead, applied, role }, answers)
+  return next({ ...state, log, ahead, applied, role }, responses)
 }
 
 /** The replica role of a server. */

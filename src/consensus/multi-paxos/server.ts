@@ -46,7 +46,7 @@ export const multiPaxosServer = (definition: {
     definition,
     ["self", "quorums", "object", "rounds", "negativeAnswers"],
   )
-  const most = atMost("rounds", rounds)
+  const maxRounds = atMost("rounds", rounds)
   return server.process({
     initial: {
       begun: 0,
@@ -57,8 +57,8 @@ export const multiPaxosServer = (definition: {
       ahead: [],
       applied: nothingApplied(object),
     },
-    ...roles(leader({ self, quorums, object, rounds: most }), acceptor(negativeAnswers), replica(object)),
-    exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === most,
+    ...roles(leader({ self, quorums, object, rounds: maxRounds }), acceptor(negativeAnswers), replica(object)),
+    exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,
     observed: ["log", "promised"],
   })
 }

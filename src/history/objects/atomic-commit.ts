@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of an {@link atomicCommit}.
@@ -76,7 +76,7 @@ export interface AtomicCommitState {
 export const atomicCommit = (
   participants: ReadonlyArray<string>,
 ): NondeterministicObject<AtomicCommitState, AtomicCommitOperation, AtomicCommitResult> =>
-  withOwnAnswers({
+  withResultTags({
     operations: AtomicCommitOperation.cases,
     results: AtomicCommitResult.cases,
     known: participants,

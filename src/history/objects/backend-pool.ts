@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link backendPool}.
@@ -67,7 +67,7 @@ export type BackendPoolResult = typeof BackendPoolResult.Type
 export const backendPool = (
   healthy: ReadonlyArray<string> = [],
 ): NondeterministicObject<ReadonlyArray<string>, BackendPoolOperation, BackendPoolResult> =>
-  withOwnAnswers({
+  withResultTags({
     operations: BackendPoolOperation.cases,
     results: BackendPoolResult.cases,
     known: healthy,

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link balanced} load balancer.
@@ -50,15 +50,15 @@ export type BalancedResult = typeof BalancedResult.Type
  *
  * @category Load balancers
  */
-export interface Choosing<S, C> {
+export interface BalancingAlgorithm<S, C> {
   /** The state before the first request. */
   readonly start: (backends: ReadonlyArray<WeightedBackend>) => S
   /** The possible outcomes of its random choice, if it makes one. */
-  readonly chances: (state: S, request: ChoosingRequest) => ReadonlyArray<{ readonly choice: C }>
+  readonly chances: (state: S, request: BalancingRequest) => ReadonlyArray<{ readonly choice: C }>
   /** Returns the backend for a request, and the next state. */
   readonly choose: (
     state: S,
-    request: ChoosingRequest,
+    request: BalancingRequest,
     choice: C,
   ) => { readonly state: S; readonly backend: string | null }
   /** Returns the state after a backend has responded. */
@@ -80,7 +80,7 @@ export interface WeightedBackend {
  *
  * @category Load balancers
  */
-export interface ChoosingRequest {
+export interface BalancingRequest {
   readonly key: string
   readonly candidates: ReadonlyArray<WeightedBackend>
 }
@@ -98,7 +98,7 @@ export interface BalancedState<S> {
 }
 
 /** All subsets of the names, starting with the empty one. */
-const selections = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
+const subsetsOf = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
   names.reduce<ReadonlyArray<ReadonlyArray<string>>>(
     (some, name) => some.concat(some.map((names) => [...names, name])),
     [[]],
@@ -142,13 +142,13 @@ const without = (names: ReadonlyArray<string>, name: string): ReadonlyArray<stri
  * @category Load balancers
  */
 export const balanced = <S, C>(
-  balancer: Choosing<S, C>,
+  balancer: BalancingAlgorithm<S, C>,
   weights: { readonly [backend: string]: number },
 ): NondeterministicObject<BalancedState<S>, BalancedOperation, BalancedResult> => {
   const backends = Object.entries(weights).map(([name, weight]) => ({ name, weight }))
   type Served = { readonly state: S; readonly backend: string | null }
   /** The possible outcomes of a request, including retries after a failed backend was chosen. */
-  const served = (state: S, request: ChoosingRequest, failed: ReadonlyArray<string>): ReadonlyArray<Served> => {
+  const served = (state: S, request: BalancingRequest, failed: ReadonlyArray<string>): ReadonlyArray<Served> => {
     const chances = request.candidates.some(({ weight }) => weight > 0) ? balancer.chances(state, request) : []
     if (chances.length === 0) return [{ state, backend: null }]
     return chances.flatMap(({ choice }): ReadonlyArray<Served> => {
@@ -163,16 +163,16 @@ export const balanced = <S, C>(
   /** The possible outcomes of a request, for every view that the balancer may have of backend health. */
   const chosen = (state: BalancedState<S>, { key = "" }: typeof BalancedOperation.cases.Choose.Type) => {
     const { back, failed } = state
-    const doubtful = [...failed, ...back]
-    return selections(doubtful).flatMap((taken) => {
-      const candidates = backends.filter(({ name }) => taken.includes(name) || !doubtful.includes(name))
+    const uncertain = [...failed, ...back]
+    return subsetsOf(uncertain).flatMap((taken) => {
+      const candidates = backends.filter(({ name }) => taken.includes(name) || !uncertain.includes(name))
       return served(state.balancer, { key, candidates }, failed).map(({ backend, state: balancer }) => ({
         backend,
         after: { balancer, failed, back: back.filter((name) => !taken.includes(name)) },
       }))
     })
   }
-  return withOwnAnswers<BalancedState<S>, BalancedOperation, BalancedResult>({
+  return withResultTags<BalancedState<S>, BalancedOperation, BalancedResult>({
     operations: BalancedOperation.cases,
     results: BalancedResult.cases,
     known: backends.map(({ name }) => name),

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link bank}.
@@ -63,7 +63,7 @@ export type Balances = { readonly [account: string]: number }
  * @category Data types
  */
 export const bank = (initial: Balances): SequentialObject<Balances, BankOperation, BankResult> =>
-  withWords({ operations: BankOperation.cases, results: BankResult.cases }, {
+  withOperationSchemas({ operations: BankOperation.cases, results: BankResult.cases }, {
     initial,
     isQuery: ({ _tag }) => _tag === "Balances",
     apply: (state, operation) => {

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
 import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link compareAndSetRegister}.
@@ -84,6 +84,6 @@ export const compareAndSetRegister = (
       }
     },
   }
-  withWords({ operations: CompareAndSetOperation.cases, results: CompareAndSetResult.cases }, object)
+  withOperationSchemas({ operations: CompareAndSetOperation.cases, results: CompareAndSetResult.cases }, object)
   return withRegisters({ keys: [], read: "Read", write: "Write", initial: () => initial }, object)
 }

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of {@link consensus}. An instance is one decision, such as a log position or an election.
@@ -63,7 +63,7 @@ export type ConsensusResult = typeof ConsensusResult.Type
  * @category Commit and consensus
  */
 export const consensus = (): SequentialObject<ReadonlyArray<unknown>, ConsensusOperation, ConsensusResult> =>
-  withWords({ operations: ConsensusOperation.cases, results: ConsensusResult.cases }, {
+  withOperationSchemas({ operations: ConsensusOperation.cases, results: ConsensusResult.cases }, {
     initial: [],
     part: ({ instance }) => instance,
     isQuery: ({ _tag }) => _tag === "Learn",

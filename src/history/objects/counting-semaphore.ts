@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link countingSemaphore}.
@@ -64,7 +64,7 @@ export type SemaphoreResult = typeof SemaphoreResult.Type
 export const countingSemaphore = (
   permits: number,
 ): NondeterministicObject<number, SemaphoreOperation, SemaphoreResult> =>
-  withOwnAnswers({ operations: SemaphoreOperation.cases, results: SemaphoreResult.cases }, {
+  withResultTags({ operations: SemaphoreOperation.cases, results: SemaphoreResult.cases }, {
     initial: permits,
     step: (left, operation, answer) => {
       if (operation._tag === "Release") {

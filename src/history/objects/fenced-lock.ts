@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link fencedLock}. `owner` identifies the caller.
@@ -71,7 +71,7 @@ export interface FencedLockState {
 export const fencedLock = (
   token = 0,
 ): NondeterministicObject<FencedLockState, FencedLockOperation, FencedLockResult> =>
-  withOwnAnswers({ operations: FencedLockOperation.cases, results: FencedLockResult.cases }, {
+  withResultTags({ operations: FencedLockOperation.cases, results: FencedLockResult.cases }, {
     initial: { owner: null, token },
     owned: { by: ({ owner }) => owner, lost: (state) => ({ ...state, owner: null }) },
     step: (state, { _tag, owner }, answer) => {

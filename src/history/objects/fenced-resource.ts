@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link fencedResource}.
@@ -54,7 +54,7 @@ export type FencedResourceResult = typeof FencedResourceResult.Type
  * @category Locks
  */
 export const fencedResource = (): SequentialObject<number, FencedResourceOperation, FencedResourceResult> =>
-  withWords({ operations: FencedResourceOperation.cases, results: FencedResourceResult.cases }, {
+  withOperationSchemas({ operations: FencedResourceOperation.cases, results: FencedResourceResult.cases }, {
     initial: -Infinity,
     apply: (greatest, { token }) => [Math.max(greatest, token), { _tag: "AccessOk", accepted: token >= greatest }],
   })

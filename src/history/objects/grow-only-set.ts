@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link growOnlySet}.
@@ -64,7 +64,7 @@ export const growOnlySet = (): NondeterministicObject<
   GrowOnlySetOperation,
   GrowOnlySetResult
 > => {
-  const object: ReturnType<typeof growOnlySet> = withOwnAnswers({
+  const object: ReturnType<typeof growOnlySet> = withResultTags({
     operations: GrowOnlySetOperation.cases,
     results: GrowOnlySetResult.cases,
   }, {

@@ -7,7 +7,7 @@ import { encode } from "../../model/encoding.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
-import { withWords, wordsOf } from "../words.ts"
+import { operationSchemasOf, withOperationSchemas } from "../words.ts"
 
 /**
  * An operation with the name of the {@link independentObjects | independent object} that it targets.
@@ -63,11 +63,12 @@ export const independentObjects = <S, Operation, Result>(
       part === undefined ? operation.object : JSON.stringify([operation.object, part(operation)]),
     ...(isQuery !== undefined && { isQuery }),
   }
-  const words = wordsOf(one)
-  const withSameWords = <O extends object>(object: O): O => words === undefined ? object : withWords(words, object)
+  const schemas = operationSchemasOf(one)
+  const withSameSchemas = <O extends object>(object: O): O =>
+    schemas === undefined ? object : withOperationSchemas(schemas, object)
   if ("step" in one) {
     const { locked, timed } = one
-    const lifted = withSameWords<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
+    const lifted = withSameSchemas<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
       ...same,
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
@@ -79,7 +80,7 @@ export const independentObjects = <S, Operation, Result>(
     return lifted
   }
   const { isTooLate, overwrites, queued } = one
-  const lifted = withSameWords<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
+  const lifted = withSameSchemas<SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>>({
     ...same,
     ...(queued !== undefined && { queued }),
     ...(overwrites !== undefined && { overwrites }),

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import { keyed } from "../keyed.ts"
 import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link keyValueStore}.
@@ -105,7 +105,7 @@ export const keyValueStore = (
       }
     }),
   }
-  withWords({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, object)
+  withOperationSchemas({ operations: KeyValueOperation.cases, results: KeyValueResult.cases }, object)
   return withRegisters({
     keys: ["key"],
     read: "Get",

@@ -22,7 +22,7 @@ import {
   TIME_UNITS,
   type TimeUnit,
 } from "../sequential-object.ts"
-import { withWords, wordsOf } from "../words.ts"
+import { operationSchemasOf, withOperationSchemas } from "../words.ts"
 
 /**
  * The operation that {@link leased} adds to a lock.
@@ -90,7 +90,7 @@ export interface LeasedState<S> {
 const isExtension = (operation: { readonly _tag: string }): operation is LeaseOperation => operation._tag === "Extend"
 
 /** The default interval, which does not constrain the time. */
-const EVER: During = { from: -Infinity, until: Infinity }
+const ANY_TIME: During = { from: -Infinity, until: Infinity }
 
 /**
  * Turns the specification of a lock into that of a lease (a lock with a TTL). Once the lease has run out, the lock of a
@@ -147,9 +147,9 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
   if (part !== undefined) {
     throw new InvalidDefinition({ reason: "this object has several parts; lease each lock separately" })
   }
-  const lasts = Math.floor(1_000 * milliseconds)
+  const durationMicros = Math.floor(1_000 * milliseconds)
   /** The lock states that an operation can lead to, each with whether the lease restarts. */
-  const changed = (
+  const lockSuccessors = (
     lock: S,
     operation: Operation | LeaseOperation,
     answer: Answer<Result | LeaseResult>,
@@ -162,7 +162,7 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     const { _tag, extended = isOwn } = (answer?.result ?? { _tag: "ExtendOk" }) as LeaseResult
     return _tag === "ExtendOk" && extended === isOwn ? [[lock, isOwn]] : []
   }
-  const words = wordsOf(object)
+  const schemas = operationSchemasOf(object)
   const leasedObject: NondeterministicObject<LeasedState<S>, Operation | LeaseOperation, Result | LeaseResult> = {
     initial: { lock: object.initial, now: -Infinity, until: -Infinity },
     owned: {
@@ -170,14 +170,18 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
       lost: (state) => ({ ...state, lock: owned.lost(state.lock), until: -Infinity }),
     },
     timed: { ...(unit !== undefined && { unit }) },
-    step: (state, operation, answer, { from, until } = EVER) => {
+    step: (state, operation, answer, { from, until } = ANY_TIME) => {
       /** The successor states if the operation takes effect on `lock` at `time`. */
       const at = (time: number, lock: S): ReadonlyArray<LeasedState<S>> =>
-        time > Math.ceil(1_000 * until) ? [] : changed(lock, operation, answer).map(([next, isAnew]) => {
+        time > Math.ceil(1_000 * until) ? [] : lockSuccessors(lock, operation, answer).map(([next, isRenewed]) => {
           // A pending operation without effect must not advance the clock: it may never have happened.
-          if (answer === undefined && next === lock && !isAnew) return state
+          if (answer === undefined && next === lock && !isRenewed) return state
           const isOwned = owned.by(next) !== null
-          return { lock: next, now: time, until: isAnew && isOwned ? time + lasts : isOwned ? state.until : -Infinity }
+          return {
+            lock: next,
+            now: time,
+            until: isRenewed && isOwned ? time + durationMicros : isOwned ? state.until : -Infinity,
+          }
         })
       const now = Math.max(state.now, Math.floor(1_000 * from))
       return [
@@ -186,8 +190,8 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
       ]
     },
   }
-  return words === undefined ? leasedObject : withWords({
-    operations: { ...words.operations, ...LeaseOperation.cases },
-    results: { ...words.results, ...LeaseResult.cases },
+  return schemas === undefined ? leasedObject : withOperationSchemas({
+    operations: { ...schemas.operations, ...LeaseOperation.cases },
+    results: { ...schemas.results, ...LeaseResult.cases },
   }, leasedObject)
 }

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of an {@link appendLog}.
@@ -57,7 +57,7 @@ export type LogResult = typeof LogResult.Type
  * @category Data types
  */
 export const appendLog = (): SequentialObject<ReadonlyArray<unknown>, LogOperation, LogResult> =>
-  withWords({ operations: LogOperation.cases, results: LogResult.cases }, {
+  withOperationSchemas({ operations: LogOperation.cases, results: LogResult.cases }, {
     initial: [],
     isQuery: ({ _tag }) => _tag === "Read",
     isTooLate: (state, operation, result) =>

@@ -13,7 +13,7 @@
 import { Schema } from "effect"
 import { knownOptions } from "../../model/options.ts"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
-import { withOwnAnswers } from "./own-answers.ts"
+import { withResultTags } from "./own-answers.ts"
 
 /**
  * The operations of a {@link mutex}. `owner` identifies the caller: a process, a connection or a token.
@@ -86,7 +86,7 @@ export const mutex = (
   options: { readonly reentrant?: boolean } = {},
 ): NondeterministicObject<MutexState, MutexOperation, MutexResult> => {
   const { reentrant = false } = knownOptions("mutex", options, ["reentrant"])
-  return withOwnAnswers({ operations: MutexOperation.cases, results: MutexResult.cases }, {
+  return withResultTags({ operations: MutexOperation.cases, results: MutexResult.cases }, {
     initial: FREE,
     owned: { by: ({ owner }) => owner, lost: () => FREE },
     ...(!reentrant && {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withWords, type Words } from "../words.ts"
+import { type OperationSchemas, withOperationSchemas } from "../words.ts"
 
 interface Tagged {
   readonly _tag: string
@@ -14,11 +14,11 @@ interface Tagged {
  * Wraps an object so that a result with the wrong tag is impossible. A deterministic object does not need this, because
  * its results are compared as a whole.
  */
-export const withOwnAnswers = <S, Operation extends Tagged, Result extends Tagged>(
-  words: Words,
+export const withResultTags = <S, Operation extends Tagged, Result extends Tagged>(
+  schemas: OperationSchemas,
   object: NondeterministicObject<NoInfer<S>, Operation, Result>,
 ): NondeterministicObject<S, Operation, Result> =>
-  withWords(words, {
+  withOperationSchemas(schemas, {
     ...object,
     step: (state, operation, answer, during) =>
       answer === undefined || answer.result?._tag === `${operation._tag}Ok`

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link queue}.
@@ -53,7 +53,7 @@ export type QueueResult = typeof QueueResult.Type
  * @category Data types
  */
 export const queue = (): SequentialObject<ReadonlyArray<unknown>, QueueOperation, QueueResult> =>
-  withWords({ operations: QueueOperation.cases, results: QueueResult.cases }, {
+  withOperationSchemas({ operations: QueueOperation.cases, results: QueueResult.cases }, {
     initial: [],
     queued: (operation, answer) => {
       if (operation._tag === "Enqueue") return { _tag: "Put", value: operation.value }

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { encode } from "../../model/encoding.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link setOfValues}.
@@ -61,7 +61,7 @@ export type SetResult = typeof SetResult.Type
  * @category Data types
  */
 export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperation, SetResult> =>
-  withWords({ operations: SetOperation.cases, results: SetResult.cases }, {
+  withOperationSchemas({ operations: SetOperation.cases, results: SetResult.cases }, {
     initial: [],
     part: ({ value }) => encode(value),
     isQuery: ({ _tag }) => _tag === "Has",

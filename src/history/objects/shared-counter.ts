@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withWords } from "../words.ts"
+import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link sharedCounter}.
@@ -57,7 +57,7 @@ export type CounterResult = typeof CounterResult.Type
  * @category Data types
  */
 export const sharedCounter = (initial = 0): SequentialObject<number, CounterOperation, CounterResult> =>
-  withWords({ operations: CounterOperation.cases, results: CounterResult.cases }, {
+  withOperationSchemas({ operations: CounterOperation.cases, results: CounterResult.cases }, {
     initial,
     isQuery: ({ _tag }) => _tag === "Read",
     apply: (state, operation) => {

@@ -6,7 +6,7 @@
 import { encode } from "../../model/encoding.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
-import { withWords, type Words, wordsOf } from "../words.ts"
+import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../words.ts"
 
 /** A deterministic or nondeterministic specification. */
 type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
@@ -22,11 +22,11 @@ type ResultOf<O> = O extends NondeterministicObject<any, any, infer Result> ? Re
   : never
 
 /**
- * The name and state of one of the {@link usedTogether}; `null` until it is changed.
+ * The name and state of one of the {@link combinedObjects}; `null` until it is changed.
  *
  * @category Combining specifications
  */
-export type StateOfOne = { readonly object: string; readonly state: unknown } | null
+export type CombinedObjectState = { readonly object: string; readonly state: unknown } | null
 
 /**
  * Combines specifications with distinct operation tags into one, such as a lock and the resource that it guards. The
@@ -52,17 +52,17 @@ export type StateOfOne = { readonly object: string; readonly state: unknown } | 
  *
  * @category Combining specifications
  */
-export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
+export const combinedObjects = <O extends { readonly [name: string]: AnyObject }>(
   objects: O,
-): NondeterministicObject<StateOfOne, OperationOf<O[keyof O]>, ResultOf<O[keyof O]>> => {
+): NondeterministicObject<CombinedObjectState, OperationOf<O[keyof O]>, ResultOf<O[keyof O]>> => {
   const owners = new Map<string, string>()
-  const words = new Map<string, Words>()
+  const schemas = new Map<string, OperationSchemas>()
   for (const [name, object] of Object.entries(objects)) {
-    const own = wordsOf(object)
+    const own = operationSchemasOf(object)
     if (own === undefined) {
       throw new InvalidDefinition({ reason: `${name} does not declare its operations; check it separately` })
     }
-    words.set(name, own)
+    schemas.set(name, own)
     for (const tag of Object.keys(own.operations)) {
       const other = owners.get(tag)
       if (other !== undefined) {
@@ -76,7 +76,7 @@ export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
   const nameOf = ({ _tag }: { readonly _tag: string }): string => owners.get(_tag) as string
   const objectOf = (operation: { readonly _tag: string }): AnyObject => objects[nameOf(operation)] as AnyObject
   const timed = Object.values(objects).flatMap((object) => "step" in object ? object.timed ?? [] : [])[0]
-  const together: NondeterministicObject<StateOfOne, any, any> = {
+  const combined: NondeterministicObject<CombinedObjectState, any, any> = {
     initial: null,
     part: (operation) => {
       const part = objectOf(operation).part?.(operation)
@@ -104,10 +104,10 @@ export const usedTogether = <O extends { readonly [name: string]: AnyObject }>(
       return states.map((state) => ({ object: nameOf(operation), state }))
     },
   }
-  return withWords({
-    operations: Object.assign({}, ...Array.from(words.values(), ({ operations }) => operations)),
-    results: Object.assign({}, ...Array.from(words.values(), ({ results }) => results)),
-    known: Array.from(words.values()).flatMap(({ known = [] }) => known),
-    named: (operation, answer) => words.get(nameOf(operation))?.named?.(operation, answer),
-  }, together)
+  return withOperationSchemas({
+    operations: Object.assign({}, ...Array.from(schemas.values(), ({ operations }) => operations)),
+    results: Object.assign({}, ...Array.from(schemas.values(), ({ results }) => results)),
+    known: Array.from(schemas.values()).flatMap(({ known = [] }) => known),
+    named: (operation, answer) => schemas.get(nameOf(operation))?.named?.(operation, answer),
+  }, combined)
 }

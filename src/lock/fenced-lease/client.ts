@@ -43,7 +43,7 @@ export const fencedLeaseClient = (
 ) => {
   const { resource, server } = knownOptions("fencedLeaseClient", names, ["server", "resource"])
   wholeTicks("the term of a lease", term, 1)
-  const most = atMost("requests", requests)
+  const maxRequests = atMost("requests", requests)
   const client = machine({
     /** The number of its lock requests so far. */
     durable: { requests: Schema.Int },
@@ -63,7 +63,7 @@ export const fencedLeaseClient = (
     initial: { requests: 0, phase: "idle", token: 0 },
     inputs: {
       acquire: input((state) => {
-        if (state.phase !== "idle" || state.requests >= most) return ignore
+        if (state.phase !== "idle" || state.requests >= maxRequests) return ignore
         const request = state.requests + 1
         return next(
           { ...state, requests: request, phase: "waiting" },

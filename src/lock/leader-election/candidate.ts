@@ -70,7 +70,7 @@ export const leaderElectionCandidate = (
   wholeTicks("the renewDeadline of a lease", renewDeadline, 1)
   wholeTicks("the retryPeriod of a lease", retryPeriod, 1)
   wholeTicks("the timeout of a lease", timeout, 1)
-  const most = atMost("updates", updates)
+  const maxUpdates = atMost("updates", updates)
   const candidate = machine({
     volatile: {
       phase: LockPhase,
@@ -90,13 +90,13 @@ export const leaderElectionCandidate = (
   type State = MachineState<typeof candidate>
 
   // Every request has a timeout, because the store may crash before it responds.
-  const ask = (message: typeof LeaderElectionMessage.Type) => [send(store, message), setTimer("retry", timeout)]
-  const look = ask({ _tag: "Get" })
-  const waits = setTimer("retry", retryPeriod)
-  const mayUpdate = (state: State) => state.updates < most
+  const request = (message: typeof LeaderElectionMessage.Type) => [send(store, message), setTimer("retry", timeout)]
+  const poll = request({ _tag: "Get" })
+  const scheduleRetry = setTimer("retry", retryPeriod)
+  const mayUpdate = (state: State) => state.updates < maxUpdates
   return process({
     initial: { phase: "waiting", version: 0, isOver: false, asked: null, updates: 0 },
-    start: (state) => next(state, look),
+    start: (state) => next(state, poll),
     receive: {
       Record: (state, { leader, stamp, version }, context) => {
         // A stale response: the candidate has already seen a newer version.
@@ -106,14 +106,14 @@ export const leaderElectionCandidate = (
         // The clock is read only if timestamps are compared.
         const now = judgedBy === "stamp" ? context.now : 0
         const isOver = judgedBy === "stamp" ? now >= stamp + duration : seen.isOver
-        const since = isNew ? [setTimer("over", duration)] : []
+        const restartExpiry = isNew ? [setTimer("over", duration)] : []
         return (leader === null || leader === self || isOver) && mayUpdate(seen)
           ? next(
             { ...seen, asked: version + 1, updates: seen.updates + 1 },
-            since,
-            ask({ _tag: "Update", version, stamp: now }),
+            restartExpiry,
+            request({ _tag: "Update", version, stamp: now }),
           )
-          : next(seen, since, waits)
+          : next(seen, restartExpiry, scheduleRetry)
       },
       Updated: (state, { version }) =>
         state.asked === version
@@ -121,18 +121,18 @@ export const leaderElectionCandidate = (
             { ...state, phase: "holding", version, isOver: false, asked: null },
             setTimer("over", duration),
             setTimer("deadline", retryPeriod + renewDeadline),
-            waits,
+            scheduleRetry,
           )
           : ignore,
-      Conflict: (state) => next(state, waits),
+      Conflict: (state) => next(state, scheduleRetry),
     },
     timers: {
-      retry: (state) => next(state, look),
+      retry: (state) => next(state, poll),
       over: (state) => next({ ...state, isOver: true }),
       deadline: (state) => next({ ...state, phase: "waiting" }),
     },
     // It ignores responses to requests from before the crash.
-    restart: (state) => next(state, look),
+    restart: (state) => next(state, poll),
     exhausted: (state) => state.phase !== "holding" && !mayUpdate(state),
     observed: ["phase"],
   })

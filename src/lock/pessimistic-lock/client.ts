@@ -40,12 +40,15 @@ import { PessimisticLockMessage } from "./message.ts"
 export const pessimisticLockClient = (
   server: string,
   term: number,
-  most: { readonly requests: Budget; readonly extensions: Budget } = { requests: "unbounded", extensions: "unbounded" },
+  limits: { readonly requests: Budget; readonly extensions: Budget } = {
+    requests: "unbounded",
+    extensions: "unbounded",
+  },
 ) => {
-  knownOptions("pessimisticLockClient", most, ["requests", "extensions"])
+  knownOptions("pessimisticLockClient", limits, ["requests", "extensions"])
   wholeTicks("the term of a lease", term, 1)
-  const requests = atMost("requests", most.requests)
-  const extensions = atMost("extensions", most.extensions)
+  const requests = atMost("requests", limits.requests)
+  const extensions = atMost("extensions", limits.extensions)
   const client = machine({
     /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
     durable: { requests: Schema.Int },
@@ -69,10 +72,10 @@ export const pessimisticLockClient = (
    * Releases the lock. Also used if a grant arrives after its term has ended, which happens when a paused client
    * receives it before its timers fire.
    */
-  const givenBack = (state: State) =>
+  const releaseLock = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
   // Either timer ends the hold: if the term of an unconfirmed extension has ended, so has the earlier, current term.
-  const ended = (state: State) => next(idle(state), cancelTimers)
+  const onTermEnd = (state: State) => next(idle(state), cancelTimers)
   return process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
     inputs: {
@@ -94,26 +97,26 @@ export const pessimisticLockClient = (
           setTimer(timerOf(asked + 1), term),
         )
       }),
-      release: due(input((state) => state.phase === "holding" ? givenBack(state) : ignore)),
+      release: due(input((state) => state.phase === "holding" ? releaseLock(state) : ignore)),
     },
     receive: {
       Granted: (state, { request }, { isDue }) => {
         if (state.phase !== "waiting" || request !== state.requests) return ignore
-        return isDue?.("even") ? givenBack(state) : next({ ...state, phase: "holding" })
+        return isDue?.("even") ? releaseLock(state) : next({ ...state, phase: "holding" })
       },
       Refused: (state, { request }) =>
         state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
       Extended: (state, { extension, request }, { isDue }) => {
         if (state.phase !== "holding" || request !== state.requests || extension <= state.extension) return ignore
         return isDue?.(timerOf(extension))
-          ? givenBack(state)
+          ? releaseLock(state)
           : next({ ...state, extension }, cancelTimer(timerOf(state.extension)))
       },
       NotOwner: (state, { request }) =>
         state.phase === "holding" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
       Released: () => ignore,
     },
-    timers: { even: ended, odd: ended },
+    timers: { even: onTermEnd, odd: onTermEnd },
     observed: ["phase"],
   })
 }

@@ -49,7 +49,7 @@ export const redlockClient = (
 ) => {
   wholeTicks("the term of a lease", term, 1)
   wholeTicks("the timeout of a node", timeout, 0)
-  const most = atMost("requests", requests)
+  const maxRequests = atMost("requests", requests)
   const client = machine({
     /** The number of its lock requests so far. */
     durable: { requests: Schema.Int },
@@ -66,22 +66,22 @@ export const redlockClient = (
   type State = MachineState<typeof client>
 
   const idle = (state: State): State => ({ ...state, phase: "idle", asked: 0, granted: 0 })
-  const giveBack = (state: State) =>
+  const releaseKeys = (state: State) =>
     next(
       idle(state),
       cancelTimer("end"),
       cancelTimer("next"),
       broadcast(nodes.slice(0, state.asked), { _tag: "Del", request: state.requests }),
     )
-  const askNext = (state: State) =>
+  const tryNextNode = (state: State) =>
     next(
       { ...state, asked: state.asked + 1 },
       send(nodes[state.asked]!, { _tag: "Set", request: state.requests }),
       setTimer("next", timeout),
     )
   /** The last node rejected the request or timed out. Tries the next one if a quorum is still possible. */
-  const goWithout = (state: State) =>
-    nodes.length - (state.asked - state.granted) < quorum ? giveBack(state) : askNext(state)
+  const skipNode = (state: State) =>
+    nodes.length - (state.asked - state.granted) < quorum ? releaseKeys(state) : tryNextNode(state)
   /** Whether a response belongs to the current request, and comes from the node contacted last. */
   const isAwaited = (state: State, request: number, from: string) =>
     state.phase === "waiting" && request === state.requests && from === nodes[state.asked - 1]
@@ -89,26 +89,26 @@ export const redlockClient = (
     initial: { requests: 0, phase: "idle", asked: 0, granted: 0 },
     inputs: {
       acquire: input((state) => {
-        if (state.phase !== "idle" || state.requests >= most) return ignore
-        const asking = askNext({ ...state, requests: state.requests + 1, phase: "waiting" })
+        if (state.phase !== "idle" || state.requests >= maxRequests) return ignore
+        const asking = tryNextNode({ ...state, requests: state.requests + 1, phase: "waiting" })
         return andThen(asking, (after) => next(after, setTimer("end", term)))
       }),
-      release: due(input((state) => state.phase === "holding" ? giveBack(state) : ignore)),
+      release: due(input((state) => state.phase === "holding" ? releaseKeys(state) : ignore)),
     },
     receive: {
       Ok: (state, { request }, { from, isDue }) => {
         if (!isAwaited(state, request, from)) return ignore
         const after = { ...state, granted: state.granted + 1 }
-        if (after.granted < quorum) return askNext(after)
+        if (after.granted < quorum) return tryNextNode(after)
         // After a pause, the response can arrive before an overdue timer fires.
-        return isDue?.("end") ? giveBack(after) : next({ ...after, phase: "holding" }, cancelTimer("next"))
+        return isDue?.("end") ? releaseKeys(after) : next({ ...after, phase: "holding" }, cancelTimer("next"))
       },
-      Nil: (state, { request }, { from }) => isAwaited(state, request, from) ? goWithout(state) : ignore,
+      Nil: (state, { request }, { from }) => isAwaited(state, request, from) ? skipNode(state) : ignore,
     },
     // The keys of a client that has held the lock expire automatically.
     timers: {
-      end: (state) => state.phase === "waiting" ? giveBack(state) : next(idle(state)),
-      next: goWithout,
+      end: (state) => state.phase === "waiting" ? releaseKeys(state) : next(idle(state)),
+      next: skipNode,
     },
     observed: ["phase"],
   })

@@ -31,7 +31,7 @@ import { ReplicatedLockMessage } from "./message.ts"
  * ```
  */
 export const replicatedLockClient = (primary: string, replica: string, requests: Budget) => {
-  const most = atMost("requests", requests)
+  const maxRequests = atMost("requests", requests)
   const client = machine({
     volatile: {
       phase: LockPhase,
@@ -59,7 +59,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
     restart: (state) => next({ ...state, phase: "releasing" }, setTimer(primary), send(primary, { _tag: "Release" })),
     inputs: {
       acquire: input((state) =>
-        state.phase === "idle" && state.requests < most
+        state.phase === "idle" && state.requests < maxRequests
           ? next(
             { ...state, phase: "waiting", requests: state.requests + 1 },
             send(serverOf(state), { _tag: "Acquire" }),

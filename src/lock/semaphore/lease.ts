@@ -5,11 +5,11 @@
  */
 import { type Clock, clock as clockOf } from "../../system/clock.ts"
 import { type Ticks, ticks, wholeTicks } from "../../system/ticks.ts"
-import { type Lease, LeaseTooShort, leastLease } from "../lease.ts"
+import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
 
 /**
  * The minimum lease for a client that counts its term from *receiving* the grant, because it may have queued for long.
- * It is {@link leastLease} plus the maximum delay of the grant.
+ * It is {@link minLease} plus the maximum delay of the grant.
  *
  * @param term - how long the client relies on the lease, in ticks of its own clock.
  * @param delay - the message delay, in ticks of the global clock.
@@ -22,9 +22,9 @@ import { type Lease, LeaseTooShort, leastLease } from "../lease.ts"
  * leastLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 }) // => 13
  * ```
  */
-export const leastLeaseGranted = (term: number, clock: Clock, delay: Ticks): number => {
+export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): number => {
   const { max } = ticks("the delay of messages", delay, { min: 0, max: 1 })
-  return leastLease(term, clock) + clockOf(clock).rate.max * max
+  return minLease(term, clock) + clockOf(clock).rate.max * max
 }
 
 /**
@@ -44,7 +44,7 @@ export const leastLeaseGranted = (term: number, clock: Clock, delay: Ticks): num
 export const longEnoughGranted = (lease: Lease, clock: Clock, delay: Ticks): Lease => {
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
-  const least = leastLeaseGranted(lease.term, clock, delay)
+  const least = minLeaseGranted(lease.term, clock, delay)
   if (lease.lease < least && lease.mayOverlap !== true) throw new LeaseTooShort({ ...lease, least })
   return lease
 }

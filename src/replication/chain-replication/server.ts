@@ -109,7 +109,7 @@ export const chainServer = (
   }
 
   /** At the tail, every update in `sent` is committed: acknowledges them, and responds to their clients. */
-  const answering = (state: State, sessions: Sessions) => {
+  const commitAtTail = (state: State, sessions: Sessions) => {
     const applied = stateAfter(state, sessions)
     return acknowledged(
       state,
@@ -123,12 +123,12 @@ export const chainServer = (
   }
 
   /** Appends an update and forwards it; the tail commits it instead. */
-  const take = (state: State, sessions: Sessions, update: ClientRequest) => {
+  const append = (state: State, sessions: Sessions, update: ClientRequest) => {
     const taken = { ...state, sent: [...state.sent, update] }
     const after = successor(state.view)
     const count = taken.count + taken.sent.length
     return after === undefined
-      ? answering(taken, sessions)
+      ? commitAtTail(taken, sessions)
       : next(taken, send(after, { _tag: "Update", view: state.view.number, count, update }))
   }
 
@@ -138,7 +138,7 @@ export const chainServer = (
     const after = successor(view)
     if (after === undefined) {
       const complete = view.complete.includes(self) ? [] : send(views, { _tag: "Complete", view: view.number })
-      return andThen(answering(state, sessions), (state) => next(state, complete))
+      return andThen(commitAtTail(state, sessions), (state) => next(state, complete))
     }
     // A new successor needs every update that this server has, before it serves any client.
     const history: Commands = view.complete.includes(after)
@@ -173,7 +173,7 @@ export const chainServer = (
         if (sessions === null) return ignore
         const request = { client, sequence, operation }
         if (object.isQuery?.(operation) !== true) {
-          return predecessor(state.view) === undefined ? take(state, sessions, request) : ignore
+          return predecessor(state.view) === undefined ? append(state, sessions, request) : ignore
         }
         // With an empty sent list the server is clean: its state equals the tail's.
         return next(
@@ -188,7 +188,7 @@ export const chainServer = (
           const last = state.count + state.sent.length
           // Earlier updates are still in flight.
           if (count > last + 1) return defer
-          return count <= last ? ignore : take(state, sessions, update)
+          return count <= last ? ignore : append(state, sessions, update)
         }),
       Acknowledge: (state, { count, view }) =>
         inView(state, view, (sessions) => count <= state.count ? ignore : acknowledged(state, sessions, count)),

@@ -57,17 +57,17 @@ export const failoverManager = (definition: {
   const change = (view: ReplicaView, joined: string | null, { members: [previous] }: ReplicaView) => {
     const [primary] = view.members
     const mustWatch = (name: string) => primary !== previous && name !== previous && name !== joined
-    const hearing = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
-    return next({ view }, broadcast([...hearing, ...told], { _tag: "NewView", view }))
+    const recipients = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
+    return next({ view }, broadcast([...recipients, ...told], { _tag: "NewView", view }))
   }
 
   /** The next view, with `leading` as its primary and excluding `without`. */
   const ledBy = (leading: string, { view: { complete, members, number } }: State, without: string | null) => {
-    const leadingThe = (others: ReadonlyArray<string>) => [
+    const withLeaderFirst = (others: ReadonlyArray<string>) => [
       leading,
       ...others.filter((name) => name !== leading && name !== without),
     ]
-    return { number: number + 1, members: leadingThe(members), complete: leadingThe(complete) }
+    return { number: number + 1, members: withLeaderFirst(members), complete: withLeaderFirst(complete) }
   }
 
   return process({

@@ -54,7 +54,7 @@ export const failoverServer = (
     ["maxSessions", "self", "servers", "manager", "view", "object", "heartbeat", "safeguards"],
     { safeguards: SAFEGUARD_KEYS },
   )
-  const kept = { ...ALL_SAFEGUARDS, ...safeguards }
+  const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
     ...primaryBackupState,
@@ -86,7 +86,7 @@ export const failoverServer = (
       ? next(state)
       : next(state, broadcast(others, { _tag: "Heartbeat" }), setTimer("beat", heartbeat.period))
 
-  const answerAtOnce = (state: State, client: string) => {
+  const respondImmediately = (state: State, client: string) => {
     const { [client]: waiting, ...unanswered } = state.unanswered
     return waiting === undefined || state.sessions === null
       ? ignore
@@ -97,14 +97,14 @@ export const failoverServer = (
     next(state, send(manager, { _tag: "Lead", view: state.view.number, without }))
 
   const suspect = (server: string) => (state: State): Reaction<State> => {
-    const asked = lead(state, server)
-    if (kept.waitsForManager) return asked
+    const requested = lead(state, server)
+    if (enabled.waitsForManager) return requested
     // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
-    return andThen<State>(asked, (state) => receive["Copied"]!(state, copied, { now: 0, from: server }))
+    return andThen<State>(requested, (state) => receive["Copied"]!(state, copied, { now: 0, from: server }))
   }
 
-  const usual = Object.fromEntries(
+  const inherited = Object.fromEntries(
     Object.entries(receive).map(([tag, on]) => [
       tag,
       (state: State, message: any, context: MessageContext) => watching(state, on(state, message, context)),
@@ -116,30 +116,30 @@ export const failoverServer = (
     start: () => andThen(start, watch, beat),
     restart: (state, context) => andThen(restart(state, context), beat),
     receive: {
-      ...usual,
+      ...inherited,
       Request: (state, request, context) => {
         const reaction = receive["Request"]!(state, request, context)
-        return kept.waitsForCopies ? reaction : andThen(reaction, (state) => answerAtOnce(state, context.from))
+        return enabled.waitsForCopies ? reaction : andThen(reaction, (state) => respondImmediately(state, context.from))
       },
       Copy: (state, copy, context) =>
-        copy.view < state.view.number && !kept.fences
+        copy.view < state.view.number && !enabled.fences
           ? next(state, send(context.from, { _tag: "Copied", view: copy.view, count: copy.count }))
           : receive["Copy"]!(state, copy, context),
       // The manager may already have announced this view, so a state transfer for the current view is accepted too.
-      State: (state, given, context) =>
-        usual["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, given, context),
-      NewView: (state, told, context) => {
-        const { view } = told
+      State: (state, transfer, context) =>
+        inherited["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, transfer, context),
+      NewView: (state, announcement, context) => {
+        const { view } = announcement
         // It has been a member throughout, or a view without it would have arrived first. So it has every acknowledged
         // request.
         const isReplica = view.members.indexOf(self) > 0 && state.sessions !== null
         if (isReplica && view.number > state.view.number) return watch({ ...state, view })
         // It has joined, and the primary's State is still to come.
         if (view.members.indexOf(self) > 0 && !view.complete.includes(self)) return ignore
-        if (state.sessions === null && view.members[0] === self && !kept.leadsWithState) {
-          return usual["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, told, context)
+        if (state.sessions === null && view.members[0] === self && !enabled.leadsWithState) {
+          return inherited["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, announcement, context)
         }
-        return usual["NewView"]!(state, told, context)
+        return inherited["NewView"]!(state, announcement, context)
       },
       ...heartbeat !== undefined && {
         Heartbeat: (state: State, _: unknown, { from }: MessageContext) =>

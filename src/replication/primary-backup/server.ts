@@ -83,13 +83,13 @@ export const primaryBackupServer = (
   const backupsOf = ({ view }: State): ReadonlyArray<string> => view.members.slice(1)
 
   /** Responds to the clients whose requests all backups have confirmed. */
-  const answering = (state: State, sessions: Sessions, ...commands: ReadonlyArray<Commands>) => {
-    const everywhere = Math.min(state.count, ...backupsOf(state).map((backup) => state.copied[backup] ?? -1))
+  const respondToConfirmed = (state: State, sessions: Sessions, ...commands: ReadonlyArray<Commands>) => {
+    const replicated = Math.min(state.count, ...backupsOf(state).map((backup) => state.copied[backup] ?? -1))
     const waiting = Object.entries(state.unanswered)
     return next(
-      { ...state, unanswered: Object.fromEntries(waiting.filter(([, count]) => count > everywhere)) },
+      { ...state, unanswered: Object.fromEntries(waiting.filter(([, count]) => count > replicated)) },
       ...commands,
-      waiting.flatMap(([client, count]) => count <= everywhere ? send(client, latestResponse(sessions, client)) : []),
+      waiting.flatMap(([client, count]) => count <= replicated ? send(client, latestResponse(sessions, client)) : []),
     )
   }
 
@@ -112,11 +112,11 @@ export const primaryBackupServer = (
         // A retry of a request that this server applied or received by state transfer. Respond once all backups have
         // caught up with the primary's current state.
         if (isApplied(sessions, request)) {
-          return answering({ ...state, unanswered: { ...state.unanswered, [client]: state.count } }, sessions)
+          return respondToConfirmed({ ...state, unanswered: { ...state.unanswered, [client]: state.count } }, sessions)
         }
         const applied = applyOnce(object, sessions, request)
         const count = state.count + 1
-        return answering(
+        return respondToConfirmed(
           { ...state, sessions: applied, count, unanswered: { ...state.unanswered, [client]: count } },
           applied,
           broadcast(backupsOf(state), { _tag: "Copy", view: state.view.number, count, request }),
@@ -128,9 +128,9 @@ export const primaryBackupServer = (
         const copied = { ...state.copied, [backup]: Math.max(count, state.copied[backup] ?? 0) }
         const { complete, members } = state.view
         if (complete.length === members.length || backupsOf(state).some((name) => copied[name] === undefined)) {
-          return answering({ ...state, copied }, sessions)
+          return respondToConfirmed({ ...state, copied }, sessions)
         }
-        return answering({ ...state, copied, view: { ...state.view, complete: members } }, sessions, [
+        return respondToConfirmed({ ...state, copied, view: { ...state.view, complete: members } }, sessions, [
           send(views, { _tag: "Complete", view }),
         ])
       },
@@ -169,7 +169,11 @@ export const primaryBackupServer = (
         // them.
         if (!view.members.includes(self) || sessions === null) return join(view)
         const leading = { ...state, view, copied: {} }
-        return answering(leading, sessions, broadcast(backupsOf(leading), { _tag: "State", view, count, sessions }))
+        return respondToConfirmed(
+          leading,
+          sessions,
+          broadcast(backupsOf(leading), { _tag: "State", view, count, sessions }),
+        )
       },
     },
     observed: ["sessions"],

@@ -95,7 +95,7 @@ export const raftClient = (
   wholeTicks("the patience of a client", patience, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
   const expires = maxSessions !== undefined
-  const session = clientSession({ most: atMost("requests", requests), block: numbers, expires, needsSession })
+  const session = clientSession({ maxOperations: atMost("requests", requests), block: numbers, expires, needsSession })
   const { cancelTimer, input, next, process, reply, send, setTimer } = client
   type State = MachineState<typeof client>
 

@@ -122,10 +122,10 @@ export interface ServerOptions extends RaftOptions {
   readonly leaderHints?: boolean
 }
 
-const integer = (name: string, value: unknown, least: number): number => {
-  if (Number.isSafeInteger(value) && value as number >= least) return value as number
+const integer = (name: string, value: unknown, min: number): number => {
+  if (Number.isSafeInteger(value) && value as number >= min) return value as number
   throw new InvalidDefinition({
-    reason: `limits.${name} must be an integer of at least ${least}, but is ${show(value)}`,
+    reason: `limits.${name} must be an integer of at least ${min}, but is ${show(value)}`,
   })
 }
 

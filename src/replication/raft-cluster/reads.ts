@@ -35,11 +35,11 @@ const withRounds = (role: Leader, rounds: ReadonlyArray<Round>): Leader => {
 }
 
 /** Entries are applied when they are committed, so the state machine has reached the read index already. */
-const answer = (settings: Settings, state: State, { client, operation, sequence }: ClientRequest) =>
+const respond = (settings: Settings, state: State, { client, operation, sequence }: ClientRequest) =>
   send(client, { _tag: "Response", sequence, result: query(settings, state, operation) })
 
 /** Answers the reads of all rounds that a majority has confirmed. */
-const answerConfirmed = (settings: Settings, state: State, role: Leader, hasExpired: boolean): Step => {
+const respondToConfirmed = (settings: Settings, state: State, role: Leader, hasExpired: boolean): Step => {
   const rounds = roundsOf(role)
   const done = rounds.filter(({ confirmed }) => isMajority(state, confirmed))
   // The followers restarted their timers after the leader started its own, so the lease ends first.
@@ -48,7 +48,7 @@ const answerConfirmed = (settings: Settings, state: State, role: Leader, hasExpi
   const left = rounds.map((round) => done.includes(round) ? { ...round, reads: [] } : round)
   return next(
     { ...state, role: withRounds({ ...role, lease }, left) },
-    done.flatMap(({ reads }) => reads.map((request) => answer(settings, state, request))),
+    done.flatMap(({ reads }) => reads.map((request) => respond(settings, state, request))),
   )
 }
 
@@ -69,7 +69,7 @@ const hasPendingReads = (role: State["role"]): role is Leader =>
 export const reconfirmReads = (settings: Settings, state: State): Step =>
   !hasPendingReads(state.role) ? next(state) : andThen(
     // A lease whose time is up may be marked as held here; it is never used, since each read checks the timer.
-    answerConfirmed(settings, state, state.role, false),
+    respondToConfirmed(settings, state, state.role, false),
     (state) => next(state, hasPendingReads(state.role) ? requestConfirmations(settings, state, state.role) : []),
   )
 
@@ -85,7 +85,7 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
       const request = { client, sequence, operation }
       // After a pause, a request may be handled before an overdue timer.
       const isTimerRunning = role.lease !== "over" && !isDue("lease")
-      if (role.lease === "held" && isTimerRunning) return next(state, answer(settings, state, request))
+      if (role.lease === "held" && isTimerRunning) return next(state, respond(settings, state, request))
 
       // A running timer is not restarted, or a steady stream of reads would keep the lease from ever being held.
       const startsTimer = lease > 0 && !isTimerRunning
@@ -99,11 +99,11 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
       // A retried read keeps its place. The new round then only serves as a retransmission.
       const isRetry = earlier.some(({ reads }) => reads.some((read) => read.client === client))
       const round = { asked: role.asked + 1, confirmed: [self], reads: isRetry ? [] : [request], grantsLease: true }
-      const asking = withRounds({ ...role, lease: lease > 0 ? "asked" : "over" }, [...earlier, round])
+      const confirming = withRounds({ ...role, lease: lease > 0 ? "asked" : "over" }, [...earlier, round])
       return andThen(
-        next(state, requestConfirmations(settings, state, asking), startsTimer ? setTimer("lease", lease) : []),
+        next(state, requestConfirmations(settings, state, confirming), startsTimer ? setTimer("lease", lease) : []),
         // The leader alone may be a majority.
-        (state) => answerConfirmed(settings, state, asking, false),
+        (state) => respondToConfirmed(settings, state, confirming, false),
       )
     },
     Confirm: (state, { asked, term }, { from: leader }) =>
@@ -113,13 +113,13 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
       // Each term numbers its rounds from 1.
       if (role._tag !== "Leader" || term !== currentTerm) return ignore
       // The follower may have responded before a later round's reads arrived, so that round is not confirmed.
-      const isNews = (round: Round) =>
+      const isNewlyConfirmed = (round: Round) =>
         round.asked <= asked && !round.confirmed.includes(follower) && !isMajority(state, round.confirmed)
-      if (!roundsOf(role).some(isNews)) return ignore
+      if (!roundsOf(role).some(isNewlyConfirmed)) return ignore
       const rounds = roundsOf(role).map((round) =>
-        isNews(round) ? { ...round, confirmed: including(round.confirmed, follower) } : round
+        isNewlyConfirmed(round) ? { ...round, confirmed: including(round.confirmed, follower) } : round
       )
-      return answerConfirmed(settings, state, withRounds(role, rounds), isDue("lease"))
+      return respondToConfirmed(settings, state, withRounds(role, rounds), isDue("lease"))
     },
   },
   timers: {

@@ -6,7 +6,7 @@
 import { Data } from "effect"
 import { clock as clockOf } from "../../system/clock.ts"
 import { wholeTicks } from "../../system/ticks.ts"
-import { type HeartbeatClock, leastTimeout, TimeoutTooShort } from "../heartbeat.ts"
+import { type HeartbeatClock, minTimeout, TimeoutTooShort } from "../heartbeat.ts"
 
 /**
  * The timeouts of a Raft server, in ticks of its clock.
@@ -77,7 +77,7 @@ export const checkTiming = (
     readonly clock: HeartbeatClock | undefined
   },
 ): void => {
-  const least = leastTimeout(heartbeat, clock, { min: 0, max: 0 })
+  const least = minTimeout(heartbeat, clock, { min: 0, max: 0 })
   if (election < least) throw new TimeoutTooShort({ period: heartbeat, timeout: election, least })
   const longest = longestLease(election, clock)
   if (lease > longest) throw new LeaseTooLong({ lease, election, longest })

@@ -11,7 +11,7 @@ import type { ReplicaView } from "../view-service.ts"
  *
  * @throws {@link InvalidReplicaSet} when there are fewer than 3, their number is even, or one is listed twice.
  */
-export const refuseWithoutMajority = (replicas: ReadonlyArray<string>): void => {
+export const validateReplicas = (replicas: ReadonlyArray<string>): void => {
   const { length } = replicas
   if (length < 3) {
     throw new InvalidReplicaSet({

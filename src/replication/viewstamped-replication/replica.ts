@@ -19,7 +19,7 @@ import {
   type SessionLimit,
   Sessions,
 } from "../sessions.ts"
-import { refuseWithoutMajority, viewstampedView } from "./configuration.ts"
+import { validateReplicas, viewstampedView } from "./configuration.ts"
 import { ViewstampedMessage, ViewstampedReplicationMessage } from "./message.ts"
 
 /**
@@ -57,14 +57,16 @@ type DoViewChange = typeof ViewstampedMessage.cases.DoViewChange.Type
 type RecoveryResponse = typeof ViewstampedMessage.cases.RecoveryResponse.Type
 
 /** A message that carries its sender's crash vector. */
-interface Said {
+interface WithCrashVector {
   readonly crashes: { readonly [replica: string]: number }
 }
 
 /** The messages whose senders are not known to have crashed since. Only these form a *crash-consistent* quorum. */
-const consistent = <S extends Said>(said: { readonly [replica: string]: S }): ReadonlyArray<[string, S]> =>
-  Object.entries(said).filter(([name, { crashes }]) =>
-    Object.values(said).every((other) => (other.crashes[name] ?? 0) <= (crashes[name] ?? 0))
+const consistent = <S extends WithCrashVector>(
+  messages: { readonly [replica: string]: S },
+): ReadonlyArray<[string, S]> =>
+  Object.entries(messages).filter(([name, { crashes }]) =>
+    Object.values(messages).every((other) => (other.crashes[name] ?? 0) <= (crashes[name] ?? 0))
   )
 
 /** Whether a replica sent one response before another. */
@@ -72,7 +74,7 @@ const isOlder = (from: string, one: RecoveryResponse, other: RecoveryResponse): 
   one.view < other.view || (one.crashes[from] ?? 0) < (other.crashes[from] ?? 0)
 
 /** The pointwise maximum of two crash vectors. */
-const merged = (one: Said["crashes"], other: Said["crashes"]): Said["crashes"] =>
+const merged = (one: WithCrashVector["crashes"], other: WithCrashVector["crashes"]): WithCrashVector["crashes"] =>
   Object.fromEntries(
     Object.keys({ ...one, ...other }).toSorted().map((name) => [name, Math.max(one[name] ?? 0, other[name] ?? 0)]),
   )
@@ -142,7 +144,7 @@ export const viewstampedReplica = (
     ["maxSessions", "self", "replicas", "clients", "object", "recovery", "heartbeats"],
     { heartbeats: ["period", "timeout", "viewChangeTimeout"] },
   )
-  refuseWithoutMajority(replicas)
+  validateReplicas(replicas)
   replicaSet(replicas, [self])
   const f = (replicas.length - 1) / 2
   const others = replicas.filter((name) => name !== self)
@@ -155,7 +157,7 @@ export const viewstampedReplica = (
   const primaryOf = (view: number): string => viewstampedView(replicas, view).members[0]!
 
   /** Restarts the timer for the primary of a view, and cancels those for all other replicas. */
-  const waiting = (view: number, timeout = heartbeats?.timeout): Commands =>
+  const monitorPrimary = (view: number, timeout = heartbeats?.timeout): Commands =>
     others.map((name) => name === primaryOf(view) ? setTimer(name, timeout) : cancelTimer(name))
 
   /** A view change takes up to four message delays, and the heartbeat timeout is only known to cover one. */
@@ -193,13 +195,13 @@ export const viewstampedReplica = (
   // Section 4.1: normal operation.
 
   /** Handles a message of the current view in normal status. Drops one of an earlier view, and defers any other. */
-  const together = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> =>
+  const inNormalView = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> =>
     view < state.view ? ignore : view > state.view || state.status._tag !== "Normal" ? defer : react(state.status)
 
   // Section 4.2: view changes.
 
   /** Whether the change to a view has completed or been superseded. */
-  const isOver = ({ status, view: own }: State, view: number): boolean =>
+  const isChangeComplete = ({ status, view: own }: State, view: number): boolean =>
     view < own || (view === own && status._tag === "Normal")
 
   /** Step 1: it leaves its view, and tells the others. */
@@ -208,7 +210,7 @@ export const viewstampedReplica = (
     return next(
       inView(state, view, { _tag: "ViewChange", lastNormal, started: [], given: {} }),
       cancelTimer("commit"),
-      waiting(view, viewChangeTimeout),
+      monitorPrimary(view, viewChangeTimeout),
       broadcast(others, { _tag: "StartViewChange", view }),
     )
   }
@@ -216,7 +218,7 @@ export const viewstampedReplica = (
   /** Handles a view-change message, after joining that view change if another replica started it. */
   const follow = (state: State, view: number, react: (after: State, status: ViewChange) => Step | typeof ignore) => {
     if (state.status._tag === "Recovering") return defer
-    if (isOver(state, view)) return ignore
+    if (isChangeComplete(state, view)) return ignore
     const reacting = (after: State) => after.status._tag === "ViewChange" ? react(after, after.status) : ignore
     return view > state.view ? andThen<State>(leave(state, view), reacting) : reacting(state)
   }
@@ -224,9 +226,9 @@ export const viewstampedReplica = (
   /**
    * Step 3: the new primary records a `DoViewChange`. With its own and those of f others, it chooses the latest log.
    */
-  const given = (state: State, status: ViewChange, from: string, message: DoViewChange): Step => {
+  const onDoViewChange = (state: State, status: ViewChange, from: string, message: DoViewChange): Step => {
     const all = { ...status.given, [from]: message }
-    const quorum = consistent(all).map(([, said]) => said)
+    const quorum = consistent(all).map(([, entry]) => entry)
     if (all[self] === undefined || quorum.length <= f) return next({ ...state, status: { ...status, given: all } })
     const { log } = quorum.reduce((latest, one) =>
       one.lastNormal > latest.lastNormal ||
@@ -253,7 +255,7 @@ export const viewstampedReplica = (
       // An old primary may first learn of a view from its StartView. It must stop its heartbeats, which the backups
       // would attribute to the new primary.
       cancelTimer("commit"),
-      waiting(view),
+      monitorPrimary(view),
       log.length > committed ? [send(primaryOf(view), { _tag: "PrepareOk", view, number: log.length })] : [],
     )
 
@@ -262,7 +264,7 @@ export const viewstampedReplica = (
   /** Whether another replica may crash while this one recovers. */
   const mayOverlap = f > 1
 
-  const askAgain = (state: State, replica: string): Step =>
+  const resendRecovery = (state: State, replica: string): Step =>
     next(state, send(replica, { _tag: "Recovery", nonce: state.recoveries }))
 
   return process({
@@ -276,7 +278,7 @@ export const viewstampedReplica = (
       sessions: noSessions(object, maxSessions),
       crashes: {},
     },
-    start: (state) => next(state, waiting(1), self === primaryOf(1) ? beat : []),
+    start: (state) => next(state, monitorPrimary(1), self === primaryOf(1) ? beat : []),
     // Section 4.3: recovery. It takes part in nothing until it has the state.
     restart: (state) => {
       const nonce = state.recoveries + 1
@@ -287,7 +289,7 @@ export const viewstampedReplica = (
     },
     receive: {
       Request: (state, { operation, sequence, view }, { from: client }) =>
-        together(state, view, () => {
+        inNormalView(state, view, () => {
           if (self !== primaryOf(view)) return ignore
           const request = { client, sequence, operation }
           if (isApplied(state.sessions, request)) {
@@ -304,7 +306,7 @@ export const viewstampedReplica = (
           )
         }),
       Prepare: (state, { committed, number, request, view }, { from: primary }) =>
-        together(state, view, () => {
+        inNormalView(state, view, () => {
           // An earlier Prepare is still in flight.
           if (number > state.log.length + 1) return defer
           // The request may already have arrived in the log of a StartView or a RecoveryResponse.
@@ -312,21 +314,25 @@ export const viewstampedReplica = (
           return execute(
             { ...state, log },
             committed,
-            waiting(view),
+            monitorPrimary(view),
             send(primary, { _tag: "PrepareOk", view, number }),
           )
         }),
       PrepareOk: (state, { number, view }, { from: backup }) =>
-        together(state, view, (status) => {
+        inNormalView(state, view, (status) => {
           if (number <= state.committed) return ignore
           const prepared = { ...status.prepared, [backup]: Math.max(number, status.prepared[backup] ?? 0) }
           // The highest op-number that f backups have acknowledged.
           const committed = Object.values(prepared).toSorted((one, other) => other - one)[f - 1] ?? 0
-          const waiting = Object.entries(prepared).filter(([, upTo]) => upTo > committed)
-          return execute({ ...state, status: { ...status, prepared: Object.fromEntries(waiting) } }, committed)
+          const uncommitted = Object.entries(prepared).filter(([, upTo]) => upTo > committed)
+          return execute({ ...state, status: { ...status, prepared: Object.fromEntries(uncommitted) } }, committed)
         }),
       Commit: (state, { committed, view }) =>
-        together(state, view, () => committed > state.log.length ? defer : execute(state, committed, waiting(view))),
+        inNormalView(
+          state,
+          view,
+          () => committed > state.log.length ? defer : execute(state, committed, monitorPrimary(view)),
+        ),
 
       // Step 2: after StartViewChange from f others, it sends its log to the new primary.
       StartViewChange: (state, { view }, { from }) =>
@@ -340,18 +346,22 @@ export const viewstampedReplica = (
           const { lastNormal } = status
           const own = { _tag: "DoViewChange", view, log, lastNormal, committed, crashes: crashes(after) } as const
           const primary = primaryOf(view)
-          return self === primary ? given(all, changing, self, own) : next(all, send(primary, own))
+          return self === primary ? onDoViewChange(all, changing, self, own) : next(all, send(primary, own))
         }),
       DoViewChange: (state, message, { from }) =>
-        follow(state, message.view, (after, status) => given(after, status, from, message)),
+        follow(state, message.view, (after, status) => onDoViewChange(after, status, from, message)),
       StartView: (state, { committed, log, view }, { from: primary }) => {
         const { status } = state
-        if (status._tag !== "Recovering") return isOver(state, view) ? ignore : adopt(state, view, log, committed)
+        if (status._tag !== "Recovering") {
+          return isChangeComplete(state, view)
+            ? ignore
+            : adopt(state, view, log, committed)
+        }
         if (view <= (status.started ?? 0)) return ignore
         // It has f + 1 responses and still needs the log, but this primary responded before its view started.
         const isStale = (status.responses[primary]?.view ?? view) < view
         return isStale && Object.keys(status.responses).length > f
-          ? askAgain({ ...state, status: { ...status, started: view } }, primary)
+          ? resendRecovery({ ...state, status: { ...status, started: view } }, primary)
           : defer
       },
 
@@ -380,12 +390,12 @@ export const viewstampedReplica = (
         if (known !== undefined && isOlder(from, message, known)) return ignore
         const responses = { ...state.status.responses, [from]: message }
         const quorum = consistent(responses)
-        const view = Math.max(...quorum.map(([, said]) => said.view))
-        const primary = quorum.find(([name, said]) => name === primaryOf(view) && said.view === view)?.[1].state
+        const view = Math.max(...quorum.map(([, entry]) => entry.view))
+        const primary = quorum.find(([name, entry]) => name === primaryOf(view) && entry.view === view)?.[1].state
         if (quorum.length <= f || primary == null || view < (state.status.started ?? 0)) {
           return next({ ...state, status: { ...state.status, responses } })
         }
-        const vector = quorum.reduce((all, [, said]) => merged(all, said.crashes), state.crashes)
+        const vector = quorum.reduce((all, [, entry]) => merged(all, entry.crashes), state.crashes)
         const recovered = andThen<State>(
           adopt({ ...state, crashes: vector }, view, primary.log, primary.committed),
           (after) => next(after, mayOverlap ? broadcast(others, { _tag: "Recovered" }) : []),
@@ -394,7 +404,7 @@ export const viewstampedReplica = (
         return state.forced > view ? andThen(recovered, (after) => leave(after, state.forced)) : recovered
       },
       ...mayOverlap && {
-        Recovered: (state, _, { from }) => state.status._tag === "Recovering" ? askAgain(state, from) : ignore,
+        Recovered: (state, _, { from }) => state.status._tag === "Recovering" ? resendRecovery(state, from) : ignore,
       },
     },
     timers: {

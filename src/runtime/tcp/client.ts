@@ -38,7 +38,7 @@ export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitial
 /** Milliseconds until a peer that could not be reached is tried again. */
 const BACK_OFF = 100
 /** The maximum length of a line from a server, in bytes. */
-const LONGEST_FAREWELL = 2 ** 16
+const MAX_LINE_BYTES = 2 ** 16
 
 /** Opens a connection and sends its greeting. `ended` is called exactly once. */
 export const openConnection = (
@@ -50,7 +50,7 @@ export const openConnection = (
     ? connect(address)
     : connectTls({ ...address, ...tls.client, ...isIP(address.host) === 0 && { servername: address.host } })
   socket.setNoDelay(true).setKeepAlive(true, SOCKET_OPTIONS.keepAliveInitialDelay)
-  const lines = new Lines(LONGEST_FAREWELL)
+  const lines = new Lines(MAX_LINE_BYTES)
   let phase: "connecting" | "handshake" | "greeted" | "accepted" = "connecting"
   let ending: Ending | undefined
   const end = (how: Ending): void => {
@@ -122,7 +122,7 @@ export interface Reachability {
 export class Sender {
   readonly #route: Route
   readonly #greeting: string
-  readonly #mostBuffered: number
+  readonly #maxBuffered: number
   readonly #report: Reachability
   /** The failures that were reported since the peer last accepted a connection. */
   readonly #reported = new Set<string>()
@@ -131,10 +131,10 @@ export class Sender {
   #isClosed = false
 
   /** @param maxBuffered - with this many bytes waiting to be sent, further lines are dropped. */
-  constructor(route: Route, greeting: string, mostBuffered: number, report: Reachability) {
+  constructor(route: Route, greeting: string, maxBuffered: number, report: Reachability) {
     this.#route = route
     this.#greeting = greeting
-    this.#mostBuffered = mostBuffered
+    this.#maxBuffered = maxBuffered
     this.#report = report
   }
 
@@ -143,7 +143,7 @@ export class Sender {
     if (this.#isClosed) return
     if (this.#socket === undefined && performance.now() >= this.#retryAt) this.#connect()
     if (this.#socket === undefined) return
-    if (this.#socket.writableLength < this.#mostBuffered) this.#socket.write(`${text}\n`)
+    if (this.#socket.writableLength < this.#maxBuffered) this.#socket.write(`${text}\n`)
     else this.#fail("the peer does not keep up, so messages are dropped")
   }
 

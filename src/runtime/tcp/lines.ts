@@ -8,13 +8,13 @@ const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 
 /** The lines of a stream that arrives in pieces. */
 export class Lines {
-  readonly #most: number
+  readonly #maxBytes: number
   #pieces: Array<Buffer> = []
   #size = 0
 
   /** @param maxBytes - the maximum length of a line. */
-  constructor(most: number) {
-    this.#most = most
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes
   }
 
   /** @returns the lines that this piece completes, or what is wrong with the stream. */
@@ -22,14 +22,16 @@ export class Lines {
     this.#pieces.push(piece)
     this.#size += piece.length
     const end = piece.lastIndexOf(10)
-    if (end < 0) return this.#size > this.#most ? "too long" : []
+    if (end < 0) return this.#size > this.#maxBytes ? "too long" : []
     const all = Buffer.concat(this.#pieces)
     const length = this.#size - piece.length + end
     this.#pieces = [all.subarray(length + 1)]
     this.#size -= length + 1
     try {
       const lines = decoder.decode(all.subarray(0, length)).split("\n")
-      return this.#size > this.#most || lines.some((line) => Buffer.byteLength(line) > this.#most) ? "too long" : lines
+      return this.#size > this.#maxBytes || lines.some((line) => Buffer.byteLength(line) > this.#maxBytes)
+        ? "too long"
+        : lines
     } catch {
       return "malformed"
     }

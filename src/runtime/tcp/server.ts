@@ -7,7 +7,7 @@ import { Effect, FiberSet, type Scope } from "effect"
 import { createServer, type Socket } from "node:net"
 import { createServer as createTlsServer } from "node:tls"
 import { show } from "../../model/show.ts"
-import { type AnswerPeer, ListenFailed, Nonsense, type Receive } from "../ports.ts"
+import { type AnswerPeer, ListenFailed, MalformedMessage, type Receive } from "../ports.ts"
 import { handshakeFailure, looksLikeTls, type TlsSettings } from "../tls.ts"
 import { type Address, SOCKET_OPTIONS } from "./client.ts"
 import { type Farewell, HEARTBEAT, readGreeting, writeFarewell } from "./handshake.ts"
@@ -27,24 +27,24 @@ export interface ServerSettings {
 }
 
 /** Milliseconds for the TLS handshake, and then for the greeting. */
-const GREETING = 5_000
+const GREETING_TIMEOUT = 5_000
 /** The stamp on a frame does not count against `messageBytes`, so a message that fitted without one still fits. */
 const STAMP_BYTES = 200
 /** Peers retry ten times a second. So each warning is logged once in a period, and a period has few of them. */
 const WARNINGS = { period: 60_000, most: 100 }
 
 /** Reads from a connection until it ends or is invalid. `latest` has the last connection on which each peer sent. */
-const converse = Effect.fnUntraced(function*(
+const handleConnection = Effect.fnUntraced(function*(
   socket: Socket,
   { answer, messageBytes, name, peers, receive, system, tls }: ServerSettings,
   latest: Map<string, Socket>,
-): Effect.fn.Return<Farewell, Nonsense, Scope.Scope> {
+): Effect.fn.Return<Farewell, MalformedMessage, Scope.Scope> {
   const lines = new Lines(messageBytes + STAMP_BYTES)
   const pieces: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]()
   const next = Effect.promise(() => pieces.next().catch(() => ({ done: true, value: undefined } as const)))
   let from = socket.remoteAddress ?? "a peer"
   let isFirst = true
-  const reject = (reason: string) => new Nonsense({ from, reason })
+  const reject = (reason: string) => new MalformedMessage({ from, reason })
   /** The next lines; empty once the connection has ended. */
   const more = Effect.gen(function*() {
     while (true) {
@@ -61,8 +61,8 @@ const converse = Effect.fnUntraced(function*(
     }
   })
 
-  const late = () => reject(`no greeting within ${GREETING} ms`)
-  const [first, ...others] = yield* Effect.timeoutOrElse(more, { duration: GREETING, orElse: late })
+  const late = () => reject(`no greeting within ${GREETING_TIMEOUT} ms`)
+  const [first, ...others] = yield* Effect.timeoutOrElse(more, { duration: GREETING_TIMEOUT, orElse: late })
   if (first === undefined) return {}
   const greeting = readGreeting(first)
   if (greeting?.system !== system || greeting.to !== name || !peers.includes(greeting.from)) {
@@ -112,7 +112,7 @@ export const serve = Effect.fnUntraced(function*(
   const accept = (socket: Socket): void => {
     socket.on("error", () => socket.destroy())
     const conversation = Effect.catch(
-      Effect.scoped(converse(socket, settings, latest)),
+      Effect.scoped(handleConnection(socket, settings, latest)),
       ({ message, reason }) =>
         Effect.sync((): Farewell => {
           warn(message)
@@ -123,14 +123,14 @@ export const serve = Effect.fnUntraced(function*(
       Effect.callback<void>((resume) => {
         if (!socket.writable) return resume(Effect.void)
         socket.write(writeFarewell(farewell), () => resume(Effect.void))
-      }).pipe(Effect.timeoutOption(GREETING))
+      }).pipe(Effect.timeoutOption(GREETING_TIMEOUT))
     run(Effect.ensuring(Effect.flatMap(conversation, farewell), Effect.sync(() => socket.destroy())))
   }
 
   // With TLS, `accept` is called only after the handshake: nothing that an unauthenticated client sends is parsed.
   const server = tls === undefined
     ? createServer(SOCKET_OPTIONS, accept)
-    : createTlsServer({ ...SOCKET_OPTIONS, ...tls.server, handshakeTimeout: GREETING }, accept)
+    : createTlsServer({ ...SOCKET_OPTIONS, ...tls.server, handshakeTimeout: GREETING_TIMEOUT }, accept)
       .on("tlsClientError", (error, socket) => {
         const from = socket.remoteAddress === undefined ? "" : `${socket.remoteAddress}: `
         warn(`${from}${handshakeFailure(tls, error, socket)}`)

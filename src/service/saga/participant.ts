@@ -28,10 +28,10 @@ export interface ParticipantLog {
 export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
 
 /** The participant's updated log, or `defer` if the request must wait. */
-type After = ParticipantLog | Deferred
+type StepResult = ParticipantLog | Deferred
 
 /** Executes a step, unless it was executed, rejected or compensated before. */
-export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): After => {
+export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
   const kept = step.does(log.kept, saga)
@@ -46,7 +46,7 @@ export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): After
  *
  * @throws {@link InvalidSaga} when it was executed and has no compensation.
  */
-export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): After => {
+export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
   const name = stepOf(saga, step)
   const steps = { ...log.steps, [name]: "undone" as const }
   if (log.steps[name] !== "done") return { ...log, steps }

@@ -64,11 +64,11 @@ export const ifDone: {
  *
  * @throws {@link InvalidSaga} when two have the same name.
  */
-export const refuseTwice = (steps: ReadonlyArray<SagaStep>): void => {
+export const validateStepNames = (steps: ReadonlyArray<SagaStep>): void => {
   const names = steps.map(({ name }) => name)
-  const twice = names.find((name, at) => names.indexOf(name) !== at)
-  if (twice !== undefined) {
-    throw new InvalidSaga({ reason: `two steps are called ${twice}; give each a unique name` })
+  const duplicate = names.find((name, at) => names.indexOf(name) !== at)
+  if (duplicate !== undefined) {
+    throw new InvalidSaga({ reason: `two steps are called ${duplicate}; give each a unique name` })
   }
 }
 
@@ -96,13 +96,13 @@ export const refuseTwice = (steps: ReadonlyArray<SagaStep>): void => {
  * @category Sagas
  */
 export const sagaSteps = (steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaStep> => {
-  const refuse = (reason: string) => new InvalidSaga({ reason })
-  if (steps.length === 0) throw refuse("a saga has no steps; give it at least one")
-  refuseTwice(steps)
+  const invalid = (reason: string) => new InvalidSaga({ reason })
+  if (steps.length === 0) throw invalid("a saga has no steps; give it at least one")
+  validateStepNames(steps)
   const pivot = steps.findLastIndex(({ isRetriable }) => isRetriable !== true)
   const final = steps.find(({ undoes }, at) => undoes === undefined && at < pivot)
   if (final !== undefined) {
-    throw refuse(
+    throw invalid(
       `${final.service} cannot undo ${final.name}, but ${steps[pivot]?.name} may still fail after it; ` +
         `give ${final.name} a compensation (undoes), or move it after ${steps[pivot]?.name}`,
     )
@@ -117,7 +117,7 @@ export const sagaSteps = (steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaSte
  */
 export const ownSteps = (self: string, steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaStep> => {
   const own = [...new Set(steps.filter(({ service }) => service === self))]
-  refuseTwice(own)
+  validateStepNames(own)
   return own
 }
 
@@ -126,10 +126,10 @@ export const ownSteps = (self: string, steps: ReadonlyArray<SagaStep>): Readonly
  *
  * @throws {@link InvalidSaga} when one belongs to a service that does not exist.
  */
-export const refuseStrangers = (steps: ReadonlyArray<SagaStep>, services: ReadonlyArray<string>): void => {
-  const stranger = steps.find(({ service }) => !services.includes(service))
-  if (stranger === undefined) return
-  const { name, service } = stranger
+export const validateServices = (steps: ReadonlyArray<SagaStep>, services: ReadonlyArray<string>): void => {
+  const orphan = steps.find(({ service }) => !services.includes(service))
+  if (orphan === undefined) return
+  const { name, service } = orphan
   throw new InvalidSaga({
     reason: `${name} is a step of ${service}, which does not exist; expected one of: ${services.join(", ") || "none"}`,
   })

@@ -78,14 +78,14 @@ export const loadBalancer = (
   recovery: OrderRecovery = {},
 ) => {
   const { recoverAfter = 10, recoveries = 0 } = knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter"])
-  const most = atMost("recoveries", recoveries)
+  const maxRecoveries = atMost("recoveries", recoveries)
   wholeTicks("recoverAfter", recoverAfter, 1)
   // Without recovery the balancer has nothing to persist, so it may restart with an empty disk.
   const router = machine({
-    durable: (most === 0 ? {} : { unfinished }) as { readonly unfinished: typeof unfinished },
+    durable: (maxRecoveries === 0 ? {} : { unfinished }) as { readonly unfinished: typeof unfinished },
     volatile: { balancing: balancer.state as Schema.Schema<any> as Schema.Top },
     messages: Schema.Union([KeyedMessage, RoutedMessage]),
-    timers: most === 0 ? [] : ["recover"],
+    timers: maxRecoveries === 0 ? [] : ["recover"],
   })
   const { cancelTimer, next, process, send, setTimer } = router
   type State = MachineState<typeof router>
@@ -102,21 +102,21 @@ export const loadBalancer = (
     const moved = (state.unfinished ?? []).map((open) => ({
       ...open,
       server: servers[(servers.indexOf(open.server) + 1) % servers.length]!,
-      recoveries: most === Infinity ? 0 : open.recoveries + 1,
+      recoveries: maxRecoveries === Infinity ? 0 : open.recoveries + 1,
     }))
-    const unfinished = moved.filter(({ recoveries }) => recoveries < most)
+    const unfinished = moved.filter(({ recoveries }) => recoveries < maxRecoveries)
     return andThen<State>(next({ ...state, unfinished }, moved.map((open) => route(open.server, open))), watch)
   }
 
   return process({
-    initial: { balancing: balancer.start(candidates), ...most > 0 && { unfinished: [] } },
+    initial: { balancing: balancer.start(candidates), ...maxRecoveries > 0 && { unfinished: [] } },
     receive: {
       KeyedRequest: (state, { key, request }, { from: client }) => {
         const { backend: server, state: balancing } = balancer.choose(state.balancing, { key, candidates }, null)
         if (server === null) return next({ ...state, balancing })
         const routed = route(server, { client, key, request })
         const { unfinished = [] } = state
-        if (most === 0 || unfinished.some((open) => open.client === client && open.key === key)) {
+        if (maxRecoveries === 0 || unfinished.some((open) => open.client === client && open.key === key)) {
           return next({ ...state, balancing }, routed)
         }
         return next(
@@ -126,14 +126,14 @@ export const loadBalancer = (
           unfinished.length === 0 ? setTimer("recover", recoverAfter) : [],
         )
       },
-      ...most > 0 && {
+      ...maxRecoveries > 0 && {
         Finished: (state, { client, key }) => {
           const unfinished = (state.unfinished ?? []).filter((open) => open.client !== client || open.key !== key)
           return next({ ...state, unfinished }, unfinished.length === 0 ? cancelTimer("recover") : [])
         },
       },
     },
-    ...most > 0 && { restart: watch },
-    timers: (most === 0 ? {} : { recover }) as { readonly recover: typeof recover },
+    ...maxRecoveries > 0 && { restart: watch },
+    timers: (maxRecoveries === 0 ? {} : { recover }) as { readonly recover: typeof recover },
   })
 }

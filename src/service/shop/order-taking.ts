@@ -138,13 +138,13 @@ export const orderTaking = (
     seen === undefined || seen.left < 1 ? "left" : goods === "always" ? goods : { version: seen.version }
 
   /** Starts a step by sending its operation to the responsible store. */
-  const at = (state: State, working: Work, seen?: Stock) => {
+  const startStep = (state: State, working: Work, seen?: Stock) => {
     const { order: { card, item }, step } = working
     const id = idOf(working)
     const transaction = transactionOf === "order" ? id : `${id} at ${self}`
     const inventory = (operation: Reservation) => reply({ store: "inventory", operation })
     const payment = (operation: Reservation) => reply({ store: "payment", operation })
-    const asked = () => {
+    const storeRequest = () => {
       switch (step) {
         case "look":
           return inventory({ _tag: "Look", item })
@@ -160,13 +160,13 @@ export const orderTaking = (
           return inventory({ _tag: "Abort", transaction })
       }
     }
-    return next({ ...state, working }, asked())
+    return next({ ...state, working }, storeRequest())
   }
   const report = ({ client, key }: Pick<Work, "client" | "key">, result: typeof OrderResult.Type) => [
     send(client, { _tag: "Completed", key, result }),
     ...balancer === undefined ? [] : [send(balancer, { _tag: "Finished", client, key })],
   ]
-  const tell = ({ told }: State, working: Work, result: typeof OrderResult.Type) =>
+  const finish = ({ told }: State, working: Work, result: typeof OrderResult.Type) =>
     next({ working: null, told: { ...told, [idOf(working)]: result } }, report(working, result))
 
   return process({
@@ -176,7 +176,7 @@ export const orderTaking = (
         const id = idOf({ client, key })
         if (Object.hasOwn(state.told, id)) return next(state, report({ client, key }, state.told[id]!))
         if (state.working !== null) return idOf(state.working) === id ? ignore : defer
-        return at(state, { client, key, order: request as ShopOrder, step: "look" })
+        return startStep(state, { client, key, order: request as ShopOrder, step: "look" })
       },
     },
     inputs: {
@@ -184,14 +184,16 @@ export const orderTaking = (
         const { working } = state
         if (working === null) return ignore
         // The store may not have executed the operation. Each one is idempotent, so it is safe to repeat.
-        if (Predicate.isTagged(result, "SessionExpired")) return at(state, working)
+        if (Predicate.isTagged(result, "SessionExpired")) return startStep(state, working)
         const { step } = working
-        if (step === "giveBack" || (step === "reserveGoods" && result === false)) return tell(state, working, "refused")
-        if (step === "reserveMoney" && result === false) return at(state, { ...working, step: "giveBack" })
+        if (step === "giveBack" || (step === "reserveGoods" && result === false)) {
+          return finish(state, working, "refused")
+        }
+        if (step === "reserveMoney" && result === false) return startStep(state, { ...working, step: "giveBack" })
         const following = steps[steps.indexOf(step) + 1]
         return following === undefined
-          ? tell(state, working, "ordered")
-          : at(state, { ...working, step: following }, typeof result === "object" ? result : undefined)
+          ? finish(state, working, "ordered")
+          : startStep(state, { ...working, step: following }, typeof result === "object" ? result : undefined)
       }),
     },
   })

@@ -126,10 +126,14 @@ export const reservations = (
     const { transaction } = operation
     const known = Object.hasOwn(transactions, transaction) ? transactions[transaction] : undefined
     /** Moves the transaction to `state`, and adds `delta` to the item's quantity. */
-    const becomes = (state: "prepared" | "committed" | "aborted", item: string | null, back: number): Reservations => ({
-      items: item === null || back === 0
+    const transition = (
+      state: "prepared" | "committed" | "aborted",
+      item: string | null,
+      delta: number,
+    ): Reservations => ({
+      items: item === null || delta === 0
         ? items
-        : { ...items, [item]: { left: of(item).left + back, version: of(item).version + 1 } },
+        : { ...items, [item]: { left: of(item).left + delta, version: of(item).version + 1 } },
       transactions: { ...transactions, [transaction]: { item, state } },
     })
     switch (operation._tag) {
@@ -137,17 +141,17 @@ export const reservations = (
         if (known !== undefined) return [{ items, transactions }, known.state !== "aborted"]
         const { condition, item } = operation
         return Object.hasOwn(items, item) && isAllowed(of(item), condition)
-          ? [becomes("prepared", item, -1), true]
-          : [becomes("aborted", null, 0), false]
+          ? [transition("prepared", item, -1), true]
+          : [transition("aborted", null, 0), false]
       }
       case "Commit":
         return known?.state === "prepared"
-          ? [becomes("committed", known.item, 0), true]
+          ? [transition("committed", known.item, 0), true]
           : [{ items, transactions }, known?.state === "committed"]
       case "Abort":
         return known?.state === "committed" || known?.state === "aborted"
           ? [{ items, transactions }, known.state === "committed"]
-          : [becomes("aborted", known?.item ?? null, known === undefined ? 0 : 1), false]
+          : [transition("aborted", known?.item ?? null, known === undefined ? 0 : 1), false]
     }
   },
 })

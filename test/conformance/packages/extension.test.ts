@@ -18,13 +18,13 @@ import { connectTo } from "./redis-connections.ts"
 const LEASE = 5_000
 
 /** Runs `work` under a lock. `hasLock` returns whether the package still considers the lock held. */
-type Working = (
+type WithLock = (
   client: Redis,
   lock: { readonly key: string; readonly retries: number },
   work: (hasLock: () => boolean) => Promise<void>,
 ) => Promise<unknown>
 
-const packages: ReadonlyArray<{ readonly name: string; readonly working: Working }> = [
+const packages: ReadonlyArray<{ readonly name: string; readonly working: WithLock }> = [
   {
     name: "@sesamecare-oss/redlock",
     working: (client, { key, retries }, work) =>
@@ -78,15 +78,15 @@ describe.concurrent.each(packages)("$name", ({ name, working }) => {
     using link = await linkTo(server)
     const { clients: [ann, bob], end } = await connectTo([link, server])
     const key = `cut off ${name}`
-    let says: boolean | undefined
+    let claimsLock: boolean | undefined
     await working(ann!, { key, retries: 0 }, async (hasLock) => {
       link.hold("requests")
       await working(bob!, { key, retries: 100 }, async () => {
-        says = hasLock()
+        claimsLock = hasLock()
       })
       link.pass()
     }).catch(() => {})
-    expect(says).toBe(true)
+    expect(claimsLock).toBe(true)
     await end()
   })
 })

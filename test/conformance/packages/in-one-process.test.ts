@@ -41,13 +41,13 @@ const clients = fc.array(
 )
 
 /** A fresh semaphore for one run. */
-interface Tried {
+interface SemaphoreUnderTest {
   /** Acquires the turn's permits and runs the work, unless it times out. */
   readonly use: (turn: Turn, work: { readonly begin: () => void; readonly end: () => void }) => Promise<void>
   readonly allAreBack: () => boolean
 }
 
-const semaphores: ReadonlyArray<{ readonly name: string; readonly make: () => Tried }> = [
+const semaphores: ReadonlyArray<{ readonly name: string; readonly make: () => SemaphoreUnderTest }> = [
   {
     name: "async-mutex",
     make: () => {
@@ -79,7 +79,7 @@ const semaphores: ReadonlyArray<{ readonly name: string; readonly make: () => Tr
 ]
 
 /** Runs the clients against a semaphore, and records their history. */
-const historyOf = async ({ use }: Tried, clients: ReadonlyArray<ReadonlyArray<Turn>>) => {
+const historyOf = async ({ use }: SemaphoreUnderTest, clients: ReadonlyArray<ReadonlyArray<Turn>>) => {
   const history = new HistoryRecorder<SemaphoreOperation, SemaphoreResult>()
   await Promise.all(clients.map(async (turns, client) => {
     const process = `client ${client}`

@@ -14,12 +14,12 @@ export interface Address {
 /** One client's handle on a lock. */
 export interface Lock extends AsyncDisposable {
   /** Resolves when the package grants the lock, and rejects if it denies it. */
-  readonly take: () => Promise<unknown>
-  readonly give: () => Promise<unknown>
+  readonly acquire: () => Promise<unknown>
+  readonly release: () => Promise<unknown>
 }
 
 /** The options of a lock client. Times are in milliseconds. */
-export interface Wish {
+export interface LockOptions {
   /** The time after which the lock expires. */
   readonly lease: number
   /** Whether to retry while another client holds the lock; true by default. */
@@ -29,7 +29,7 @@ export interface Wish {
 }
 
 /** Creates a client of a lock package, which connects and locks as the package's documentation shows. */
-export type Locking = (servers: ReadonlyArray<Address>, wish: Wish) => Promise<Lock>
+export type Locking = (servers: ReadonlyArray<Address>, options: LockOptions) => Promise<Lock>
 
 /** The lease in experiments. */
 export const LEASE = 1_000
@@ -39,9 +39,9 @@ export const turnOf = (locking: Locking): (client: Client) => Promise<void> => {
   let lock: Promise<Lock> | undefined
   return async ({ call, random, servers }) => {
     lock ??= locking(Object.values(servers), { lease: LEASE })
-    const { give, take } = await lock
-    await call({ _tag: "Lock" }, async () => void await take())
+    const { release, acquire } = await lock
+    await call({ _tag: "Lock" }, async () => void await acquire())
     await setTimeout(5 * random())
-    await call({ _tag: "Unlock" }, async () => void await give())
+    await call({ _tag: "Unlock" }, async () => void await release())
   }
 }

@@ -25,10 +25,10 @@ export const startOwner = async (program: string): Promise<OwnerProcess> => {
   })
   const errors = text(owner.stderr)
   const exit = once(owner, "exit")
-  const said = text(owner.stdout)
+  const output = text(owner.stdout)
   await Promise.race([once(owner.stdout, "data"), exit])
   return {
-    end: exit.then(async ([status]) => ({ status, said: await said, errors: await errors })),
+    end: exit.then(async ([status]) => ({ status, said: await output, errors: await errors })),
     [Symbol.dispose]: () => void owner.kill("SIGKILL"),
   }
 }

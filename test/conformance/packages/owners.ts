@@ -8,7 +8,7 @@ import { type HistoryVerdict, judge, mutex, type MutexOperation, recorded } from
 /** The recorded acquisitions of a lock. */
 export interface Owners<Owner extends string> {
   /** Resolves when the package grants the lock to this client, and rejects if it denies it. */
-  readonly ask: (owner: Owner) => Promise<unknown>
+  readonly acquire: (owner: Owner) => Promise<unknown>
   /** Whether the acquisitions are linearizable for a mutex. */
   readonly verdict: () => HistoryVerdict<unknown, unknown>["verdict"]
 }
@@ -29,7 +29,7 @@ export const ownersOf = <Owner extends string>(
     },
   })
   return {
-    ask: (owner) => history.call(owner, { _tag: "Lock", owner }),
+    acquire: (owner) => history.call(owner, { _tag: "Lock", owner }),
     verdict: () => judge(history.object, history.operations).verdict,
   }
 }

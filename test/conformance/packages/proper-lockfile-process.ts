@@ -8,7 +8,7 @@ import fs from "node:fs"
 import lockfile from "proper-lockfile"
 
 /** A command from the test. */
-export type Order =
+export type Command =
   | "lock"
   /** Suspends the process with SIGSTOP just before it removes a stale lock. */
   | "lock, and stop before removing a stale lock"
@@ -31,8 +31,8 @@ const stopping = {
 
 let release: (() => Promise<void>) | undefined
 
-process.on("message", async (order: Order) => {
-  if (order === "be busy for too long, and release") {
+process.on("message", async (command: Command) => {
+  if (command === "be busy for too long, and release") {
     while (!fs.existsSync(next)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20)
     await release?.()
   } else {
@@ -40,7 +40,7 @@ process.on("message", async (order: Order) => {
       stale: STALE,
       retries: { retries: 500, minTimeout: 20, maxTimeout: 20 },
       onCompromised: () => process.send?.("compromised"),
-      ...(order !== "lock" && { fs: stopping }),
+      ...(command !== "lock" && { fs: stopping }),
     })
   }
   process.send?.("done")

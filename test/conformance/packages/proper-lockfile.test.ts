@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { ownersOf } from "./owners.ts"
-import type { Order } from "./proper-lockfile-process.ts"
+import type { Command } from "./proper-lockfile-process.ts"
 
 let folder: string
 let processes: DisposableStack
@@ -25,8 +25,8 @@ const start = () => {
   processes.defer(() => child.kill("SIGKILL"))
   return {
     child,
-    told: async (order: Order): Promise<void> => {
-      child.send(order)
+    told: async (command: Command): Promise<void> => {
+      child.send(command)
       await once(child, "message")
     },
     /** Whether the operating system has stopped it. */
@@ -49,15 +49,15 @@ describe("proper-lockfile", () => {
       ann: () => ann.told("lock, and stop before removing a stale lock"),
       bob: () => bob.told("lock"),
     })
-    const late = owners.ask("ann")
+    const late = owners.acquire("ann")
     await expect.poll(ann.isStopped, { timeout: 60_000 }).toBe(true)
-    await owners.ask("bob")
+    await owners.acquire("bob")
     ann.child.kill("SIGCONT")
     await late
     expect(owners.verdict()).toBe("inconsistent")
     // Both now refresh the same lock. The first to notice the other's refresh reports it as compromised.
-    const told = await Promise.race([ann, bob].map(({ child }) => once(child, "message")))
-    expect(told[0]).toBe("compromised")
+    const notice = await Promise.race([ann, bob].map(({ child }) => once(child, "message")))
+    expect(notice[0]).toBe("compromised")
   })
 
   it("lets an expired owner release its successor's lock", async () => {
@@ -65,11 +65,11 @@ describe("proper-lockfile", () => {
     await slow.told("lock")
     const released = slow.told("be busy for too long, and release")
     const owners = ownersOf({ ann: () => ann.told("lock"), bob: () => bob.told("lock") })
-    await owners.ask("ann")
+    await owners.acquire("ann")
     writeFileSync(join(folder, "file.next"), "")
     await released
     expect(existsSync(join(folder, "file.lock"))).toBe(false)
-    await owners.ask("bob")
+    await owners.acquire("bob")
     expect(owners.verdict()).toBe("inconsistent")
   })
 })

@@ -9,7 +9,7 @@ import type { Address } from "./lock-package.ts"
 const open = new Set<Redis>()
 
 /** Waits until these servers have responded to all pending commands, including scripts resent after NOSCRIPT. */
-export const allAnswered = async (servers: ReadonlyArray<Address>): Promise<void> => {
+export const drainConnections = async (servers: ReadonlyArray<Address>): Promise<void> => {
   const theirs = [...open].filter(({ options }) => servers.some(({ port }) => port === options.port))
   await Promise.all(theirs.map((client) => client.ping().then(() => client.ping())))
 }

@@ -1,24 +1,24 @@
 import { Mutex } from "redis-semaphore"
 import { describe, expect, it } from "vitest"
-import { answerWithin } from "./answer.ts"
+import { statusWithin } from "./answer.ts"
 import { startOwner } from "./owner-process.ts"
 import { threeServers } from "./three-servers.ts"
 
-const place = threeServers()
+const fixture = threeServers()
 
 describe("redis-semaphore", () => {
   it("waits for longer than `acquireTimeout` while its server hangs", async () => {
-    const { redis: [redis], servers } = place
+    const { redis: [redis], servers } = fixture
     const mutex = new Mutex(redis, "lockingResource", { acquireTimeout: 200 })
     process.kill(servers[0].pid, "SIGSTOP")
     const acquired = mutex.acquire()
-    expect(await answerWithin(2_000, acquired)).toBe("open")
+    expect(await statusWithin(2_000, acquired)).toBe("open")
     process.kill(servers[0].pid, "SIGCONT")
     await acquired
     await mutex.release()
   })
   it("crashes the process without calling `onLockLost` when an extension times out", async () => {
-    const { servers: [server] } = place
+    const { servers: [server] } = fixture
     using owner = await startOwner(`
       import { Redis } from "ioredis"
       import { Mutex } from "redis-semaphore"

@@ -79,11 +79,11 @@ const reports: ReadonlyArray<Report> = [
       const redis = virtualRedis(world, real, "redis")
       let intrusions = 0
       world.process("owner", async () => {
-        let isTold = false
+        let isNotified = false
         const mutex = new Mutex(redis, "job", {
           lockTimeout: 1_000,
           acquireAttemptsLimit: 1,
-          onLockLost: () => isTold = true,
+          onLockLost: () => isNotified = true,
         })
         if (!await mutex.tryAcquire()) return
         const before = intrusions
@@ -91,7 +91,7 @@ const reports: ReadonlyArray<Report> = [
         const wasLost = intrusions > before
         // Leaves time for a refresh.
         await sleep(50)
-        assert.ok(isTold || !wasLost, "the owner is not told")
+        assert.ok(isNotified || !wasLost, "the owner is not told")
         await mutex.release()
       })
       world.process("intruder", async () => {

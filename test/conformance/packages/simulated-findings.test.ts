@@ -130,18 +130,18 @@ describe("in simulation", () => {
       const start = Date.now()
       let isHeld = (): boolean => false
       world.process("owner", () =>
-        succeeds(run(server!, async (asks) => {
+        succeeds(run(server!, async (hasLock) => {
           // A lease that arrives late is the finding above.
-          if (Date.now() === start) isHeld = asks
+          if (Date.now() === start) isHeld = hasLock
           await sleep(8_000)
           isHeld = () => false
         })))
-      let wasTold = true
+      let wasNotified = true
       world.process(
         "next",
-        () => succeeds(sleep(6_000).then(() => run(server!, async () => void (wasTold = !isHeld())))),
+        () => succeeds(sleep(6_000).then(() => run(server!, async () => void (wasNotified = !isHeld())))),
       )
-      return () => assert.ok(wasTold, "the owner was not told")
+      return () => assert.ok(wasNotified, "the owner was not told")
     })
     expect(await outcomeOf(scenario)).toBe("holds")
     expect(await outcomeOf(scenario, LATE)).toContain("the owner was not told")

@@ -12,7 +12,7 @@ import { connectTo } from "./redis-connections.ts"
 type Three<T> = readonly [T, T, T]
 
 /** The fixture of one test. */
-export interface Place {
+export interface RedisFixture {
   readonly servers: Three<Server>
   /** The test's own connections. */
   readonly redis: Three<Redis>
@@ -23,7 +23,7 @@ export interface Place {
 /**
  * Starts the servers for all tests of a file. A test may suspend them: they are resumed and flushed before the next.
  */
-export const threeServers = (): Place => {
+export const threeServers = (): RedisFixture => {
   let servers: Three<Server>
   let redis: Three<Redis>
   let used: AsyncDisposableStack

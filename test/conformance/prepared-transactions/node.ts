@@ -22,23 +22,23 @@ export interface NodeSettings {
 }
 
 /** A command from the test: join a transaction, optionally crashing at the crash point `death`, or forget one. */
-export type Order =
+export type Command =
   | { readonly _tag: "Begin"; readonly transaction: string; readonly death?: number }
   | { readonly _tag: "End"; readonly transaction: string }
 
 /** A notification to the test: the node is ready, or has applied a decision. */
-export type News =
+export type NodeEvent =
   | { readonly _tag: "Ready" }
   | { readonly _tag: "Decided"; readonly transaction: string; readonly outcome: TransactionOutcome }
 
 const { database, directory, name, peers } = JSON.parse(process.argv[2] as string) as NodeSettings
-const tell = (news: News): void => void process.send?.(news)
+const notify = (event: NodeEvent): void => void process.send?.(event)
 
-let death = Infinity
+let crashCountdown = Infinity
 /** Adds a crash point before an effect. A crash just after it is equivalent to a crash before the next effect. */
-const mortal = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+const withCrashPoint = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
   Effect.suspend(() => {
-    if (death-- === 0) process.kill(process.pid, "SIGKILL")
+    if (crashCountdown-- === 0) process.kill(process.pid, "SIGKILL")
     return effect
   })
 
@@ -56,14 +56,14 @@ const connected = async (port: number): Promise<Client> => {
 /** Serialises database calls, so that a decision waits for a prepare in progress. */
 let last: Promise<unknown> = Promise.resolve()
 const inOrder = <A>(work: () => Promise<A>): Effect.Effect<A> =>
-  mortal(Effect.promise(() => {
+  withCrashPoint(Effect.promise(() => {
     const result = last.then(work)
     last = result.catch(() => {})
     return result
   }))
 
 /** Whether the database rejected the statement, optionally with a given SQLSTATE. */
-const isRefusal = (error: unknown, code?: string): boolean =>
+const isRejection = (error: unknown, code?: string): boolean =>
   error instanceof DatabaseError && (code === undefined || error.code === code)
 
 const participant = (client: Client, amount: number) => ({
@@ -78,7 +78,7 @@ const participant = (client: Client, amount: number) => ({
           return { yes: true }
         } catch (error) {
           await client.query("ROLLBACK")
-          if (!isRefusal(error)) throw error
+          if (!isRejection(error)) throw error
           return { yes: false }
         }
       }),
@@ -90,44 +90,44 @@ const participant = (client: Client, amount: number) => ({
         await client.query(`${decision === "committed" ? "COMMIT" : "ROLLBACK"} PREPARED '${transaction}'`)
       } catch (error) {
         // The transaction was never prepared, or was already resolved before the crash.
-        if (!isRefusal(error, "42704")) throw error
+        if (!isRejection(error, "42704")) throw error
       }
     })
-    return Effect.tap(done, () => Effect.sync(() => tell({ _tag: "Decided", transaction, outcome: decision })))
+    return Effect.tap(done, () => Effect.sync(() => notify({ _tag: "Decided", transaction, outcome: decision })))
   },
 })
 
 const application = database === undefined
   ? {
-    reply: (transaction: string, outcome: TransactionOutcome) => tell({ _tag: "Decided", transaction, outcome }),
+    reply: (transaction: string, outcome: TransactionOutcome) => notify({ _tag: "Decided", transaction, outcome }),
   }
   : participant(await connected(database.port), database.amount)
 
-const mortalStore = Layer.effect(Store)(Effect.map(Store, (store) => ({
+const crashingStore = Layer.effect(Store)(Effect.map(Store, (store) => ({
   ...store,
-  write: (changes, isForced) => mortal(store.write(changes, isForced)),
+  write: (changes, isForced) => withCrashPoint(store.write(changes, isForced)),
 })))
-const mortalTransport = Layer.effect(Transport)(Effect.map(Transport, (transport) => ({
+const crashingTransport = Layer.effect(Transport)(Effect.map(Transport, (transport) => ({
   ...transport,
-  send: (from, to, text) => mortal(transport.send(from, to, text)),
+  send: (from, to, text) => withCrashPoint(transport.send(from, to, text)),
 })))
 
 const program = Effect.gen(function*() {
   const node = yield* start(transfer, { name, milliseconds: name === "coordinator" ? 10_000 : 2_000 })
-  process.on("message", (order: Order) => {
-    if (order._tag === "End") return Effect.runFork(node.end(order.transaction))
-    death = order.death ?? Infinity
-    return Effect.runFork(node.begin(order.transaction))
+  process.on("message", (command: Command) => {
+    if (command._tag === "End") return Effect.runFork(node.end(command.transaction))
+    crashCountdown = command.death ?? Infinity
+    return Effect.runFork(node.begin(command.transaction))
   })
-  tell({ _tag: "Ready" })
+  notify({ _tag: "Ready" })
   return yield* node.stopped
 })
 process.on("disconnect", () => process.exit())
 await Effect.runPromise(Effect.provide(
   Effect.scoped(program),
   Layer.mergeAll(
-    Layer.provide(mortalStore, sqliteStore(join(directory, `${name}.sqlite`))),
-    Layer.provide(mortalTransport, tcpTransport({ peers, system: transfer.definition.name })),
+    Layer.provide(crashingStore, sqliteStore(join(directory, `${name}.sqlite`))),
+    Layer.provide(crashingTransport, tcpTransport({ peers, system: transfer.definition.name })),
     environment(application),
   ),
 ))

@@ -8,52 +8,52 @@ import { expect, test } from "vitest"
 import type { TransactionOutcome } from "../../../src/commit/index.ts"
 import { freePorts } from "../../src/runtime/free-ports.ts"
 import { postgresServer } from "../servers/postgres.ts"
-import type { News, NodeSettings, Order } from "./node.ts"
+import type { Command, NodeEvent, NodeSettings } from "./node.ts"
 
 /** A node's process, which is restarted after each crash until the test ends. */
 class Program implements AsyncDisposable {
-  deaths = 0
+  crashes = 0
   /** All the outcomes that it has reported, by transaction. */
   readonly outcomes = new Map<string, Set<TransactionOutcome>>()
   readonly #settings: NodeSettings
-  readonly #tell: () => void
+  readonly #notify: () => void
   #child: ChildProcess
   #transaction: string | undefined
-  #isOver = false
+  #isDisposed = false
 
-  constructor(settings: NodeSettings, tell: () => void) {
+  constructor(settings: NodeSettings, notify: () => void) {
     this.#settings = settings
-    this.#tell = tell
+    this.#notify = notify
     this.#child = this.#start()
   }
 
   #start(): ChildProcess {
     const child = fork(join(import.meta.dirname, "node.ts"), [JSON.stringify(this.#settings)])
-    child.on("message", (news: News) => {
-      if (news._tag === "Decided") {
-        this.outcomes.set(news.transaction, (this.outcomes.get(news.transaction) ?? new Set()).add(news.outcome))
-      } else if (this.deaths > 0 && this.#transaction !== undefined) {
+    child.on("message", (event: NodeEvent) => {
+      if (event._tag === "Decided") {
+        this.outcomes.set(event.transaction, (this.outcomes.get(event.transaction) ?? new Set()).add(event.outcome))
+      } else if (this.crashes > 0 && this.#transaction !== undefined) {
         // It may have crashed before starting the transaction. `Begin` is idempotent, so resend it.
         this.#send({ _tag: "Begin", transaction: this.#transaction })
       }
-      this.#tell()
+      this.#notify()
     })
     child.on("exit", (_, signal) => {
-      if (this.#isOver) return
+      if (this.#isDisposed) return
       if (signal !== "SIGKILL") throw new Error(`${this.#settings.name} has ended by itself`)
-      this.deaths++
+      this.crashes++
       this.#child = this.#start()
     })
     return child
   }
 
-  #send(order: Order): void {
-    if (this.#child.connected) this.#child.send(order, () => {})
+  #send(command: Command): void {
+    if (this.#child.connected) this.#child.send(command, () => {})
   }
 
-  begin(transaction: string, death?: number): void {
+  begin(transaction: string, crashPoint?: number): void {
     this.#transaction = transaction
-    this.#send({ _tag: "Begin", transaction, ...(death !== undefined && { death }) })
+    this.#send({ _tag: "Begin", transaction, ...(crashPoint !== undefined && { death: crashPoint }) })
   }
 
   end(transaction: string): void {
@@ -62,7 +62,7 @@ class Program implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true
+    this.#isDisposed = true
     this.#child.kill("SIGKILL")
     if (this.#child.exitCode === null && this.#child.signalCode === null) await once(this.#child, "exit")
   }
@@ -88,10 +88,10 @@ test("two databases agree on every transfer, at every crash point of the coordin
   const names = ["coordinator", "p1", "p2"] as const
   const ports = await freePorts(names.length)
   const peers = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]))
-  let news = Promise.withResolvers<void>()
-  const tell = (): void => {
-    news.resolve()
-    news = Promise.withResolvers()
+  let event = Promise.withResolvers<void>()
+  const notify = (): void => {
+    event.resolve()
+    event = Promise.withResolvers()
   }
   const [coordinator, p1, p2] = names.map((name, index) => {
     const database = databases[index - 1]
@@ -101,7 +101,7 @@ test("two databases agree on every transfer, at every crash point of the coordin
         database === undefined
           ? settings
           : { ...settings, database: { port: database.port, amount: index === 1 ? -1 : 1 } },
-        tell,
+        notify,
       ),
     )
   }) as [Program, Program, Program]
@@ -109,15 +109,15 @@ test("two databases agree on every transfer, at every crash point of the coordin
 
   const transactions: Array<string> = []
   for (const victim of [coordinator, p1]) {
-    for (let death = 0, deaths = -1; deaths < victim.deaths; death++) {
-      deaths = victim.deaths
+    for (let crashPoint = 0, crashes = -1; crashes < victim.crashes; crashPoint++) {
+      crashes = victim.crashes
       const transaction = `t${transactions.length}`
       transactions.push(transaction)
-      for (const program of programs) program.begin(transaction, program === victim ? death : undefined)
-      while (programs.some(({ outcomes }) => !outcomes.has(transaction))) await news.promise
+      for (const program of programs) program.begin(transaction, program === victim ? crashPoint : undefined)
+      while (programs.some(({ outcomes }) => !outcomes.has(transaction))) await event.promise
       for (const program of programs) program.end(transaction)
     }
-    expect(victim.deaths).toBeGreaterThan(4)
+    expect(victim.crashes).toBeGreaterThan(4)
   }
 
   for (const transaction of transactions) {

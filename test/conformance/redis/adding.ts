@@ -7,11 +7,11 @@ import { createClient } from "@redis/client"
 import { setTimeout as pause } from "node:timers/promises"
 import type { Client } from "../../../model-check/testing/experiment/index.ts"
 import { Lock } from "./lock.ts"
-import type { Story } from "./sleeper.ts"
+import type { Scenario } from "./sleeper.ts"
 
 export default async ({ call, servers: { redis: address } }: Client) => {
   const redis = await createClient({ socket: { host: "127.0.0.1", port: address?.port as number } }).connect()
-  const { kind, milliseconds } = JSON.parse(await redis.get("story") as string) as Story
+  const { kind, milliseconds } = JSON.parse(await redis.get("story") as string) as Scenario
   const lock = new Lock(redis, kind, milliseconds)
   await call({ _tag: "Lock" }, async () => {
     while (!await lock.tryLock()) await pause(10)

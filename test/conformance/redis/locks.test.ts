@@ -4,11 +4,11 @@ import { judge, type JudgedObject, leased, mutex, sharedCounter } from "../../..
 import { type Clients, experiment, type InjectedFault, pause } from "../../../model-check/testing/experiment/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { LockKind } from "./lock.ts"
-import type { Story } from "./sleeper.ts"
+import type { Scenario } from "./sleeper.ts"
 
 /** The verdicts on a lock and on the counter that it protects. */
 const verdictsOn = async (
-  story: Story,
+  story: Scenario,
   clients: Clients = { file: "./sleeper.ts", count: 3, turns: 1 },
   faults: ReadonlyArray<InjectedFault> = [],
 ) => {

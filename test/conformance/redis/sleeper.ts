@@ -13,7 +13,7 @@ import type { Client } from "../../../model-check/testing/experiment/index.ts"
 import { Lock, type LockKind } from "./lock.ts"
 
 /** The settings that the test stores under the key `story`. */
-export interface Story {
+export interface Scenario {
   readonly kind: LockKind
   /** The time after which the lock expires. */
   readonly milliseconds: number
@@ -24,40 +24,40 @@ export interface Story {
 export default async ({ call, client, servers: { redis: address } }: Client) => {
   const redis = createClient({ socket: { host: "127.0.0.1", port: address?.port as number } })
   await redis.connect()
-  const { kind, milliseconds, wakesInTime = false } = JSON.parse(await redis.get("story") as string) as Story
+  const { kind, milliseconds, wakesInTime = false } = JSON.parse(await redis.get("story") as string) as Scenario
   const lock = new Lock(redis, kind, milliseconds)
-  const say = (event: string) => redis.rPush(event, "")
+  const signal = (event: string) => redis.rPush(event, "")
   /** Waits for one of these events. */
-  const hear = (...events: ReadonlyArray<string>) => redis.blPop([...events], 0)
+  const waitFor = (...events: ReadonlyArray<string>) => redis.blPop([...events], 0)
 
   const acquire = async (who: string) => {
     await call({ _tag: "Lock" }, async () => {
       while (!await lock.tryLock()) {
-        await say(`${who} waits`)
+        await signal(`${who} waits`)
         await pause(10)
       }
     })
-    await say(`${who} has the lock`)
+    await signal(`${who} has the lock`)
   }
   const release = () => call({ _tag: "Unlock" }, () => lock.unlock())
 
   if (client === 0) {
     await acquire("first")
     await lock.add(call, async () => {
-      await say("first has read")
-      await hear("second has added", ...wakesInTime ? ["second waits"] : [])
+      await signal("first has read")
+      await waitFor("second has added", ...wakesInTime ? ["second waits"] : [])
     })
     await release()
-    await say("first has unlocked")
+    await signal("first has unlocked")
   } else if (client === 1) {
-    await hear("first has read")
+    await waitFor("first has read")
     await acquire("second")
     await lock.add(call)
-    await say("second has added")
-    await hear("third waits", "third has the lock")
+    await signal("second has added")
+    await waitFor("third waits", "third has the lock")
     await release()
   } else {
-    await hear("first has unlocked")
+    await waitFor("first has unlocked")
     await acquire("third")
     await lock.add(call)
     await release()

@@ -95,11 +95,11 @@ const unpacked = async (): Promise<string> => {
     })
     return FOLDER
   } catch (error) {
-    const said = (error as { readonly stderr?: string }).stderr?.trim().split("\n").at(-1) ?? String(error)
+    const reason = (error as { readonly stderr?: string }).stderr?.trim().split("\n").at(-1) ?? String(error)
     throw new ServersMissing(
       `the packages ${
         SERVERS.join(", ")
-      } cannot be unpacked from Debian's: ${said}. See whether "apt-get update" works here`,
+      } cannot be unpacked from Debian's: ${reason}. See whether "apt-get update" works here`,
       { cause: error },
     )
   } finally {

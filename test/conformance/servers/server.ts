@@ -19,18 +19,18 @@ import { program } from "./debian.ts"
 export interface Server extends ServerUnderTest, AsyncDisposable {}
 
 /** A server's port and working directory. */
-export interface Place {
+export interface ServerLocation {
   readonly port: number
   readonly folder: string
 }
 
-export interface Start {
+export interface StartOptions {
   readonly name: string
   /** The program's path in Debian, such as `usr/sbin/nginx`. */
   readonly path: string
-  readonly args: (place: Place) => ReadonlyArray<string>
+  readonly args: (location: ServerLocation) => ReadonlyArray<string>
   /** Setup before the start, such as writing a configuration file or initialising a database. */
-  readonly prepare?: (place: Place) => unknown
+  readonly prepare?: (place: ServerLocation) => unknown
   /** The log line that signals readiness, if the server listens before it is ready. */
   readonly answers?: RegExp
   /** The user ID to run as; the test's by default. */
@@ -42,15 +42,15 @@ export interface Start {
 const listens = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1")
-    const say = (listening: boolean): void => {
+    const finish = (listening: boolean): void => {
       socket.destroy()
       resolve(listening)
     }
-    socket.once("connect", () => say(true)).once("error", () => say(false))
+    socket.once("connect", () => finish(true)).once("error", () => finish(false))
   })
 
 /** A watchdog script. It reads the server's PID, and cleans up when the test closes its input or is killed. */
-const KEEPER = `read pid; cat
+const WATCHDOG = `read pid; cat
 if [ -n "$pid" ]; then
   kill -s "$1" $pid; kill -s CONT $pid
   for moment in $(seq 250); do kill -s 0 $pid || break; sleep 0.02; done
@@ -67,31 +67,31 @@ const STARTS_WITHIN = 60_000
  * @throws an error with the end of the server's log, if it exits or is not ready within a minute.
  */
 export const start = async (
-  { answers = /(?:)/, args, end = "KILL", name, path, prepare, user }: Start,
+  { answers = /(?:)/, args, end = "KILL", name, path, prepare, user }: StartOptions,
 ): Promise<Server> => {
   const { env, path: file } = await program(path)
   const folder = mkdtempSync(join(tmpdir(), `touchstone-${name}-`))
   if (user !== undefined) chownSync(folder, user, user)
   // The watchdog has its own process group, so that it outlives an interrupted test.
-  const keeper = spawn("sh", ["-c", KEEPER, "keeper", end, folder], {
+  const watchdog = spawn("sh", ["-c", WATCHDOG, "keeper", end, folder], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   })
-  keeper.unref()
-  ;(keeper.stdin as Socket).unref()
-  const gone = once(keeper, "exit")
+  watchdog.unref()
+  ;(watchdog.stdin as Socket).unref()
+  const gone = once(watchdog, "exit")
   const stop = async (): Promise<void> => {
-    keeper.ref()
-    keeper.stdin.end()
+    watchdog.ref()
+    watchdog.stdin.end()
     await gone
   }
   try {
     const [port] = await freePorts(1) as [number]
-    const place = { port, folder }
-    await prepare?.(place)
+    const location = { port, folder }
+    await prepare?.(location)
     const log = join(folder, "log")
     const output = openSync(log, "a")
-    const server = spawn(file, args(place), {
+    const server = spawn(file, args(location), {
       cwd: folder,
       env,
       stdio: ["ignore", output, output],
@@ -101,13 +101,13 @@ export const start = async (
     server.unref()
     await once(server, "spawn")
     const pid = server.pid as number
-    keeper.stdin.write(`${pid}\n`)
+    watchdog.stdin.write(`${pid}\n`)
     for (const latest = Date.now() + STARTS_WITHIN;; await setTimeout(20)) {
-      const said = readFileSync(log, "utf8")
+      const logText = readFileSync(log, "utf8")
       if (server.exitCode !== null || server.signalCode !== null || Date.now() > latest) {
-        throw new Error(`${name} does not start: ${said.trim().split("\n").slice(-5).join("\n")}`)
+        throw new Error(`${name} does not start: ${logText.trim().split("\n").slice(-5).join("\n")}`)
       }
-      if (answers.test(said) && await listens(port)) break
+      if (answers.test(logText) && await listens(port)) break
     }
     return { name, pid, port, [Symbol.asyncDispose]: stop }
   } catch (error) {

@@ -10,13 +10,13 @@ import {
 } from "../../../model-check/suites/lock/pessimistic-lock/sabotage.ts"
 import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
 import { type Clock, named, names, unordered } from "../../../src/index.ts"
-import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
+import { minLease, pessimisticLock } from "../../../src/lock/index.ts"
 import { type Schedule, TICK } from "./schedule.ts"
 import type { ScheduledRun } from "./scheduled-run.ts"
 
 /** The ticks for which a client relies on its lease, and for which the server grants it if clocks do not drift. */
 const TERM = 100
-const LEASE = leastLease(TERM, {})
+const LEASE = minLease(TERM, {})
 
 /**
  * A lock server with the clients `c1`, `c2` and `c3`. The bug is a `change` to the processes whose names start with
@@ -35,7 +35,7 @@ const lock = (
   system: (isBroken) => {
     const { definition } = pessimisticLock({
       clients: 3,
-      lease: { term: TERM, lease: leastLease(TERM, clock) - (isBroken ? missing : 0), mayOverlap: true },
+      lease: { term: TERM, lease: minLease(TERM, clock) - (isBroken ? missing : 0), mayOverlap: true },
       requests: "unbounded",
       extensions: "unbounded",
       network: unordered({ loss: "unbounded", duplication: "unbounded" }),
@@ -78,9 +78,9 @@ const reliesTooLong = async (run: ScheduledRun): Promise<void> => {
 }
 
 /** Delays a release until the lock has been granted to another client or a later request. */
-const releasesLate = (next: string): Schedule["happens"] => async (run) => {
+const releasesLate = (next: string): Schedule["script"] => async (run) => {
   await acquire(run, "c1")
-  const arrive = run.keep(({ message }) => message._tag === "Release")
+  const arrive = run.hold(({ message }) => message._tag === "Release")
   await release(run, "c1")
   await expire(run)
   await acquire(run, next)
@@ -93,7 +93,7 @@ const releasesLate = (next: string): Schedule["happens"] => async (run) => {
 export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   "lock/pessimistic-lock/sabotage-server-forgets": {
     ...lock({ change: server.serverForgets }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await run.restart("server")
       await acquire(run, "c2")
@@ -101,22 +101,22 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "lock/pessimistic-lock/sabotage-given-twice": {
     ...lock({ change: server.givenTwice }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await acquire(run, "c2")
     },
   },
   "lock/pessimistic-lock/sabotage-released-by-anybody": {
     ...lock({ change: server.releasedByAnybody }),
-    happens: releasesLate("c2"),
+    script: releasesLate("c2"),
   },
   "lock/pessimistic-lock/sabotage-released-by-name": {
     ...lock({ change: server.releasedByName }),
-    happens: releasesLate("c1"),
+    script: releasesLate("c1"),
   },
   "lock/pessimistic-lock/sabotage-lives-share-token": {
     ...lock({ change: clients.livesShareToken, who: "c" }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await run.restart("c1")
       await acquire(run, "c1")
@@ -124,8 +124,8 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "lock/pessimistic-lock/sabotage-counts-from-answer": {
     ...lock({ change: clients.countsFromAnswer(TERM), who: "c" }),
-    happens: async (run) => {
-      const arrive = run.keep(({ message }) => message._tag === "Granted")
+    script: async (run) => {
+      const arrive = run.hold(({ message }) => message._tag === "Granted")
       const acquired = acquire(run, "c1")
       await run.until("server", isOwner("c1"))
       await run.pass(TERM - 1)
@@ -138,8 +138,8 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   // The grant for the first request arrives after the client has sent a second.
   "lock/pessimistic-lock/sabotage-old-grant": {
     ...lock({ change: clients.oldGrant, who: "c" }),
-    happens: async (run) => {
-      const arrive = run.keep(({ message, to }) => to === "c1" && message._tag === "Granted")
+    script: async (run) => {
+      const arrive = run.hold(({ message, to }) => to === "c1" && message._tag === "Granted")
       void acquire(run, "c1")
       await run.until("server", isOwner("c1"))
       await expire(run)
@@ -154,7 +154,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "lock/pessimistic-lock/sabotage-hasty-extension": {
     ...lock({ change: clients.hastyExtension, who: "c" }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await run.pass(TERM - 1)
       run.lose(({ message }) => message._tag === "Extend")
@@ -165,9 +165,9 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "lock/pessimistic-lock/sabotage-told-twice": {
     ...lock({ change: clients.toldTwice, who: "c" }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
-      run.repeat(({ message }) => message._tag === "Extended")
+      run.duplicate(({ message }) => message._tag === "Extended")
       await run.call("c1", "choose", "extend")
       await run.until("c1", ({ extension }) => extension === 1)
       await expire(run)
@@ -176,7 +176,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "lock/pessimistic-lock/sabotage-late-extension": {
     ...lock({ change: clients.lateExtension, who: "c" }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await run.call("c1", "choose", "extend")
       await run.until("c1", ({ extension }) => extension === 1)
@@ -190,8 +190,8 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   // The client is paused while the grant is in flight.
   "lock/pessimistic-lock/sabotage-no-check": {
     ...lock({ change: clients.noCheck, who: "c" }),
-    happens: async (run) => {
-      const arrive = run.keep(({ message, to }) => to === "c1" && message._tag === "Granted")
+    script: async (run) => {
+      const arrive = run.hold(({ message, to }) => to === "c1" && message._tag === "Granted")
       const acquired = acquire(run, "c1")
       await run.until("server", isOwner("c1"))
       await expire(run, LEASE, ["c1"])
@@ -204,7 +204,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   // The lease is one tick too short, and the server's timer fires before the client's.
   "lock/pessimistic-lock/no-margin-2": {
     ...lock({ missing: 1 }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
       await expire(run, TERM, ["c1"])
       await reliesTooLong(run)
@@ -213,9 +213,9 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   // Likewise, but the server's clock runs twice as fast, and the client's timer is a tick late.
   "lock/pessimistic-lock/margin-too-small-2": {
     ...lock({ missing: 1, clock: { rate: { min: 1, max: 2 }, late: 1 } }),
-    happens: async (run) => {
+    script: async (run) => {
       await acquire(run, "c1")
-      await run.hurry("server", TERM + 1)
+      await run.advanceClock("server", TERM + 1)
       await expire(run, TERM + 1, ["c1"])
       await reliesTooLong(run)
     },

@@ -11,17 +11,17 @@ import { join } from "node:path"
 import { bundled } from "../../../docs/demo/cluster.ts"
 
 /** A message from a host: an outgoing network message, or the result of a call. */
-export type Said =
+export type FromHost =
   | { readonly _tag: "Sent"; readonly to: string; readonly text: string }
   | { readonly _tag: "Returned"; readonly call: number; readonly value?: unknown; readonly error?: string }
 
 /** A message to a host: an incoming network message, or a call. */
-export type Heard =
+export type ToHost =
   | { readonly _tag: "Arrived"; readonly from: string; readonly text: string }
   | { readonly _tag: "Called"; readonly call: number; readonly method: string; readonly args: ReadonlyArray<any> }
 
 /** An OS process that hosts one node at a time. */
-export class Player {
+export class NodeHost {
   readonly #process: ChildProcess
   readonly #returns = new Map<number, PromiseWithResolvers<any>>()
   #calls = 0
@@ -30,12 +30,12 @@ export class Player {
 
   constructor(program: string) {
     this.#process = fork(program, { execArgv: ["--disable-warning=ExperimentalWarning"] })
-    this.#process.on("message", (said: Said) => {
-      if (said._tag === "Sent") return this.sent(said.to, said.text)
-      const returned = this.#returns.get(said.call)
-      this.#returns.delete(said.call)
-      if (said.error === undefined) returned?.resolve(said.value)
-      else returned?.reject(new Error(said.error))
+    this.#process.on("message", (message: FromHost) => {
+      if (message._tag === "Sent") return this.sent(message.to, message.text)
+      const returned = this.#returns.get(message.call)
+      this.#returns.delete(message.call)
+      if (message.error === undefined) returned?.resolve(message.value)
+      else returned?.reject(new Error(message.error))
     })
     this.#process.on("exit", () => {
       for (const { reject } of this.#returns.values()) reject(new Error("the process has ended"))
@@ -47,13 +47,13 @@ export class Player {
     const returned = Promise.withResolvers<any>()
     const call = ++this.#calls
     this.#returns.set(call, returned)
-    this.#say({ _tag: "Called", call, method, args })
+    this.#send({ _tag: "Called", call, method, args })
     return returned.promise
   }
 
   /** Delivers a message to the node. */
   receive(from: string, text: string): void {
-    this.#say({ _tag: "Arrived", from, text })
+    this.#send({ _tag: "Arrived", from, text })
   }
 
   /** Kills the process. Messages that it has sent stay in flight. */
@@ -64,17 +64,17 @@ export class Player {
     await ended
   }
 
-  #say(heard: Heard): void {
-    this.#process.send(heard, () => {})
+  #send(message: ToHost): void {
+    this.#process.send(message, () => {})
   }
 }
 
 /** The hosts of a test. */
-export class Players implements AsyncDisposable {
+export class HostPool implements AsyncDisposable {
   readonly #folder: string
   readonly #program: string
-  readonly #all = new Set<Player>()
-  readonly #idle: Array<Player> = []
+  readonly #all = new Set<NodeHost>()
+  readonly #idle: Array<NodeHost> = []
 
   private constructor(folder: string, program: string) {
     this.#folder = folder
@@ -82,27 +82,27 @@ export class Players implements AsyncDisposable {
   }
 
   /** Bundles the hosts' program, and creates an empty pool. */
-  static async prepare(): Promise<Players> {
+  static async prepare(): Promise<HostPool> {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-players-"))
-    return new Players(folder, await bundled(join(import.meta.dirname, "scheduled-process.ts"), folder))
+    return new HostPool(folder, await bundled(join(import.meta.dirname, "scheduled-process.ts"), folder))
   }
 
   /** Takes an idle host, or starts a new one. */
-  take(): Player {
-    const player = this.#idle.pop() ?? new Player(this.#program)
-    this.#all.add(player)
-    return player
+  take(): NodeHost {
+    const host = this.#idle.pop() ?? new NodeHost(this.#program)
+    this.#all.add(host)
+    return host
   }
 
   /** Stops a host's node, and returns the host to the pool. */
-  async give(player: Player): Promise<void> {
-    player.sent = () => {}
-    await player.call("end")
-    this.#idle.push(player)
+  async release(host: NodeHost): Promise<void> {
+    host.sent = () => {}
+    await host.call("end")
+    this.#idle.push(host)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#all].map((player) => player.kill()))
+    await Promise.all([...this.#all].map((host) => host.kill()))
     rmSync(this.#folder, { recursive: true, force: true })
   }
 }

@@ -15,7 +15,7 @@ import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
 import { named, names, sampled, unordered } from "../../../src/index.ts"
 import { raftClient, raftCluster } from "../../../src/replication/index.ts"
 import type { Schedule } from "./schedule.ts"
-import type { Mail, ScheduledRun } from "./scheduled-run.ts"
+import type { Envelope, ScheduledRun } from "./scheduled-run.ts"
 
 const Operation = Schema.TaggedUnion({
   Get: { key: Schema.String },
@@ -35,18 +35,18 @@ type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
  * @param how - the bug: a `change` to the processes whose names start with `who`, or a `mistake` in the configuration.
  */
 const store = (
-  asked: ReadonlyArray<string>,
+  contacts: ReadonlyArray<string>,
   { change, mistake = {}, servers = 3, who = "s", ...options }:
     & { readonly change?: Change; readonly mistake?: Options; readonly servers?: number; readonly who?: string }
     & Options = {},
 ): Pick<Schedule, "system" | "object" | "processes"> => ({
   object,
-  processes: [...names("s", servers), ...names("c", asked.length)],
+  processes: [...names("s", servers), ...names("c", contacts.length)],
   system: (isBroken) => {
     const { definition } = raftCluster({
       object,
       servers: names("s", servers),
-      clients: asked.map(() => ({ operations, requests: "unbounded" })),
+      clients: contacts.map(() => ({ operations, requests: "unbounded" })),
       seeking: {},
       takesSnapshots: true,
       // A schedule decides who leads, by moving one clock at a time. These extensions would resist that.
@@ -57,7 +57,7 @@ const store = (
       ...isBroken && mistake,
     })
     const processes = definition.processes.map(({ name, process }) => {
-      const server = asked[Number(name.slice(1)) - 1] as string
+      const server = contacts[Number(name.slice(1)) - 1] as string
       const own = name.startsWith("c")
         ? raftClient({ operations, requests: "unbounded", servers: [server] })
         : process
@@ -75,30 +75,30 @@ const ELECTION = 3
  */
 export const elect = async (run: ScheduledRun, server: string, term: number): Promise<void> => {
   for (let { currentTerm } = await run.call(server, "state"); currentTerm < term;) {
-    await run.hurry(server, ELECTION)
+    await run.advanceClock(server, ELECTION)
     currentTerm = (await run.until(server, (state) => state.currentTerm > currentTerm)).currentTerm
   }
   await run.until(server, ({ currentTerm, role }) => currentTerm === term && role._tag === "Leader")
 }
 
-const ask = (run: ScheduledRun, client: string, operation: typeof Operation.Type): Promise<unknown> =>
+const request = (run: ScheduledRun, client: string, operation: typeof Operation.Type): Promise<unknown> =>
   run.record(client, operation, () => run.call(client, "request", "ask", { operation }))
-const get = (run: ScheduledRun, client: string) => ask(run, client, { _tag: "Get", key: "x" })
-const put = (run: ScheduledRun, client: string, value = "1") => ask(run, client, { _tag: "Put", key: "x", value })
-const append = (run: ScheduledRun, client: string) => ask(run, client, { _tag: "Append", key: "x", value: "1" })
+const get = (run: ScheduledRun, client: string) => request(run, client, { _tag: "Get", key: "x" })
+const put = (run: ScheduledRun, client: string, value = "1") => request(run, client, { _tag: "Put", key: "x", value })
+const append = (run: ScheduledRun, client: string) => request(run, client, { _tag: "Append", key: "x", value: "1" })
 
 const isServer = (name: string): boolean => name.startsWith("s")
 /** Matches the messages between a server and the others, in both directions. */
-const among = (server: string, others: (name: string) => boolean = isServer) => ({ from, to }: Mail): boolean =>
+const among = (server: string, others: (name: string) => boolean = isServer) => ({ from, to }: Envelope): boolean =>
   (from === server && others(to)) || (to === server && others(from))
 
 /** A server votes for two candidates in one term. Each of them then serves a client. */
 const votesTwice = (change: Change): Schedule => ({
   ...store(["s1", "s2"], { change }),
-  happens: async (run) => {
+  script: async (run) => {
     run.lose(among("s1", (name) => name === "s2"))
-    const arrive = run.keep(({ from, to }) => from === "s3" && to === "s1")
-    await run.hurry("s1")
+    const arrive = run.hold(({ from, to }) => from === "s3" && to === "s1")
+    await run.advanceClock("s1")
     await run.until("s3", ({ votedFor }) => votedFor === "s1")
     await run.restart("s3")
     await elect(run, "s2", 1)
@@ -111,7 +111,7 @@ const votesTwice = (change: Change): Schedule => ({
 
 /** The first server leads, and commits a value with the third. Then the second is elected in `term`. */
 const changesLeader =
-  (term: number, between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["happens"] =>
+  (term: number, between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["script"] =>
   async (run) => {
     const heal = run.lose(among("s2"))
     await elect(run, "s1", 1)
@@ -124,8 +124,8 @@ const changesLeader =
   }
 
 /** A response is lost, and the client retries. */
-const asksAgain =
-  (between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["happens"] => async (run) => {
+const retries =
+  (between: (run: ScheduledRun) => Promise<unknown> = async () => {}): Schedule["script"] => async (run) => {
     await elect(run, "s1", 1)
     const heal = run.lose(({ to }) => to === "c1")
     const appended = append(run, "c1")
@@ -133,7 +133,7 @@ const asksAgain =
     await run.call("s1", "choose", "compact")
     await between(run)
     heal()
-    await run.hurry("c1")
+    await run.advanceClock("c1")
     await appended
     await get(run, "c1")
   }
@@ -152,15 +152,15 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   "replication/raft-cluster/sabotage-term-forgotten": votesTwice(rules.termForgotten),
   "replication/raft-cluster/sabotage-log-forgotten": {
     ...store(["s1", "s2"], { change: rules.logForgotten }),
-    happens: changesLeader(2, (run) => run.restart("s3")),
+    script: changesLeader(2, (run) => run.restart("s3")),
   },
   "replication/raft-cluster/sabotage-any-log-wins": {
     ...store(["s1", "s2"], { change: rules.anyLogWins }),
-    happens: changesLeader(2),
+    script: changesLeader(2),
   },
   "replication/raft-cluster/sabotage-answered-early": {
     ...store(["s1", "s2"], { change: rules.answeredEarly }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       run.lose(among("s1"))
       await put(run, "c1")
@@ -171,7 +171,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // The first server retains a conflicting entry at the index where the others have the write.
   "replication/raft-cluster/sabotage-not-consistent": {
     ...store(["s1", "s2", "s3"], { change: rules.notConsistent }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       const heal = run.lose(among("s1"))
       const own = get(run, "c1")
@@ -180,11 +180,11 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await put(run, "c2")
       await elect(run, "s3", 3)
       heal()
-      await ask(run, "c3", { _tag: "Put", key: "y", value: "2" })
-      await run.hurry("s3")
+      await request(run, "c3", { _tag: "Put", key: "y", value: "2" })
+      await run.advanceClock("s3")
       await run.until("s1", ({ log }) => log.length === 2)
       await elect(run, "s1", 4)
-      await run.hurry("c1")
+      await run.advanceClock("c1")
       await own
       await get(run, "c1")
     },
@@ -193,7 +193,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // term 2.
   "replication/raft-cluster/sabotage-earlier-term-committed": {
     ...store(["s1", "s2"], { change: rules.earlierTermCommitted }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       const healFirst = run.lose(among("s1"))
       const early = put(run, "c1")
@@ -204,23 +204,23 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await run.until("s2", ({ log }) => log.length === 1)
       healFirst()
       await elect(run, "s1", 3)
-      await run.hurry("s1")
+      await run.advanceClock("s1")
       await early
       healSecond()
       run.lose(among("s1"))
       await elect(run, "s2", 4)
-      await run.hurry("s2")
+      await run.advanceClock("s2")
       await other
       await get(run, "c2")
     },
   },
   "replication/raft-cluster/sabotage-applied-twice": {
     ...store(["s1"], { change: rules.appliedTwice }),
-    happens: asksAgain(),
+    script: retries(),
   },
   "replication/raft-cluster/sabotage-snapshot-without-answers": {
     ...store(["s1"], { change: rules.snapshotWithoutAnswers }),
-    happens: asksAgain(async (run) => {
+    script: retries(async (run) => {
       await run.restart("s1")
       await elect(run, "s1", 2)
     }),
@@ -228,7 +228,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // A restarted client reuses its request numbers, and gets an old cached response.
   "replication/raft-cluster/sabotage-numbers-forgotten": {
     ...store(["s1", "s1"], { change: { forgets: ["reserved"] }, who: "c" }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       await get(run, "c1")
       await put(run, "c2")
@@ -239,7 +239,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // The first server removes both others, and forms a majority alone.
   "replication/raft-cluster/sabotage-changes-at-once": {
     ...store(["s1", "s2"], { change: rules.changesAtOnce, changes: 2 }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       await run.until("s1", ({ commitIndex }) => commitIndex === 1)
       run.lose(among("s1"))
@@ -252,7 +252,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   },
   "replication/raft-reads/sabotage-reads-alone": {
     ...store(["s1", "s2"], { change: rules.readsAlone, reads: { isRead } }),
-    happens: async (run) => {
+    script: async (run) => {
       await elect(run, "s1", 1)
       run.lose(among("s1"))
       await elect(run, "s2", 2)
@@ -263,7 +263,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // The second server has the value in its log, and does not know that it is committed.
   "replication/raft-reads/sabotage-reads-early": {
     ...store(["s1", "s2"], { change: rules.readsEarly, reads: { isRead } }),
-    happens: async (run) => {
+    script: async (run) => {
       const heal = run.lose(among("s3"))
       await elect(run, "s1", 1)
       await put(run, "c1")
@@ -277,17 +277,17 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // The confirmation arrives after the leader's lease should have expired.
   "replication/raft-reads/sabotage-confirmed-late": {
     ...store(["s1", "s2"], { change: rules.confirmedLate, clock: {}, ...leasing }),
-    happens: async (run) => {
-      await run.hurry("s3", ELECTION)
+    script: async (run) => {
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s1", 1)
-      const arrive = run.keep(({ message }) => message._tag === "Confirmed")
+      const arrive = run.hold(({ message }) => message._tag === "Confirmed")
       const read = get(run, "c1")
       await run.until("s1", ({ role }) => role.asked === 1)
-      await run.hurry("s1", 2)
+      await run.advanceClock("s1", 2)
       arrive()
       await read
       run.lose(among("s1"))
-      await run.hurry("s3", ELECTION)
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s2", 2)
       await put(run, "c2")
       await get(run, "c1")
@@ -301,13 +301,13 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       reads: { isRead, lease: 1 },
       mistake: { reads: { isRead, lease: 2 }, mayBeWrong: true },
     }),
-    happens: async (run) => {
-      await run.hurry("s3", ELECTION)
+    script: async (run) => {
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s1", 1)
       await get(run, "c1")
       run.lose(among("s1"))
-      await run.hurry("s1", Math.ceil(ELECTION / 2) - 1)
-      await run.hurry("s3", ELECTION)
+      await run.advanceClock("s1", Math.ceil(ELECTION / 2) - 1)
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s2", 2)
       await put(run, "c2")
       await get(run, "c1")
@@ -316,13 +316,13 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // No clock drifts, but the lease is longer than the election timeout.
   "replication/raft-reads/sabotage-lease-rounded-up": {
     ...store(["s1", "s2"], { clock: {}, ...leasing, mistake: { reads: { isRead, lease: 4 }, mayBeWrong: true } }),
-    happens: async (run) => {
-      await run.hurry("s3", ELECTION)
+    script: async (run) => {
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s1", 1)
       await get(run, "c1")
       run.lose(among("s1"))
-      await run.hurry("s1", 3)
-      await run.hurry("s3", ELECTION)
+      await run.advanceClock("s1", 3)
+      await run.advanceClock("s3", ELECTION)
       await elect(run, "s2", 2)
       await put(run, "c2")
       await get(run, "c1")
@@ -336,7 +336,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       members: names("s", 4),
       changes: "unbounded",
     }),
-    happens: async (run) => {
+    script: async (run) => {
       const isolated = run.lose(({ from, message }) => from === "s1" && message._tag === "AppendEntries")
       await elect(run, "s1", 1)
       await run.call("s1", "choose", "change", { server: "s5" })
@@ -354,6 +354,6 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   // A server that has lost its disk must not rejoin under the same name.
   "replication/raft-cluster/disk-lost": {
     ...store(["s1", "s2"]),
-    happens: changesLeader(1, (run) => run.restart("s3", { losesDisk: run.isBroken })),
+    script: changesLeader(1, (run) => run.restart("s3", { losesDisk: run.isBroken })),
   },
 }

@@ -15,7 +15,7 @@ export interface Schedule {
   readonly object: JudgedObject<any, any>
   /** The processes that run from the start. */
   readonly processes: ReadonlyArray<string>
-  readonly happens: (run: ScheduledRun) => Promise<unknown>
+  readonly script: (run: ScheduledRun) => Promise<unknown>
 }
 
 /** The length of a tick, in milliseconds. In a system without a clock, each timer fires after one tick. */

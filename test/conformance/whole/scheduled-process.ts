@@ -6,13 +6,13 @@
 import { Clock, Context, Duration, Effect, Exit, Layer, Scope } from "effect"
 import { join } from "node:path"
 import { environment, type Receive, sqliteStore, start, Transport } from "../../../src/runtime/index.ts"
-import type { Heard, Said } from "./players.ts"
+import type { FromHost, ToHost } from "./players.ts"
 import { TICK } from "./schedule.ts"
 import type { ProcessSettings } from "./scheduled-run.ts"
 import { schedules } from "./schedules.ts"
 
 /** A manually advanced clock. With `oversleeps`, time advances but due timers do not fire yet. */
-class MovedClock implements Clock.Clock {
+class ManualClock implements Clock.Clock {
   #now = 0
   #sleepers: ReadonlyArray<{ readonly until: number; readonly wake: () => void }> = []
 
@@ -42,11 +42,11 @@ class MovedClock implements Clock.Clock {
   }
 }
 
-const say = (said: Said): void => void process.send?.(said)
+const sendToParent = (message: FromHost): void => void process.send?.(message)
 
 /** Starts a node of a schedule, and returns the functions that control it. */
-const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: ProcessSettings) => {
-  const clock = new MovedClock()
+const startNode = async ({ acceptDataLoss, directory, isBroken, name, schedule }: ProcessSettings) => {
+  const clock = new ManualClock()
   const scope = Scope.makeUnsafe()
   let receive: Receive = () => Effect.void
   const ports = Layer.mergeAll(
@@ -55,7 +55,7 @@ const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: Pro
         Effect.sync(() => {
           receive = own
         }),
-      send: (_, to, text) => Effect.sync(() => say({ _tag: "Sent", to, text })),
+      send: (_, to, text) => Effect.sync(() => sendToParent({ _tag: "Sent", to, text })),
     }),
     sqliteStore(join(directory, `${name}.sqlite`)),
     environment({}),
@@ -92,16 +92,16 @@ const play = async ({ acceptDataLoss, directory, isBroken, name, schedule }: Pro
 }
 
 /** The current node. The next starts only after it has stopped. */
-let played: ReturnType<typeof play>
-process.on("message", async (heard: Heard) => {
-  if (heard._tag === "Arrived") return void (await played).receive(heard.from, heard.text)
-  const { args, call, method } = heard
+let current: ReturnType<typeof startNode>
+process.on("message", async (message: ToHost) => {
+  if (message._tag === "Arrived") return void (await current).receive(message.from, message.text)
+  const { args, call, method } = message
   try {
-    if (method === "play") played = play(args[0])
-    const { methods } = await played
-    say({ _tag: "Returned", call, value: await methods[method]?.(...args) })
+    if (method === "play") current = startNode(args[0])
+    const { methods } = await current
+    sendToParent({ _tag: "Returned", call, value: await methods[method]?.(...args) })
   } catch (cause) {
-    say({ _tag: "Returned", call, error: String(cause) })
+    sendToParent({ _tag: "Returned", call, error: String(cause) })
   }
 })
 // Exit with the parent, to avoid leaving an orphan.

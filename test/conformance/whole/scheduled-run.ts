@@ -9,7 +9,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { HistoryRecorder } from "../../../model-check/oracle/index.ts"
-import type { Player, Players } from "./players.ts"
+import type { HostPool, NodeHost } from "./players.ts"
 
 /** Identifies the node that a host runs. */
 export interface ProcessSettings {
@@ -22,7 +22,7 @@ export interface ProcessSettings {
 }
 
 /** A message in flight. */
-export interface Mail {
+export interface Envelope {
   readonly from: string
   readonly to: string
   readonly message: { readonly _tag: string; readonly [field: string]: any }
@@ -30,8 +30,8 @@ export interface Mail {
 
 /** A delivery rule for matching messages. The last matching rule wins. */
 interface Rule {
-  readonly concerns: (mail: Mail) => boolean
-  readonly becomes: (deliver: () => void) => void
+  readonly concerns: (envelope: Envelope) => boolean
+  readonly handle: (deliver: () => void) => void
 }
 
 /** The settings of a run. */
@@ -42,51 +42,51 @@ export interface RunSettings {
   /** The processes that run from the start. */
   readonly processes: ReadonlyArray<string>
   /** The timeout of each wait, in milliseconds. */
-  readonly patience: number
+  readonly timeout: number
 }
 
 /** A running system that a schedule controls. */
 export class ScheduledRun implements AsyncDisposable {
-  readonly #players: Players
+  readonly #hosts: HostPool
   readonly #settings: Omit<ProcessSettings, "name">
   /** Whether the seeded bug is active. */
   readonly isBroken: boolean
-  readonly #running = new Map<string, Player>()
-  readonly #lives = new Map<string, number>()
-  readonly #patience: number
+  readonly #running = new Map<string, NodeHost>()
+  readonly #incarnations = new Map<string, number>()
+  readonly #timeout: number
   #rules: ReadonlyArray<Rule> = []
   #now = 0
   /** The clients' history. */
   readonly history = new HistoryRecorder<any, any>({ clock: () => this.#now })
 
-  private constructor(players: Players, { isBroken, patience, schedule }: RunSettings) {
-    this.#players = players
+  private constructor(hosts: HostPool, { isBroken, timeout, schedule }: RunSettings) {
+    this.#hosts = hosts
     this.#settings = { schedule, isBroken, directory: mkdtempSync(join(tmpdir(), "touchstone-schedule-")) }
     this.isBroken = isBroken
-    this.#patience = patience
+    this.#timeout = timeout
   }
 
   /** Starts the processes of a schedule. */
-  static async start(players: Players, settings: RunSettings): Promise<ScheduledRun> {
-    const run = new ScheduledRun(players, settings)
+  static async start(hosts: HostPool, settings: RunSettings): Promise<ScheduledRun> {
+    const run = new ScheduledRun(hosts, settings)
     await Promise.all(settings.processes.map((process) => run.begin(process)))
     return run
   }
 
   /** Starts a process, which recovers from its disk. */
   async begin(name: string, acceptDataLoss = false): Promise<void> {
-    this.#lives.set(name, (this.#lives.get(name) ?? 0) + 1)
-    const player = this.#players.take()
-    this.#running.set(name, player)
-    player.sent = (to, text) => this.#carry(name, to, text)
-    await player.call("play", { ...this.#settings, name, acceptDataLoss } satisfies ProcessSettings)
+    this.#incarnations.set(name, (this.#incarnations.get(name) ?? 0) + 1)
+    const host = this.#hosts.take()
+    this.#running.set(name, host)
+    host.sent = (to, text) => this.#route(name, to, text)
+    await host.call("play", { ...this.#settings, name, acceptDataLoss } satisfies ProcessSettings)
   }
 
   /** Kills a process. Messages that it has sent stay in flight. */
   async kill(name: string): Promise<void> {
-    const player = this.#running.get(name)
+    const host = this.#running.get(name)
     this.#running.delete(name)
-    await player?.kill()
+    await host?.kill()
   }
 
   /** Kills a process, and starts it again. */
@@ -102,16 +102,16 @@ export class ScheduledRun implements AsyncDisposable {
 
   /** Calls a method of a process: see `scheduled-process.ts`. */
   call(name: string, method: string, ...args: ReadonlyArray<unknown>): Promise<any> {
-    return (this.#running.get(name) as Player).call(method, ...args)
+    return (this.#running.get(name) as NodeHost).call(method, ...args)
   }
 
   /** Waits until a process's state satisfies a predicate, and returns that state. */
-  async until(name: string, isSo: (state: any) => boolean): Promise<any> {
-    const end = performance.now() + this.#patience
+  async until(name: string, matches: (state: any) => boolean): Promise<any> {
+    const end = performance.now() + this.#timeout
     while (true) {
       const state = await this.call(name, "state")
-      if (isSo(state)) return state
-      if (performance.now() > end) throw new Error(`${name} is never so: ${isSo}; it is ${JSON.stringify(state)}`)
+      if (matches(state)) return state
+      if (performance.now() > end) throw new Error(`${name} is never so: ${matches}; it is ${JSON.stringify(state)}`)
       await pause(10)
     }
   }
@@ -123,20 +123,20 @@ export class ScheduledRun implements AsyncDisposable {
   }
 
   /** Advances only one process's clock, and fires its due timers. */
-  async hurry(name: string, ticks = 1): Promise<void> {
+  async advanceClock(name: string, ticks = 1): Promise<void> {
     await this.call(name, "move", ticks, false)
   }
 
   /** Drops matching messages until the returned function is called. */
   lose(concerns: Rule["concerns"]): () => void {
-    return this.#rule({ concerns, becomes: () => {} })
+    return this.#rule({ concerns, handle: () => {} })
   }
 
   /** Duplicates matching messages until the returned function is called. */
-  repeat(concerns: Rule["concerns"]): () => void {
+  duplicate(concerns: Rule["concerns"]): () => void {
     return this.#rule({
       concerns,
-      becomes: (deliver) => {
+      handle: (deliver) => {
         deliver()
         deliver()
       },
@@ -144,18 +144,18 @@ export class ScheduledRun implements AsyncDisposable {
   }
 
   /** Holds matching messages until the returned function is called, which delivers them. */
-  keep(concerns: Rule["concerns"]): () => void {
-    const kept: Array<() => void> = []
-    const undo = this.#rule({ concerns, becomes: (deliver) => void kept.push(deliver) })
+  hold(concerns: Rule["concerns"]): () => void {
+    const held: Array<() => void> = []
+    const undo = this.#rule({ concerns, handle: (deliver) => void held.push(deliver) })
     return () => {
       undo()
-      for (const deliver of kept.splice(0)) deliver()
+      for (const deliver of held.splice(0)) deliver()
     }
   }
 
   /** A client's name in the history, which differs for each incarnation. */
   nameOf(client: string): string {
-    return `${client}.${this.#lives.get(client) ?? 1}`
+    return `${client}.${this.#incarnations.get(client) ?? 1}`
   }
 
   /** Runs and records a client's operation. The returned promise may safely be ignored. */
@@ -164,7 +164,7 @@ export class ScheduledRun implements AsyncDisposable {
     operation: { readonly _tag: string; readonly [field: string]: unknown },
     work: () => Promise<unknown>,
   ): Promise<unknown> {
-    const late = pause(this.#patience, undefined, { ref: false }).then(() => {
+    const late = pause(this.#timeout, undefined, { ref: false }).then(() => {
       throw new Error(`${client} is not answered: ${JSON.stringify(operation)}`)
     })
     const answered = Promise.race([this.history.run(this.nameOf(client), operation, work), late])
@@ -179,19 +179,19 @@ export class ScheduledRun implements AsyncDisposable {
     }
   }
 
-  #carry(from: string, to: string, text: string): void {
-    const mail = { from, to, message: JSON.parse(text).message }
+  #route(from: string, to: string, text: string): void {
+    const envelope = { from, to, message: JSON.parse(text).message }
     const deliver = () => this.#running.get(to)?.receive(from, text)
-    const rule = this.#rules.findLast(({ concerns }) => concerns(mail))
+    const rule = this.#rules.findLast(({ concerns }) => concerns(envelope))
     if (rule === undefined) deliver()
-    else rule.becomes(deliver)
+    else rule.handle(deliver)
   }
 
   /** Stops all nodes, and deletes their files. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const players = [...this.#running.values()]
+    const hosts = [...this.#running.values()]
     this.#running.clear()
-    await Promise.all(players.map((player) => this.#players.give(player)))
+    await Promise.all(hosts.map((host) => this.#hosts.release(host)))
     rmSync(this.#settings.directory, { recursive: true, force: true })
   }
 }

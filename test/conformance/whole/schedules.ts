@@ -16,7 +16,7 @@ export const schedules: { readonly [configuration: string]: Schedule } = {
 }
 
 /** For each other violation, why no history reveals it, as explained in the runtime guide. */
-export const unseen: { readonly [configuration: string]: string } = {
+export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-nobody-told": "clients wait for ever, and are told nothing",
   "replication/raft-cluster/sabotage-removed-never-campaigns": "no leader is elected, so requests go unanswered",
   "replication/raft-cluster/sabotage-removed-disrupts": "leaders are deposed repeatedly, which only delays responses",

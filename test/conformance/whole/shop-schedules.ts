@@ -32,10 +32,10 @@ const sale = (initial: Stock): NondeterministicObject<Stock, Operation, Result> 
     if (_tag === "Count") {
       return result?._tag === "CountOk" && (result.books !== books || result.money !== money) ? [] : [stock]
     }
-    const told = result?._tag === "OrderOk" ? result.result : undefined
+    const outcome = result?._tag === "OrderOk" ? result.result : undefined
     return [
-      ...told === "ordered" ? [] : [stock],
-      ...told === "refused" || books === 0 || money === 0 ? [] : [{ books: books - 1, money: money - 1 }],
+      ...outcome === "ordered" ? [] : [stock],
+      ...outcome === "refused" || books === 0 || money === 0 ? [] : [{ books: books - 1, money: money - 1 }],
     ]
   },
 })
@@ -116,7 +116,7 @@ const count = (run: ScheduledRun): Promise<unknown> =>
   })
 
 /** Waits until an order service reaches a step. */
-const comesTo = (run: ScheduledRun, service: string, step: string): Promise<unknown> =>
+const reaches = (run: ScheduledRun, service: string, step: string): Promise<unknown> =>
   run.until(service, (state) => state["orders.working"]?.step === step)
 
 /** The schedules, keyed by the configuration that models the same bug. */
@@ -124,11 +124,11 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
   // Both services read that one book is left, and then both take it.
   "service/shop/no-version": {
     ...bookshop({ mistake: { goods: "always" } }),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
-      const arrive = run.keep(({ from, message }) => from === "o1" && message["operation"]?._tag === "Prepare")
+      const arrive = run.hold(({ from, message }) => from === "o1" && message["operation"]?._tag === "Prepare")
       const first = order(run, "c1")
-      await comesTo(run, "o1", "reserveGoods")
+      await reaches(run, "o1", "reserveGoods")
       await order(run, "c2")
       arrive()
       await first
@@ -137,13 +137,13 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
   // The response is lost and the customer retries, so the other service takes a second book.
   "service/shop/key-of-attempt": {
     ...bookshop({ books: 2, money: 2, mistake: { transactionOf: "attempt" } }),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
       const heal = run.lose(({ to }) => to === "c1")
       const ordered = order(run, "c1")
       await run.until("o1", (state) => Object.keys(state["orders.told"]).length === 1)
       heal()
-      await run.hurry("c1")
+      await run.advanceClock("c1")
       await ordered
       await count(run)
     },
@@ -151,7 +151,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
   // The payment fails, but the book has already been taken.
   "service/shop/one-phase": {
     ...bookshop({ money: 0, mistake: { commitment: "onePhase" } }),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
       await order(run, "c1")
       await count(run)
@@ -160,12 +160,12 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
   // The second service rejects an order for which the first has already reserved the last book.
   "service/shop/sabotage-refuses-alone": {
     ...bookshop({ change: shopSabotage.refusesAlone }),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
-      const arrive = run.keep(({ from, message }) => from === "o1" && message["operation"]?._tag === "Commit")
+      const arrive = run.hold(({ from, message }) => from === "o1" && message["operation"]?._tag === "Commit")
       const ordered = order(run, "c1")
-      await comesTo(run, "o1", "takeGoods")
-      await run.hurry("c1")
+      await reaches(run, "o1", "takeGoods")
+      await run.advanceClock("c1")
       await ordered
       arrive()
       await count(run)
@@ -177,7 +177,7 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       inventory: 3,
       mistake: { inventory: (service) => store(3, raftSabotage(service.object).answeredEarly)(service) },
     }),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
       const isStore = (name: string) => name.startsWith("inventory.")
       run.lose(({ from, to }) => isStore(from) && isStore(to) && [from, to].includes("inventory.s1"))
@@ -185,15 +185,15 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       run.lose(({ from, to }) => [from, to].includes("inventory.s1"))
       await elect(run, "inventory.s2", 2)
       const second = order(run, "c2")
-      await comesTo(run, "o2", "look")
-      await run.hurry("o2")
+      await reaches(run, "o2", "look")
+      await run.advanceClock("o2")
       await second
     },
   },
   // The inventory has one server, whose disk is lost.
   "service/shop/one-server": {
     ...bookshop({}),
-    happens: async (run) => {
+    script: async (run) => {
       await open(run)
       await order(run, "c1")
       await run.restart("inventory.s1", { losesDisk: run.isBroken })

@@ -1,17 +1,21 @@
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../../../docs/demo/cluster.ts"
 import { observe, type Observed } from "../../../docs/demo/observed.ts"
-import type { Chosen } from "../../../docs/demo/settings.ts"
-import type { Trouble } from "../../../docs/demo/troubles.ts"
+import type { SystemChoice } from "../../../docs/demo/settings.ts"
+import type { Fault } from "../../../docs/demo/troubles.ts"
 import { explain } from "../../../model-check/oracle/index.ts"
 import { all, models, replay } from "../../replay.ts"
 
 /** The duration of fault injection on a correct system; a minute with `TOUCHSTONE_MODELS=60`. */
 const SECONDS = models(8)
 /** The time limit for exposing a seeded bug, in milliseconds. */
-const PATIENCE = 300_000
+const TIMEOUT = 300_000
 
-const run = async (chosen: Chosen, milliseconds: number, kinds?: ReadonlyArray<Trouble["what"]>): Promise<Observed> => {
+const run = async (
+  chosen: SystemChoice,
+  milliseconds: number,
+  kinds?: ReadonlyArray<Fault["what"]>,
+): Promise<Observed> => {
   const { seed } = replay
   await using cluster = await Cluster.start(chosen, seed)
   const observed = await observe(cluster, { seed, milliseconds, kinds })
@@ -19,20 +23,23 @@ const run = async (chosen: Chosen, milliseconds: number, kinds?: ReadonlyArray<T
   return observed
 }
 
-const right: ReadonlyArray<Chosen> = [{ system: "store", servers: 3, clients: 3 }, { system: "lock", clients: 3 }, {
+const correct: ReadonlyArray<SystemChoice> = [{ system: "store", servers: 3, clients: 3 }, {
+  system: "lock",
+  clients: 3,
+}, {
   system: "shop",
   clients: 3,
 }]
 
 describe("OS processes under kills, pauses and partitions", () => {
-  it.each(right)("are linearizable: $system", async (chosen) => {
+  it.each(correct)("are linearizable: $system", async (chosen) => {
     const { answered, verdict } = await run(chosen, SECONDS * 1_000)
     expect(verdict.verdict === "consistent" ? "" : explain(verdict)).toBe("")
     expect(answered).toBeGreaterThan(0)
   })
 
   // Random faults are unlikely to expose the other seeded bugs: see seeded-bugs.test.ts.
-  const broken: ReadonlyArray<readonly [rule: string, Chosen, ReadonlyArray<Trouble["what"]>]> = [
+  const broken: ReadonlyArray<readonly [rule: string, SystemChoice, ReadonlyArray<Fault["what"]>]> = [
     ["logForgotten", { system: "store", servers: 3, clients: 3, sabotage: "logForgotten" }, ["killed"]],
     ["givenTwice", { system: "lock", clients: 3, sabotage: "givenTwice" }, ["killed"]],
     ["anyVersion", { system: "shop", clients: 3, sabotage: "anyVersion" }, ["paused"]],
@@ -41,7 +48,7 @@ describe("OS processes under kills, pauses and partitions", () => {
   it.each(all ? broken : [])(
     "are not linearizable with a seeded bug, and the oracle reports the conflicting results: %s",
     async (_, chosen, kinds) => {
-      const { verdict } = await run(chosen, PATIENCE, kinds)
+      const { verdict } = await run(chosen, TIMEOUT, kinds)
       expect(verdict.verdict).toBe("inconsistent")
       // In a long history, shrinking may hit its limit.
       expect(explain(verdict)).toMatch(

@@ -41,7 +41,7 @@ const endless = integers.model({
 
 /** Variables that accept any value, for models with one untyped action, as a JavaScript user could write. */
 const anything = variables({ value: Schema.Unknown, list: set(Schema.Unknown), by: record(["a", 1], Schema.Unknown) })
-const doing = (run: (s: any, args: any) => unknown, parameters: object = {}): Model<any> =>
+const withAction = (run: (s: any, args: any) => unknown, parameters: object = {}): Model<any> =>
   anything.model({
     name: "anything",
     initial: { value: 0, list: [], by: () => 0 },
@@ -132,13 +132,13 @@ describe("a check", () => {
   })
 
   it("reports progress after each time slice", async () => {
-    const looks = async (slice: number) => {
+    const progressCalls = async (slice: number) => {
       let count = 0
       await run(counter, { slice, onProgress: () => count++ })
       return count
     }
-    expect(await looks(60_000)).toBe(0)
-    expect(await looks(0)).toBeGreaterThan(5)
+    expect(await progressCalls(60_000)).toBe(0)
+    expect(await progressCalls(0)).toBeGreaterThan(5)
   })
 
   slow("gives the same counts with exact storage, another seed, or depth-first search", async () => {
@@ -327,13 +327,13 @@ describe("a check that ends early", () => {
   it("yields to other fibers, and stops when its fiber is interrupted", async () => {
     const seen: Array<Progress> = []
     const exit = await Effect.runPromise(Effect.gen(function*() {
-      const begun = yield* Deferred.make<void>()
+      const started = yield* Deferred.make<void>()
       const onProgress = (progress: Progress) => {
         seen.push(progress)
-        Effect.runSync(Deferred.succeed(begun, undefined))
+        Effect.runSync(Deferred.succeed(started, undefined))
       }
       const fiber = yield* Effect.forkChild(check(endless, { onProgress }))
-      yield* Deferred.await(begun)
+      yield* Deferred.await(started)
       yield* Fiber.interrupt(fiber)
       return yield* Fiber.await(fiber)
     }))
@@ -357,8 +357,8 @@ describe("a check that ends early", () => {
       actions: {
         add: integers.action({ by: range(1, 50) }, (s, { by }) => {
           calls++
-          const began = performance.now()
-          while (performance.now() - began < 20);
+          const startedAt = performance.now()
+          while (performance.now() - startedAt < 20);
           return { n: s.n + by }
         }),
       },
@@ -466,7 +466,7 @@ describe("model validation", () => {
     ["a symbol", { value: Symbol("x") }, /Symbol\(x\) is not plain data/],
     ["a regular expression", { value: [/x/] }, /an instance of RegExp is not plain data/],
   ])("rejects an action that returns %s", async (_, returned, expected) => {
-    const { message, reason: error, report } = await failure(doing(() => returned))
+    const { message, reason: error, report } = await failure(withAction(() => returned))
     expect(message).toMatch(expected)
     expect("trace" in error && error.trace.steps).toHaveLength(1)
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "error" })
@@ -474,13 +474,13 @@ describe("model validation", () => {
 
   it("reports a function that throws an Error or any other value", async () => {
     const throwing = (cause: unknown) =>
-      doing(() => {
+      withAction(() => {
         throw cause
       })
     expect(await message(throwing(new Error("no more")))).toBe("action act threw: no more")
     expect(await message(throwing("plain text"))).toBe("action act threw: \"plain text\"")
     expect(await message(throwing(undefined))).toBe("action act threw: undefined")
-    expect(await message(doing((s) => s.nothing.at.all))).toBe(
+    expect(await message(withAction((s) => s.nothing.at.all))).toBe(
       "action act reads nothing, which is not declared; expected one of: value, list, by",
     )
     const property = { ...counter, properties: { p: digits.always({ m: [3] }, (s, { m }) => s.n < m || null!["x"]) } }
@@ -525,14 +525,14 @@ describe("model validation", () => {
 
   it("leaves parameter values unchanged, apart from freezing them", async () => {
     const quorum = ["a", "b"]
-    await run(doing(() => false, { quorum: [quorum] }))
+    await run(withAction(() => false, { quorum: [quorum] }))
     expect(quorum).toEqual(["a", "b"])
   })
 
   it("detects and names an action that changes its result late in the search", async () => {
     let calls = 0
     const { action, model } = variables({ phase: Schema.Literals(["a", "b"]), n: Schema.Int })
-    const moody = model({
+    const impure = model({
       name: "moody",
       initial: { phase: "a", n: 0 },
       actions: {
@@ -541,7 +541,7 @@ describe("model validation", () => {
         flip: action((s) => (calls++ < 20 ? { phase: s.phase === "a" ? "b" : "a" } : {})),
       },
     })
-    const { message, reason: error, report } = await failure(moody)
+    const { message, reason: error, report } = await failure(impure)
     expect(error._tag).toBe("ImpureFunction")
     expect(message).toMatch(
       /^action flip is not a pure function: .* then no change; make each nondeterministic choice a parameter$/,
@@ -552,12 +552,12 @@ describe("model validation", () => {
   it("rejects an action that uses Math.random", async () => {
     const { action, model } = variables({ n: Schema.Number })
     // oxlint-disable-next-line no-restricted-properties -- it is what must be refused
-    const dice = model({ name: "dice", initial: { n: 0 }, actions: { roll: action(() => ({ n: Math.random() })) } })
-    expect(await message(dice)).toMatch(/^action roll is not a pure function/)
+    const random = model({ name: "dice", initial: { n: 0 }, actions: { roll: action(() => ({ n: Math.random() })) } })
+    expect(await message(random)).toMatch(/^action roll is not a pure function/)
   })
 
   it("rejects a parameter domain that cannot be enumerated", async () => {
-    const action = (parameters: object) => doing(() => ({}), parameters)
+    const action = (parameters: object) => withAction(() => ({}), parameters)
     expect(await message(action({ n: Schema.Int }))).toMatch(
       /^the domain of parameter n of action act cannot be enumerated: a number is finite only if/,
     )

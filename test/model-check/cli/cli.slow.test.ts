@@ -36,10 +36,10 @@ describe.concurrent("touchstone check", () => {
 
   it("decides every property with --keep-going", async () => {
     const file = fixture("two-wrong.ts")
-    const [stops, goesOn] = [await touchstone("check", file), await touchstone("check", file, "--keep-going")]
-    expect([stops.status, goesOn.status]).toEqual([1, 1])
+    const [stops, continues] = [await touchstone("check", file), await touchstone("check", file, "--keep-going")]
+    expect([stops.status, continues.status]).toEqual([1, 1])
     expect(stops.stdout).toMatch(/violated +small \(always, 2 steps\)[^]*incomplete +tiny \(always\)/)
-    expect(goesOn.stdout).toMatch(/violated +small \(always, 2 steps\)[^]*violated +tiny \(always, 4 steps\)/)
+    expect(continues.stdout).toMatch(/violated +small \(always, 2 steps\)[^]*violated +tiny \(always, 4 steps\)/)
   })
 
   it("checks a repeated target once", async () => {
@@ -119,9 +119,9 @@ describe.concurrent("touchstone check", () => {
     expect(results(stdout)[0]).toMatchObject({ constants: { rounds: [1, 1, 0], order: "backwards" }, distinct: 4 })
     const shown = await touchstone("check", file, ...set)
     expect(shown.stdout).toContain("sums/one with rounds=[1,1,0], order=backwards")
-    const slip = await touchstone("check", file, "--set", "order=forward")
-    expect(slip).toMatchObject({ status: 2 })
-    expect(slip.stderr).toContain("order=forward: forwards or backwards is expected; did you mean forwards?")
+    const misspelt = await touchstone("check", file, "--set", "order=forward")
+    expect(misspelt).toMatchObject({ status: 2 })
+    expect(misspelt.stderr).toContain("order=forward: forwards or backwards is expected; did you mean forwards?")
   })
 
   it("sets booleans", async () => {
@@ -268,12 +268,12 @@ describe.concurrent("touchstone check", () => {
   })
 
   it("shows trace expressions in text and in JSON", async () => {
-    const asked = ["check", "paxos/sabotage-two-values", "--show", "votes, maxBal.a1"]
-    const { stdout } = await touchstone(...asked)
+    const args = ["check", "paxos/sabotage-two-values", "--show", "votes, maxBal.a1"]
+    const { stdout } = await touchstone(...args)
     expect(stdout).toMatch(
       /\n {4}9 phase2b[^»]*\n {8}» votes = \{0: \{v1: \[a1, a2\], v2: \[a1, a2\]\}\}\n {8}» maxBal.a1 = 0\n/,
     )
-    const [result] = results((await touchstone(...asked, "--json")).stdout)
+    const [result] = results((await touchstone(...args, "--json")).stdout)
     expect(result?.properties[0]?.trace?.steps.at(-1)?.shown).toEqual({
       votes: { 0: { v1: ["a1", "a2"], v2: ["a1", "a2"] } },
       "maxBal.a1": 0,
@@ -375,8 +375,8 @@ describe.concurrent("bad input", () => {
 
   it.each(faults)("%s", async (_, file, message) => {
     const { status, stderr, stdout } = await (all ??= touchstone("check", ...faults.map(([, file]) => file)))
-    const said = stderr.split(/\n(?=\S)/).find((text) => text.startsWith(file))
-    expect(said).toMatch(message)
+    const errorText = stderr.split(/\n(?=\S)/).find((text) => text.startsWith(file))
+    expect(errorText).toMatch(message)
     expect(status).toBe(2)
     expect(stdout + stderr).not.toMatch(stack)
     expect(stdout + stderr).not.toMatch(control)

@@ -13,13 +13,13 @@ let last: Promise<unknown> = Promise.resolve()
 
 const runNow = async (args: ReadonlyArray<string>): Promise<Run> => {
   const [stdout, stderr]: [Array<string>, Array<string>] = [[], []]
-  const to = (lines: Array<string>) => (...said: ReadonlyArray<unknown>) =>
-    void lines.push(`${stripVTControlCharacters(said.join(" "))}\n`)
-  const kept = Object.assign(Object.create(console) as Console.Console, { log: to(stdout), error: to(stderr) })
+  const to = (lines: Array<string>) => (...values: ReadonlyArray<unknown>) =>
+    void lines.push(`${stripVTControlCharacters(values.join(" "))}\n`)
+  const capturing = Object.assign(Object.create(console) as Console.Console, { log: to(stdout), error: to(stderr) })
   const before = process.exitCode
   process.exitCode = undefined
   try {
-    const status = await Effect.runPromise(Effect.provideService(runEffect(args), Console.Console, kept))
+    const status = await Effect.runPromise(Effect.provideService(runEffect(args), Console.Console, capturing))
     return { status: Math.max(status, Number(process.exitCode ?? 0)), stdout: stdout.join(""), stderr: stderr.join("") }
   } finally {
     process.exitCode = before

@@ -2,7 +2,7 @@ import { Effect, Exit, Scope } from "effect"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { type ClusterOptions, joinCluster } from "../../../model-check/cluster/index.ts"
-import { Regrouped } from "../../../model-check/engine/cluster/runners.ts"
+import { ViewChanged } from "../../../model-check/engine/cluster/runners.ts"
 import { TwoPhase } from "../../../spec/tla/index.ts"
 import { freePorts } from "../../src/runtime/free-ports.ts"
 
@@ -25,16 +25,16 @@ it("delivers each message to its receiver, and restarts all runners when one is 
   const runner = (self: number) =>
     joined({ runners, self: runners[self]!, onNotice: (notice) => self === 0 && notices.push(notice) })
   const all = await Promise.all([0, 1, 2].map(runner))
-  const tell = (round: number, from: number) => all[from]!.exchange([0, 1, 2].map((to) => `${round}: ${from} to ${to}`))
-  const told = (round: number) => [0, 1, 2].map((to) => [0, 1, 2].map((from) => `${round}: ${from} to ${to}`))
-  expect(await Promise.all([0, 1, 2].map((from) => tell(1, from)))).toEqual(told(1))
+  const send = (round: number, from: number) => all[from]!.exchange([0, 1, 2].map((to) => `${round}: ${from} to ${to}`))
+  const expectedIn = (round: number) => [0, 1, 2].map((to) => [0, 1, 2].map((from) => `${round}: ${from} to ${to}`))
+  expect(await Promise.all([0, 1, 2].map((from) => send(1, from)))).toEqual(expectedIn(1))
 
   await all[2]!.leave()
-  const inVain = [0, 1].map((from) => tell(2, from).catch((error) => error))
+  const aborted = [0, 1].map((from) => send(2, from).catch((error) => error))
   all[2] = await runner(2)
-  const early = tell(3, 2)
-  expect(await Promise.all(inVain)).toEqual([new Regrouped(), new Regrouped()])
-  expect(await Promise.all([tell(3, 0), tell(3, 1), early])).toEqual(told(3))
+  const early = send(3, 2)
+  expect(await Promise.all(aborted)).toEqual([new ViewChanged(), new ViewChanged()])
+  expect(await Promise.all([send(3, 0), send(3, 1), early])).toEqual(expectedIn(3))
   expect(notices).toContain(
     "a runner was replaced; all runners restart from their last checkpoint, or from the beginning",
   )

@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { Questions } from "../../../model-check/engine/ask/question.ts"
+import { CallCache } from "../../../model-check/engine/ask/question.ts"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
 import { LimitReached, Memory } from "../../../model-check/engine/memory.ts"
@@ -99,13 +99,13 @@ const isPartOf = (report: Report, whole: Report): void => {
   expect(report.verdict).not.toBe("holds")
   expect(report.distinct).toBeLessThanOrEqual(whole.distinct)
   // Compare only last states: a depth-bounded search may later find a shorter path.
-  const told = ({ name, trace, verdict }: Report["properties"][number]) => ({
+  const summary = ({ name, trace, verdict }: Report["properties"][number]) => ({
     name,
     verdict,
     last: trace?.steps.at(-1),
   })
-  const decided = report.properties.filter(({ verdict }) => verdict !== "incomplete").map(told)
-  expect(whole.properties.map(told)).toEqual(expect.arrayContaining(decided))
+  const decided = report.properties.filter(({ verdict }) => verdict !== "incomplete").map(summary)
+  expect(whole.properties.map(summary)).toEqual(expect.arrayContaining(decided))
 }
 
 describe("a search that reaches a memory limit at any point", () => {
@@ -143,7 +143,7 @@ describe("a search that reaches a memory limit at any point", () => {
       0,
       new Memory(undefined, 5_000),
     )
-    const questions = new Questions(layout)
+    const questions = new CallCache(layout)
     const asked = { kind: "property", name: "p", parameters: {} } as const
     const answer = () => {
       const { n, m } = questions.recorder.views[0] as { readonly n: number; readonly m: number }

@@ -35,19 +35,19 @@ describe("a slice", () => {
   it("reads the clock on every eighth call after many short calls, and on every call once they slow down", () => {
     const slice = new Slice()
     const clock = vi.mocked(performance.now)
-    const looks = (calls: number): number => {
+    const clockReads = (calls: number): number => {
       clock.mockClear()
       for (let call = 0; call < calls; call++) slice.beforeCall()
       return clock.mock.calls.length
     }
     slice.begin(1_000)
-    expect(looks(50)).toBe(49)
-    looks(50)
-    expect(looks(80)).toBe(10)
+    expect(clockReads(50)).toBe(49)
+    clockReads(50)
+    expect(clockReads(80)).toBe(10)
     let now = 10
     clock.mockImplementation(() => ++now)
-    looks(8)
-    expect(looks(20)).toBe(20)
+    clockReads(8)
+    expect(clockReads(20)).toBe(20)
   })
 
   it("is not ended early if it has no deadline", () => {

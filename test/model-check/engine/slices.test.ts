@@ -11,7 +11,7 @@ import { models, replay } from "../../replay.ts"
 import { slow, slowRows } from "../../slow.ts"
 
 /** Erases time and memory, which depends on the tables that existed when it was measured. */
-const said = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
+const withoutCosts = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
 
 /** The report of a search, or its error. */
 const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number) => {
@@ -21,9 +21,9 @@ const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number
       // Requesting a report between slices must have no effect.
       for (let slice = 0; !search.run(milliseconds); slice++) if (slice % 7 === 0) search.report()
     } catch (error) {
-      return { report: said(search.report()), error: String(error) }
+      return { report: withoutCosts(search.report()), error: String(error) }
     }
-    return { report: said(search.report()) }
+    return { report: withoutCosts(search.report()) }
   } catch (error) {
     return { error: String(error) }
   }

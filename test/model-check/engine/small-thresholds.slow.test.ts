@@ -16,7 +16,7 @@ import { suites } from "../../../model-check/suites/index.ts"
 import { range, set } from "../../../src/index.ts"
 import { slots } from "../../../src/model/slot.ts"
 import { agree, choices } from "../../agreement.ts"
-import { isRefused } from "../../orbits.ts"
+import { isRejected } from "../../orbits.ts"
 import { gridDescription, randomGrid } from "../../random-grid.ts"
 import { modelDescription, randomModel } from "../../random-model.ts"
 import { processesOf, symmetricDescription, symmetricModel } from "../../random-symmetry.ts"
@@ -27,7 +27,7 @@ import { models, replay } from "../../replay.ts"
 import { lower } from "../../thresholds.ts"
 import { finished, lengths, liveSystems, paintedGraphs } from "./liveness/live-models.ts"
 import { everyKind, load } from "./threads/random-source.ts"
-import { said } from "./threads/said.ts"
+import { reportSummary } from "./threads/said.ts"
 
 it("relocates on every new element under minimal thresholds", () => {
   lower({ WORD_BITS: 1, INTERNED_BITS: 1 })
@@ -77,7 +77,7 @@ it("has one state for each orbit under random thresholds", () => {
       thresholds,
       (description, thresholds) => {
         lower(thresholds)
-        const refused = isRefused(symmetricModel(description), processesOf(description), "bfs")
+        const refused = isRejected(symmetricModel(description), processesOf(description), "bfs")
         fc.pre(refused !== undefined)
         expect(refused).toBe(false)
       },
@@ -132,7 +132,7 @@ it("chooses the same canonical counterexamples, and takes the same walks, under 
         const report = finished(new ParallelSearch(model, {}, help))
         const walked = Effect.runSync(check(model, { search: "walk", walks: 5 }))
         return {
-          ...said(report),
+          ...reportSummary(report),
           violated: report.properties.filter(({ verdict }) => verdict === "violated"),
           walked: walked.properties,
         }

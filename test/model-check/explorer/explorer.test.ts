@@ -3,8 +3,8 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
-import { Explorer, type Wanted } from "../../../model-check/explorer/explorer.ts"
-import type { Way } from "../../../model-check/report/way.ts"
+import { Explorer, type SearchGoal } from "../../../model-check/explorer/explorer.ts"
+import type { ExplorerPath } from "../../../model-check/report/way.ts"
 import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
@@ -39,14 +39,14 @@ const lease = (expires: boolean, initial: ReadonlyArray<"nobody" | "w1"> = ["nob
 describe("the explorer", () => {
   it("lists the enabled steps with their changes and violations", () => {
     const explorer = new Explorer(lease(true))
-    const start = explorer.look([])
+    const start = explorer.sceneAt([])
     expect(start).toMatchObject({ model: "A lease", reached: [], steps: 0, beginnings: [] })
     expect(start.state).toEqual(["lease = nobody", "working.w1 = false", "working.w2 = false"])
     expect(start.next.map(({ name, says }) => [name, says])).toEqual([
       ["acquire(w1)", "acquire(w: w1)"],
       ["acquire(w2)", "acquire(w: w2)"],
     ])
-    const { next } = explorer.look(["acquire(w1)", "expire"])
+    const { next } = explorer.sceneAt(["acquire(w1)", "expire"])
     expect(next.find(({ name }) => name === "acquire(w2)")).toEqual({
       name: "acquire(w2)",
       says: "acquire(w: w2)",
@@ -57,7 +57,7 @@ describe("the explorer", () => {
   })
 
   it("evaluates properties in the current state, and explains violations", () => {
-    const { claims } = new Explorer(lease(true)).look(["acquire(w1)", "expire", "acquire(w2)"])
+    const { claims } = new Explorer(lease(true)).sceneAt(["acquire(w1)", "expire", "acquire(w2)"])
     expect(claims).toEqual([
       {
         name: "alone",
@@ -71,11 +71,11 @@ describe("the explorer", () => {
   })
 
   it("detects a revisited state", () => {
-    expect(new Explorer(lease(true)).look(["acquire(w1)", "expire", "finish(w1)"]).again).toBe(0)
+    expect(new Explorer(lease(true)).sceneAt(["acquire(w1)", "expire", "finish(w1)"]).again).toBe(0)
   })
 
   it("follows a path up to its first disabled step, and reports that step", () => {
-    const { lost, reached, state } = new Explorer(lease(false)).look(["acquire(w1)", "expire", "acquire(w2)"])
+    const { lost, reached, state } = new Explorer(lease(false)).sceneAt(["acquire(w1)", "expire", "acquire(w2)"])
     expect(reached).toEqual(["acquire(w1)"])
     expect(state[0]).toBe("lease = w1")
     expect(lost).toEqual({
@@ -94,22 +94,22 @@ describe("the explorer", () => {
       actions: { say: action({ word: words }, (_, { word }) => ({ said: word })) },
     })
     const explorer = new Explorer(speaker)
-    for (const { name } of explorer.look([]).next) {
-      expect(explorer.look([name])).toMatchObject({ reached: [name], steps: 1 })
+    for (const { name } of explorer.sceneAt([]).next) {
+      expect(explorer.sceneAt([name])).toMatchObject({ reached: [name], steps: 1 })
       expect(name).not.toContain("/")
       for (const other of [name.replaceAll("%7B", "{").replaceAll("%C3%BC", "ü"), name.replaceAll("(", "%28")]) {
-        expect(explorer.look([other]).reached).toEqual([name])
+        expect(explorer.sceneAt([other]).reached).toEqual([name])
       }
     }
   })
 
   it("starts in any of several initial states", () => {
     const explorer = new Explorer(lease(true, ["nobody", "w1"]))
-    expect(explorer.look([]).beginnings.map(({ changes, name }) => [name, changes]))
+    expect(explorer.sceneAt([]).beginnings.map(({ changes, name }) => [name, changes]))
       .toEqual([["@2", ["lease: nobody → w1"]]])
-    expect(explorer.look(["@2"])).toMatchObject({ reached: ["@2"], steps: 0, beginnings: [{ name: "@1" }] })
-    expect(explorer.look(["@2", "expire"])).toMatchObject({ reached: ["@2", "expire"], steps: 1 })
-    expect(explorer.look(["@3", "expire"]).lost).toEqual({
+    expect(explorer.sceneAt(["@2"])).toMatchObject({ reached: ["@2"], steps: 0, beginnings: [{ name: "@1" }] })
+    expect(explorer.sceneAt(["@2", "expire"])).toMatchObject({ reached: ["@2", "expire"], steps: 1 })
+    expect(explorer.sceneAt(["@3", "expire"]).lost).toEqual({
       step: 0,
       reason: "there is no initial state 3: the model has 2",
       steps: ["@3", "expire"],
@@ -119,7 +119,7 @@ describe("the explorer", () => {
   it("lists faults last, and names messages on unordered and FIFO networks", () => {
     for (const network of [unordered({ loss: 1 }), fifo({ loss: 1 })]) {
       const system = twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network, faults: { crashStop: 1 } })
-      const { next } = new Explorer(system.model()).look([])
+      const { next } = new Explorer(system.model()).sceneAt([])
       const isFault = next.map((step) => step.isFault)
       expect(isFault).toEqual([...isFault].toSorted((one, other) => Number(one) - Number(other)))
       expect(next[0]?.says).toBe("p1 receives Prepare from coordinator")
@@ -140,8 +140,8 @@ describe("the explorer", () => {
       },
     })
     const explorer = new Explorer(broken)
-    expect(explorer.look([]).next).toHaveLength(1)
-    const { error, next, state } = explorer.look(["rise"])
+    expect(explorer.sceneAt([]).next).toHaveLength(1)
+    const { error, next, state } = explorer.sceneAt(["rise"])
     expect({ next, state }).toEqual({ next: [], state: ["n = 1"] })
     expect(error).toBe("action rise threw: no further")
   })
@@ -160,7 +160,7 @@ describe("the state tables", () => {
       receive: {},
     })
     const logs = system({ name: "logs", processes: [named("a", server), named("b", server)], network: unordered() })
-    const [a, b] = new Explorer(logs.model()).look(["a.append", "a.append"]).tables
+    const [a, b] = new Explorer(logs.model()).sceneAt(["a.append", "a.append"]).tables
     expect(a).toEqual({
       title: "a",
       fields: [{ name: "term", text: "1", isChanged: false }, {
@@ -174,7 +174,7 @@ describe("the state tables", () => {
   })
 
   it("are one table for a model without processes", () => {
-    const { tables } = new Explorer(lease(true)).look(["acquire(w1)", "expire"])
+    const { tables } = new Explorer(lease(true)).sceneAt(["acquire(w1)", "expire"])
     expect(tables.map(({ fields, title }) => [title, fields.map(({ isChanged, name }) => [name, isChanged])]))
       .toEqual([["Variables", [["lease", true], ["working.w1", false], ["working.w2", false]]]])
   })
@@ -189,26 +189,26 @@ describe("a configuration with a specification page", () => {
   it("has the page's sentences and headline, and its counterexample has the fault last", async () => {
     const explorer = narrated({ Prepare: ({ process }) => `${process} is asked.` })
     const found = await Effect.runPromise(explorer.find([], { property: "nonBlocking" }))
-    const way = "way" in found ? found.way : []
-    expect(way.indexOf("stop(coordinator)")).toBe(4)
-    const { claims, story, trace } = explorer.look(way)
+    const path = "way" in found ? found.way : []
+    expect(path.indexOf("stop(coordinator)")).toBe(4)
+    const { claims, story, trace } = explorer.sceneAt(path)
     expect(trace).toMatch(/p1 is asked\.[^]*p2 is asked\./)
     expect(story?.title).toBe(page.configurations[name]?.story?.title)
     expect(claims.find(({ verdict }) => verdict === "false")?.meaning).toBe(page.claims?.["nonBlocking"])
-    expect(explorer.look([]).next[0]?.sentence).toBe("p1 is asked.")
+    expect(explorer.sceneAt([]).next[0]?.sentence).toBe("p1 is asked.")
   })
 
   it("describes a step generically if its sentence throws", () => {
     const explorer = narrated({ Prepare: ({ after }) => after.missing.field })
-    const [first] = explorer.look([]).next
+    const [first] = explorer.sceneAt([]).next
     expect(first?.sentence).toBeUndefined()
-    expect(explorer.look([first!.name]).trace).toContain(first!.says)
+    expect(explorer.sceneAt([first!.name]).trace).toContain(first!.says)
   })
 })
 
 describe("the shortest-path search", () => {
   const explorer = new Explorer(lease(true), { busy: (s) => workers.filter((w) => s["working"][w]) })
-  const find = (way: Way, wanted: Wanted) => Effect.runPromise(explorer.find(way, wanted))
+  const find = (path: ExplorerPath, wanted: SearchGoal) => Effect.runPromise(explorer.find(path, wanted))
   const none = async (expression: string) => {
     const found = await find([], { expression })
     return "none" in found ? found.none : found.way
@@ -269,8 +269,9 @@ describe("the shortest-path search", () => {
 
 describe("a path exported as a test", () => {
   it("reproduces the violation when replayed", () => {
-    const test = (way: Way) =>
-      new Explorer(lease(true), {}, { lines: [`import { lease } from "./lease.ts"`], model: "lease" }).look(way).test
+    const test = (path: ExplorerPath) =>
+      new Explorer(lease(true), {}, { lines: [`import { lease } from "./lease.ts"`], model: "lease" }).sceneAt(path)
+        .test
     expect(test(["acquire(w1)", "expire", "acquire(w2)"])).toBe(`import { expect, test } from "vitest"
 import { replay } from "touchstone/testing"
 import { lease } from "./lease.ts"
@@ -294,7 +295,7 @@ test("this path violates alone", () => {
 
 describe("the neighbourhood of a state", () => {
   it("contains each state within two steps exactly once", () => {
-    const { near } = new Explorer(lease(true)).look(["acquire(w1)", "expire"])
+    const { near } = new Explorer(lease(true)).sceneAt(["acquire(w1)", "expire"])
     expect(near.more).toBe(0)
     expect(near.states.map(({ isWrong, way }) => [way.join("/"), isWrong])).toEqual([
       ["", false],
@@ -316,14 +317,14 @@ describe("the explorer on random models", () => {
   /** Asserts that no state on a sample path contradicts a property that the check proved or found unreachable. */
   const disproves = (explorer: Explorer, properties: Report["properties"]): void => {
     const verdicts = new Map(properties.map(({ kind, name, verdict }) => [name, [kind, verdict]]))
-    for (let scene = explorer.look([]), step = 0; step < 6 && !scene.isOutside; step++) {
+    for (let scene = explorer.sceneAt([]), step = 0; step < 6 && !scene.isOutside; step++) {
       for (const { name, verdict } of scene.claims) {
         if (verdict === "false") expect([name, verdicts.get(name)?.[1]]).not.toEqual([name, "holds"])
         if (verdict === "true") expect([name, ...verdicts.get(name) ?? []]).not.toEqual([name, "reachable", "violated"])
       }
       const next = scene.next[step * 5 % scene.next.length]
       if (next === undefined) break
-      scene = explorer.look([...scene.reached, next.name])
+      scene = explorer.sceneAt([...scene.reached, next.name])
     }
   }
 
@@ -340,7 +341,7 @@ describe("the explorer on random models", () => {
     disproves(explorer, report.properties)
     for (const { kind, name, trace, verdict } of decided) {
       if (trace === undefined) continue
-      const scene = explorer.look(explorer.wayOf(trace))
+      const scene = explorer.sceneAt(explorer.pathOf(trace))
       expect(scene.steps).toBe(trace.steps.length - 1)
       if (scene.error !== undefined) continue
       const claim = scene.claims.find((claim) => claim.name === name)

@@ -12,12 +12,12 @@ import { root, start } from "../touchstone.ts"
 const explored = async <A>(args: ReadonlyArray<string>, use: (address: string) => Promise<A>): Promise<A> => {
   const { child, run } = start("explore", ...args)
   try {
-    for (let said = "";;) {
+    for (let output = "";;) {
       const [text] = await Promise.race([once(child.stdout ?? child, "data"), run.then(({ stderr }) => [stderr, ""])])
-      said += String(text)
-      const [address] = /http:\S+/.exec(said) ?? []
+      output += String(text)
+      const [address] = /http:\S+/.exec(output) ?? []
       if (address !== undefined) return await use(address)
-      if (child.exitCode !== null) throw new Error(said)
+      if (child.exitCode !== null) throw new Error(output)
     }
   } finally {
     child.kill()
@@ -45,10 +45,10 @@ describe("the page of the explorer", () => {
           await page.press(key)
           await page.until(steps(index + 1))
         }
-        const way = "#/deliver(coordinator~p1:Prepare)/p1.vote(true)/stop(coordinator)"
-        expect(await page.value("location.hash")).toBe(way)
+        const path = "#/deliver(coordinator~p1:Prepare)/p1.vote(true)/stop(coordinator)"
+        expect(await page.value("location.hash")).toBe(path)
         // The text for sharing omits the URL's secret.
-        expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--way '${way}'`)
+        expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--way '${path}'`)
         await page.press("ArrowLeft")
         await page.until(steps(2))
         await page.press("ArrowRight")
@@ -62,7 +62,7 @@ describe("the page of the explorer", () => {
         await page.until(steps(1))
         expect(await page.value("location.hash")).toBe("#/stop(coordinator)")
 
-        await page.open(address + way)
+        await page.open(address + path)
         await page.until(steps(3))
         expect(await page.value(`document.querySelector("#state").innerText`)).toBe(state)
       }))
@@ -71,13 +71,13 @@ describe("the page of the explorer", () => {
   it("replays the path as far as possible when the file changes", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-explored-"))
     const file = join(folder, "counter.ts")
-    const write = (most: number, error = "") =>
+    const write = (max: number, error = "") =>
       writeFileSync(
         file,
         `import { Schema } from "effect"
 import { variables } from "${join(root, "model-check/touchstone.ts")}"
 const { action, model } = variables({ n: Schema.Int })
-export const counter = model({ name: "to ${most}", initial: { n: 0 }, actions: { rise: action((s) => s.n < ${most} && { n: s.n + 1 }) } })
+export const counter = model({ name: "to ${max}", initial: { n: 0 }, actions: { rise: action((s) => s.n < ${max} && { n: s.n + 1 }) } })
 ${error}`,
       )
     write(9)
@@ -102,21 +102,21 @@ ${error}`,
   })
 
   it("reports usage errors in one sentence", async () => {
-    const said = async (...args: ReadonlyArray<string>) => (await run("explore", ...args)).stderr
-    expect(await said("two-phase-commit/blokked-2")).toBe(
+    const output = async (...args: ReadonlyArray<string>) => (await run("explore", ...args)).stderr
+    expect(await output("two-phase-commit/blokked-2")).toBe(
       "touchstone: unknown configuration two-phase-commit/blokked-2; did you mean two-phase-commit/blocked-2 or two-phase-commit/blocked-3?\n",
     )
-    expect(await said(join(root, "test/model-check/fixtures/no-model.ts")))
+    expect(await output(join(root, "test/model-check/fixtures/no-model.ts")))
       .toMatch(/^touchstone: \S+no-model\.ts: the file exports neither a model nor a suite\n$/)
-    expect(await said("tla/consensus")).toMatch(
+    expect(await output("tla/consensus")).toMatch(
       /^touchstone: tla\/consensus has \d configurations; name the one to explore: .*\n$/,
     )
-    expect(await said("tla/consensus/3-values", "--watch"))
+    expect(await output("tla/consensus/3-values", "--watch"))
       .toBe("touchstone: --watch requires a model file to watch; name one\n")
     const server = createServer().listen(0, "127.0.0.1")
     await once(server, "listening")
     const { port } = server.address() as AddressInfo
-    expect(await said("tla/consensus/3-values", "--port", `${port}`))
+    expect(await output("tla/consensus/3-values", "--port", `${port}`))
       .toBe(`touchstone: port ${port} is already in use; choose another, or omit --port\n`)
     server.close()
   })

@@ -5,9 +5,9 @@ import { check } from "../../../model-check/check/check.ts"
 import { annotations } from "../../../model-check/report/github.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"
 import { junit, type Reported } from "../../../model-check/report/junit.ts"
-import { errorText, inWords } from "../../../model-check/report/outcome-text.ts"
+import { errorText, textRenderer } from "../../../model-check/report/outcome-text.ts"
 import { renderOutcome } from "../../../model-check/report/rendered.ts"
-import type { OutcomeInWords } from "../../../model-check/report/text.ts"
+import type { TextOutcome } from "../../../model-check/report/text.ts"
 import { type Model, variables } from "../../../src/index.ts"
 
 const { action, always, model } = variables({ n: [0, 1, 2] })
@@ -30,7 +30,7 @@ const reported = (model: Model<any>, suite: string, configuration: string): Repo
     onFailure: ({ reason, report }): Outcome => ({ ...about, report, error: reason }),
   })
   return {
-    outcome: renderOutcome(outcome, inWords) as OutcomeInWords,
+    outcome: renderOutcome(outcome, textRenderer) as TextOutcome,
     ...(outcome.error !== undefined && { error: errorText(outcome) }),
   }
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { graph } from "../../../model-check/check/check.ts"
 import { dot } from "../../../model-check/report/dot.ts"
 import { mermaid } from "../../../model-check/report/mermaid.ts"
-import { graphInWords } from "../../../model-check/report/state-graph.ts"
+import { labelGraph } from "../../../model-check/report/state-graph.ts"
 import { Consensus } from "../../../spec/tla/index.ts"
 import { variables } from "../../../src/index.ts"
 import { everything, initial } from "./fixture.ts"
@@ -29,7 +29,7 @@ describe("state graph labelling", () => {
       initial: [0],
       edges: [step(0, 1, "one"), step(1, 2, "go"), step(0, 1, "other"), step(1, 0, "back")],
     }
-    expect(graphInWords(counter, graph)).toEqual({
+    expect(labelGraph(counter, graph)).toEqual({
       states: [["on = false", "n = 0"], ["n = 1"], ["on = true", "n = 2"]],
       edges: [
         { from: 0, to: 1, steps: ["one", "other"] },
@@ -41,7 +41,7 @@ describe("state graph labelling", () => {
 
   it("omits only values shared with every initial state", () => {
     const states = [{ on: false, n: 0 }, { on: false, n: 1 }, { on: false, n: 2 }]
-    expect(graphInWords(counter, { states, initial: [0, 1], edges: [] }).states).toEqual([
+    expect(labelGraph(counter, { states, initial: [0, 1], edges: [] }).states).toEqual([
       ["on = false", "n = 0"],
       ["on = false", "n = 1"],
       ["n = 2"],

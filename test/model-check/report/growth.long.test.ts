@@ -59,15 +59,15 @@ const endless = (step: Run, name = "endless") =>
 
 it("suggests a view or a bound when growing numbers leave liveness undecided", () => {
   const { eventually } = variables(declared)
-  const promising = model({
+  const withLiveness = model({
     name: "promising",
     initial,
     actions: { step: fair(action((s) => ({ count: { b: s.count.b + 1 } })), "weak") },
     properties: { ends: eventually((s) => s.debt > 0n) },
   })
-  const report = Effect.runSync(check(promising, { maxStates: 1_000 }))
+  const report = Effect.runSync(check(withLiveness, { maxStates: 1_000 }))
   const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" } as const }
-  expect(outcomeText({ ...about, model: promising, report }, plain)).toContain(
+  expect(outcomeText({ ...about, model: withLiveness, report }, plain)).toContain(
     "no fair cycle that violates ends was found, and growing numbers can hide one; abstract them with a view, or bound them\n",
   )
 })
@@ -89,10 +89,10 @@ describe("the growth report after a limit", () => {
       "local.round increases with depth",
     ],
     ["a text", (s) => ({ local: { ...s.local, name: `${s.local.name}.` } }), "local.name gets longer with depth"],
-  ])("names %s", (_, step, said) => {
-    expect(growth(endless(step))).toEqual([said])
-    expect(growth(endless(step), { search: "dfs", maxStates: 1_000 })).toEqual([said])
-    expect(growth(endless(step), { search: "dfid", maxDepth: 30 })).toEqual([said])
+  ])("names %s", (_, step, expected) => {
+    expect(growth(endless(step))).toEqual([expected])
+    expect(growth(endless(step), { search: "dfs", maxStates: 1_000 })).toEqual([expected])
+    expect(growth(endless(step), { search: "dfid", maxDepth: 30 })).toEqual([expected])
   })
 
   const Ask = Schema.TaggedStruct("Ask", {})
@@ -119,8 +119,8 @@ describe("the growth report after a limit", () => {
     ["unordered", unordered(), "network gains elements with depth, mostly client → server: Ask"],
     ["fifo", fifo(), "channels.client → server gains elements with depth, mostly Ask"],
     ["connections", connections(), "channels.client → server gains elements with depth, mostly Ask"],
-  ])("names a network that fills up: %s", (_, network, said) => {
-    expect(growth(polling(network as Network<any, any>))).toEqual([said])
+  ])("names a network that fills up: %s", (_, network, expected) => {
+    expect(growth(polling(network as Network<any, any>))).toEqual([expected])
   })
 
   it("is empty for bounded variables and for a complete search", () => {

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import "../../../model-check/testing/vitest.ts"
 import { check } from "../../../model-check/check/check.ts"
 import type { PropertyResult } from "../../../model-check/engine/report.ts"
-import { inWords } from "../../../model-check/report/outcome-text.ts"
+import { textRenderer } from "../../../model-check/report/outcome-text.ts"
 import { page, withDiagrams } from "../../../model-check/report/page.ts"
 import { renderOutcome } from "../../../model-check/report/rendered.ts"
 import { sequenceDiagram } from "../../../model-check/report/sequence-diagram.ts"
@@ -61,7 +61,7 @@ it("a sequence diagram draws a loop frame around the cycle", () => {
 it("an HTML page marks the cycle, and wraps around when stepping through it", () => {
   const outcome = renderOutcome(
     { suite: "", configuration: "retrying", constants: {}, model: retrying, expected: { verdict: "holds" }, report },
-    withDiagrams(inWords),
+    withDiagrams(textRenderer),
   )
   const window = new Window({
     settings: { enableJavaScriptEvaluation: true, suppressInsecureJavaScriptEnvironmentWarning: true },

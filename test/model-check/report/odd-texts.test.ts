@@ -6,19 +6,19 @@ import { annotations, inert } from "../../../model-check/report/github.ts"
 import { checkResult } from "../../../model-check/report/json.ts"
 import type { Outcome } from "../../../model-check/report/judgement.ts"
 import { junit, type Reported } from "../../../model-check/report/junit.ts"
-import { errorText, inWords, outcomeText } from "../../../model-check/report/outcome-text.ts"
+import { errorText, outcomeText, textRenderer } from "../../../model-check/report/outcome-text.ts"
 import { page } from "../../../model-check/report/page.ts"
 import { renderOutcome } from "../../../model-check/report/rendered.ts"
 import { jsonPieces } from "../../../model-check/report/result.ts"
 import { legible, showString } from "../../../model-check/report/string.ts"
-import { type OutcomeInWords, plain } from "../../../model-check/report/text.ts"
+import { plain, type TextOutcome } from "../../../model-check/report/text.ts"
 import { type Model, record, variables } from "../../../src/index.ts"
 
 /** A clear-screen sequence, an 8-bit colour sequence, DEL, bidirectional controls and a lone surrogate. */
 const ODD = "\u001b[2J\u009b31m\u007f\u202egnp\u2066\u061c\ud800"
 const SHOWN = "\\u001b[2J\\u009b31m\\u007f\\u202egnp\\u2066\\u061c\\ud800"
 // oxlint-disable-next-line no-control-regex -- control characters are what must not be there
-const obeyed = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]|\p{Cs}/u
+const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]|\p{Cs}/u
 
 const outcome = (model: Model<any>, suite = "odd.ts"): Outcome => {
   const about = { suite, configuration: model.name, constants: { [ODD]: ODD }, model, expected: { verdict: "holds" } }
@@ -28,7 +28,7 @@ const outcome = (model: Model<any>, suite = "odd.ts"): Outcome => {
   })
 }
 const reported = (outcome: Outcome): Reported => ({
-  outcome: renderOutcome(outcome, inWords) as OutcomeInWords,
+  outcome: renderOutcome(outcome, textRenderer) as TextOutcome,
   ...(outcome.error !== undefined && { error: errorText(outcome) }),
 })
 
@@ -58,8 +58,8 @@ describe.each([["names and values", named], ["what is thrown", thrown]])("%s", (
     ["annotations", () => annotations([reported(odd)], [])],
     ["a page", () => [...page([reported(odd)], [])].join("")],
     ["JSON", () => [...jsonPieces(checkResult(odd))].join("")],
-  ])("has no raw control characters in %s", (_, told) => {
-    expect(told()).not.toMatch(obeyed)
+  ])("has no raw control characters in %s", (_, render) => {
+    expect(render()).not.toMatch(unprintable)
   })
 })
 

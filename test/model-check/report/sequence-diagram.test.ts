@@ -21,7 +21,7 @@ import { counter } from "../fixtures/models.ts"
 
 const channel = { _tag: "Channel", from: "a", to: "b" }
 const step = (action: string, parameters: TakenStep["parameters"] = {}): TakenStep => ({ action, parameters })
-const told = (steps: ReadonlyArray<TakenStep>): Trace => naiveTrace(hello, steps)
+const traceOf = (steps: ReadonlyArray<TakenStep>): Trace => naiveTrace(hello, steps)
 /** The lines of a diagram, without its participants. */
 const drawn = (model: Model<any>, steps: ReadonlyArray<TakenStep>): ReadonlyArray<string> =>
   sequenceDiagram(model, naiveTrace(model, steps)).trimEnd().split("\n").slice(1).map((line) => line.trim())
@@ -63,20 +63,20 @@ const pings = process({
   inputs: { call: input((state) => next(state, ping)) },
   restart: (state) => next(state, ping),
 })
-const hears = process({ initial: {}, receive: { Ping: (state) => next(state) } })
-const livesOver = (network: Network): Model<any> =>
+const receiver = process({ initial: {}, receive: { Ping: (state) => next(state) } })
+const restartingOver = (network: Network): Model<any> =>
   system({
     name: "lives",
-    processes: [named("a", pings), named("b", hears)],
+    processes: [named("a", pings), named("b", receiver)],
     network,
     faults: { crashRecovery: { total: 1, of: ["a"] } },
   }).model()
 /** A process that sends on an input and on restart. */
-const lives = livesOver(fifo())
-const connectedLives = livesOver(connections())
+const restarting = restartingOver(fifo())
+const restartingConnected = restartingOver(connections())
 /** The same system with an unbounded clock and no crashes. */
-const timedLives = (network: AnyNetwork): Model<any> =>
-  system({ name: "timed", processes: [named("a", pings), named("b", hears)], network, clock: {} }).model()
+const timedPings = (network: AnyNetwork): Model<any> =>
+  system({ name: "timed", processes: [named("a", pings), named("b", receiver)], network, clock: {} }).model()
 
 describe("a sequence diagram", () => {
   it("draws one arrow for an immediate delivery, and numbers delayed messages", () => {
@@ -178,7 +178,7 @@ describe("a sequence diagram", () => {
     ])
     const envelope = { _tag: "Envelope", from: "a", to: "b", message: { _tag: "Ping" } }
     const deliver = step("deliver", { envelope })
-    expect(drawn(livesOver(unordered({ duplication: "unbounded" })), [step("a.call"), deliver, deliver])).toEqual([
+    expect(drawn(restartingOver(unordered({ duplication: "unbounded" })), [step("a.call"), deliver, deliver])).toEqual([
       "Note over p0: call",
       "p0-)network: (1) to b: Ping",
       "network->>p1: (1) from a: Ping",
@@ -204,7 +204,7 @@ describe("a sequence diagram", () => {
   })
 
   it("distinguishes the incarnations of a process, and names the one that sent a message", () => {
-    expect(drawn(lives, [
+    expect(drawn(restarting, [
       step("a.call"),
       step("crash", { process: "a" }),
       step("restart", { process: "a" }),
@@ -230,7 +230,7 @@ describe("a sequence diagram", () => {
     const deliver = (age: number) =>
       step("deliver", { envelope: { _tag: "Envelope", from: "a", to: "b", message: Ping.make({}), age } })
     const run = [call, step("tick"), call, step("tick"), call, deliver(1), deliver(2), deliver(0)]
-    const model = timedLives(unordered({ delay: { min: 0, max: 3 } }))
+    const model = timedPings(unordered({ delay: { min: 0, max: 3 } }))
     expect(drawn(model, run)).toEqual([
       "Note over p0: call",
       "p0-)network: (1) to b: Ping",
@@ -261,7 +261,7 @@ describe("a sequence diagram", () => {
 
   it("follows a message over ticks in a channel, too", () => {
     const run = [step("a.call"), step("tick"), step("deliver", { channel })]
-    const model = timedLives(fifo({ delay: { min: 1, max: 1 } }))
+    const model = timedPings(fifo({ delay: { min: 1, max: 1 } }))
     expect(drawn(model, run)).toEqual([
       "Note over p0: call",
       "p0-)network: (1) to b: Ping",
@@ -279,7 +279,7 @@ describe("a sequence diagram", () => {
   })
 
   it("marks messages dropped with a connection", () => {
-    expect(drawn(connectedLives, [step("a.call"), step("crash", { process: "a" })])).toEqual([
+    expect(drawn(restartingConnected, [step("a.call"), step("crash", { process: "a" })])).toEqual([
       "activate p0",
       "activate p1",
       "Note over p0: call",
@@ -316,7 +316,7 @@ describe("Mermaid", () => {
 
   it("parses the diagram", async () => {
     const restarted = [step("a.call"), step("crash", { process: "a" }), step("restart", { process: "a" })]
-    for (const [model, steps] of [[hello, everything], [hello, cutShort], [lives, restarted]] as const) {
+    for (const [model, steps] of [[hello, everything], [hello, cutShort], [restarting, restarted]] as const) {
       expect(await parse(sequenceDiagram(model, naiveTrace(model, steps)))).toMatchObject({ diagramType: "sequence" })
     }
   })
@@ -327,7 +327,7 @@ describe("Mermaid", () => {
 })
 
 describe("the text of a system's trace", () => {
-  const text = traceLines(hello, told(everything))
+  const text = traceLines(hello, traceOf(everything))
   const after = (title: string): ReadonlyArray<string> => {
     const at = text.findIndex((line) => line.includes(title))
     const next = text.findIndex((line, index) => index > at && /^ ?\d/.test(line))
@@ -365,7 +365,7 @@ describe("the text of a system's trace", () => {
   })
 
   it("names the message at the tail of a channel for loseUnsent", () => {
-    const shown = traceLines(hello, told(cutShort))
+    const shown = traceLines(hello, traceOf(cutShort))
     expect(shown.slice(shown.findIndex((line) => line.startsWith("4")), -1).slice(0, 3)).toEqual([
       "4 loseUnsent(a → b: Hello{text: b})",
       "    channels.a → b: - Hello{text: b} from the end",
@@ -374,7 +374,7 @@ describe("the text of a system's trace", () => {
   })
 
   it("omits empty channels", () => {
-    const [, called] = told([step("a.call", { loudly: false })]).steps
+    const [, called] = traceOf([step("a.call", { loudly: false })]).steps
     const { state } = called as { readonly state: PlainState }
     expect(stateLines(hello, state).filter((line) => line.startsWith("channels"))).toEqual([
       "channels.a → b = [Hello{text: b}]",
@@ -382,7 +382,7 @@ describe("the text of a system's trace", () => {
   })
 
   it("shows the messages appended to a channel and removed from it", () => {
-    const { steps: [start] } = told([])
+    const { steps: [start] } = traceOf([])
     const holding = (texts: string): PlainState => ({
       ...start?.state,
       channels: { "a → b": Array.from(texts, (text) => ({ _tag: "Hello", text })) },
@@ -413,7 +413,7 @@ describe("the text of a system's trace", () => {
   })
 
   it("shows an observed field that differs from the local state", () => {
-    const { steps } = told([])
+    const { steps } = traceOf([])
     const [start] = steps
     const state = { ...start?.state, called: { a: 7 } }
     expect(traceLines(hello, { steps: [{ action: null, parameters: {}, state }] })).toContain("    called.a = 7")

@@ -9,7 +9,7 @@ import {
   traceSvg,
 } from "../../../model-check/report/space-time-drawing.ts"
 import { spaceTimeOf } from "../../../model-check/report/space-time.ts"
-import { tellingOf } from "../../../model-check/report/telling.ts"
+import { narrationOf } from "../../../model-check/report/telling.ts"
 import { machine, type Model, named, system, unordered } from "../../../src/index.ts"
 import { naiveTrace } from "../../naive-twin.ts"
 import { counter } from "../fixtures/models.ts"
@@ -21,7 +21,7 @@ const calling = (names: ReadonlyArray<string>): Model<any> => {
   const [caller = "", ...others] = names
   const { next, process, send } = machine({ messages: Call })
   const call = (to: string) => send(to, Call.make({}))
-  const hear = (to: string) => ({ Call: () => next({}, call(to)) })
+  const callBack = (to: string) => ({ Call: () => next({}, call(to)) })
   return system({
     name: "calling",
     processes: [
@@ -29,7 +29,7 @@ const calling = (names: ReadonlyArray<string>): Model<any> => {
         caller,
         process({ initial: {}, start: () => next({}, ...others.map(call)), receive: { Call: () => next({}) } }),
       ),
-      ...others.map((name) => named(name, process({ initial: {}, receive: hear(caller) }))),
+      ...others.map((name) => named(name, process({ initial: {}, receive: callBack(caller) }))),
     ],
     network: unordered({ loss: 1 }),
     faults: { crashStop: 1 },
@@ -117,7 +117,7 @@ describe("a space-time diagram", () => {
   })
 
   it("gives lanes to the declared parties of a model without processes", () => {
-    const { parties } = tellingOf({
+    const { parties } = narrationOf({
       parties: { names: () => ["odd", "even"], concerned: ({ after }) => [after.n % 2 === 0 ? "even" : "odd"] },
       words: {},
     })
@@ -164,11 +164,11 @@ describe("a player", () => {
     const script = document.createElement("script")
     script.textContent = TRACE_SCRIPT
     document.body.append(script)
-    const said = () => document.querySelector(".end")?.textContent
+    const caption = () => document.querySelector(".end")?.textContent
     const press = (key: string) => {
       const view = document.defaultView!
       document.querySelector(".player")?.dispatchEvent(new view.KeyboardEvent("keydown", { key, bubbles: true }))
-      return said()
+      return caption()
     }
     expect(press("ArrowLeft")).toBe("Call from b to a is lost")
     expect(state()).toEqual(["up"])
@@ -180,7 +180,7 @@ describe("a player", () => {
       "later",
     ])
     document.querySelectorAll<any>(".trace li")[3]?.click()
-    expect(said()).toBe("Nobody answers.")
+    expect(caption()).toBe("Nobody answers.")
   })
 })
 

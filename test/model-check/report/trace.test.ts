@@ -64,31 +64,33 @@ describe("a state diff", () => {
 
 describe("a history", () => {
   const [read, written] = [{ _tag: "Read" }, { _tag: "WriteOk" }]
-  const begun = invoked(emptyHistory, "c1", { _tag: "Write", value: 1 })
-  const waiting = invoked(returned(begun, "c1", written), "c2", read)
-  const givenUp = invoked(invoked(returned(waiting, "c2", { _tag: "ReadOk", value: 1 }), "c1", read), "c1", read)
+  const started = invoked(emptyHistory, "c1", { _tag: "Write", value: 1 })
+  const waiting = invoked(returned(started, "c1", written), "c2", read)
+  const abandoned = invoked(invoked(returned(waiting, "c2", { _tag: "ReadOk", value: 1 }), "c1", read), "c1", read)
 
   it("has a line for each client, with its operations in their order", () => {
-    expect(stateLines(everything, { ...initial, local: givenUp }).filter((line) => line.startsWith("local"))).toEqual([
-      "local.c1 = Write{value: 1} returned WriteOk, Read (after 1 of c2) abandoned, Read (after 1 of c2) pending",
-      "local.c2 = Read (after 1 of c1) returned ReadOk{value: 1}",
-    ])
+    expect(stateLines(everything, { ...initial, local: abandoned }).filter((line) => line.startsWith("local"))).toEqual(
+      [
+        "local.c1 = Write{value: 1} returned WriteOk, Read (after 1 of c2) abandoned, Read (after 1 of c2) pending",
+        "local.c2 = Read (after 1 of c1) returned ReadOk{value: 1}",
+      ],
+    )
     expect(stateLines(everything, { ...initial, local: emptyHistory })).toContain("local = {}")
   })
 
   it("is diffed by its invoked, completed and abandoned operations", () => {
     const changedTo = (before: History, after: History) =>
       changes(everything, { ...initial, local: before }, { ...initial, local: after })
-    expect(changedTo(emptyHistory, begun)).toEqual(["local.c1: Write{value: 1} pending"])
-    expect(changedTo(begun, waiting)).toEqual([
+    expect(changedTo(emptyHistory, started)).toEqual(["local.c1: Write{value: 1} pending"])
+    expect(changedTo(started, waiting)).toEqual([
       "local.c1: Write{value: 1} returned WriteOk",
       "local.c2: Read (after 1 of c1) pending",
     ])
-    expect(changedTo(waiting, givenUp)).toEqual([
+    expect(changedTo(waiting, abandoned)).toEqual([
       "local.c1: Read (after 1 of c2) abandoned, Read (after 1 of c2) pending",
       "local.c2: Read (after 1 of c1) returned ReadOk{value: 1}",
     ])
-    expect(changedTo(givenUp, givenUp)).toEqual([])
+    expect(changedTo(abandoned, abandoned)).toEqual([])
   })
 })
 

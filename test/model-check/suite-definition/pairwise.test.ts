@@ -25,7 +25,7 @@ const { next, process, send } = machine({ durable: { received: Schema.Literals([
 type Constants = { readonly pings: number }
 
 /** `a` sends pings to `b`, which counts them. */
-const pinging = (faults: Faults, loss: Budget = 0, most = 2) => ({ pings }: Constants) => {
+const pinging = (faults: Faults, loss: Budget = 0, max = 2) => ({ pings }: Constants) => {
   const counter = (sends: number) =>
     process({
       initial: { received: 0 },
@@ -39,7 +39,7 @@ const pinging = (faults: Faults, loss: Budget = 0, most = 2) => ({ pings }: Cons
     network: unordered({ loss }),
     faults,
   })
-  return model({ few: always((s) => s.state.b.received <= most) })
+  return model({ few: always((s) => s.state.b.received <= max) })
 }
 
 const two = { pings: 2 }

@@ -12,10 +12,11 @@ const sizeOf = ({ expected }: Configuration): number =>
  * Whether a model declares symmetric processes. Per-participant refinements are asymmetric, so those models are
  * skipped.
  */
-const isAlike = ({ alike, properties }: Model<any>): boolean => alike !== undefined && !("votes of p1" in properties)
+const declaresSymmetry = ({ alike, properties }: Model<any>): boolean =>
+  alike !== undefined && !("votes of p1" in properties)
 
 const declaring = suites.flatMap(({ configurations, name }) => {
-  const declares = (one: Configuration) => sizeOf(one) < 2 ** 15 && isAlike(one.model(one.constants))
+  const declares = (one: Configuration) => sizeOf(one) < 2 ** 15 && declaresSymmetry(one.model(one.constants))
   const bySize = configurations.toSorted((one, other) => sizeOf(one) - sizeOf(other))
   const small = ["holds", "violated"].flatMap((verdict) =>
     bySize.find((one) => one.expected.verdict === verdict && declares(one)) ?? []

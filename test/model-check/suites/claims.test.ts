@@ -1,6 +1,6 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
-import { claims } from "../../../model-check/suites/claims.ts"
+import { configurationRows } from "../../../model-check/suites/claims.ts"
 import {
   type Faults,
   ignore,
@@ -27,13 +27,13 @@ const counting = (most: number) =>
     observed: ["count"],
   })
 
-interface Circumstances {
+interface Scenario {
   readonly faults?: Faults
   readonly timers?: (model: Model<any>) => Model<any>
 }
 const counters = (
   { counters, most }: { readonly counters: number; readonly most: number },
-  { faults = {} }: Circumstances,
+  { faults = {} }: Scenario,
 ) =>
   system({
     name: "counters",
@@ -41,7 +41,7 @@ const counters = (
     network: unordered(),
     faults,
   })
-const { broken, claiming, violating } = claims(
+const { broken, claiming, violating } = configurationRows(
   counters,
   [(system, { most }) => ({ small: system.always(({ count }) => (count["p1"] ?? 0) <= most) })],
   { faults: { crashRecovery: 1 } },

@@ -20,14 +20,14 @@ const queue = model({
 })
 
 /** A bounded queue that drops arrivals when full. */
-class Places {
-  readonly #most: number
+class BoundedQueue {
+  readonly #capacity: number
   readonly #waiting: Array<"a" | "b"> = []
-  constructor(most: number) {
-    this.#most = most
+  constructor(capacity: number) {
+    this.#capacity = capacity
   }
   arrive(who: "a" | "b") {
-    if (this.#waiting.length < this.#most) this.#waiting.push(who)
+    if (this.#waiting.length < this.#capacity) this.#waiting.push(who)
   }
   async serve(): Promise<"nobody" | "a" | "b"> {
     return this.#waiting.shift() ?? "nobody"
@@ -35,17 +35,17 @@ class Places {
 }
 
 const { begin, command } = commandsOf(queue, {
-  arrive: (places: Places, { who }) => {
+  arrive: (places: BoundedQueue, { who }) => {
     places.arrive(who)
     return {}
   },
   serve: async (places) => ({ served: await places.serve() }),
 })
-const checked = (most: number) =>
+const checked = (capacity: number) =>
   fc.check(
     fc.asyncProperty(
       fc.commands([fc.nat().map(command)], { size: "+1" }),
-      (commands) => fc.asyncModelRun(() => ({ model: begin(), real: new Places(most) }), commands),
+      (commands) => fc.asyncModelRun(() => ({ model: begin(), real: new BoundedQueue(capacity) }), commands),
     ),
     { seed: 1, numRuns: 300 },
   )

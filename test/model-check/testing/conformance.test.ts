@@ -42,7 +42,7 @@ class CarelessLock extends RealLock {
   }
 }
 
-const whole = {
+const adapter = {
   actions: {
     acquire: (lock: RealLock, { c }: { readonly c: Client }) => lock.acquire(c),
     release: (lock: RealLock, { c }: { readonly c: Client }) => lock.release(c),
@@ -50,12 +50,12 @@ const whole = {
   observe: ({ holder, refused }: RealLock) => ({ holder, refused }),
 }
 
-const refusal = (effect: Effect.Effect<unknown, { readonly message: string }>): Promise<string> =>
+const failureOf = (effect: Effect.Effect<unknown, { readonly message: string }>): Promise<string> =>
   Effect.runPromise(Effect.map(Effect.flip(effect), ({ message }) => message))
 
 describe("a system that matches the model", () => {
   it("conforms with both synchronous and asynchronous methods", async () => {
-    const found = await Effect.runPromise(conforms(lock, { ...whole, system: () => new RealLock() }))
+    const found = await Effect.runPromise(conforms(lock, { ...adapter, system: () => new RealLock() }))
     expect(found).toMatchObject({ walks: 100, steps: 2000 })
     expect(found.taken["acquire"]).toBeGreaterThan(100)
 
@@ -84,15 +84,15 @@ describe("a system that matches the model", () => {
         (lock) => Effect.sync(() => locks.open.delete(lock)),
       )
     const acquire = (lock: RealLock, { c }: { readonly c: Client }) => Effect.sync(() => lock.acquire(c))
-    const test = conforms(lock, { ...whole, actions: { ...whole.actions, acquire }, system, walks: 7 })
+    const test = conforms(lock, { ...adapter, actions: { ...adapter.actions, acquire }, system, walks: 7 })
     await Effect.runPromise(Effect.provideService(test, Locks, locks))
     expect(locks).toEqual({ open: new Set(), made: 7 })
 
     let released = 0
-    await assertConforms(lock, { ...whole, system: () => new RealLock(), release: async () => released++, walks: 7 })
+    await assertConforms(lock, { ...adapter, system: () => new RealLock(), release: async () => released++, walks: 7 })
     expect(released).toBe(7)
     const busy = () => Promise.reject(new Error("EBUSY"))
-    await expect(assertConforms(lock, { ...whole, system: () => new RealLock(), release: busy })).rejects.toThrow(
+    await expect(assertConforms(lock, { ...adapter, system: () => new RealLock(), release: busy })).rejects.toThrow(
       "lock: release failed: Error: EBUSY",
     )
   })
@@ -125,10 +125,10 @@ describe("a system that matches the model", () => {
 })
 
 describe("a system that diverges from the model", () => {
-  const careless = { ...whole, system: () => new CarelessLock() }
+  const careless = { ...adapter, system: () => new CarelessLock() }
 
   it("is reported with a shrunk trace and the expected and observed values", async () => {
-    expect(await refusal(conforms(lock, careless))).toBe([
+    expect(await failureOf(conforms(lock, careless))).toBe([
       "lock: the system diverges from the model",
       "  0 initial state",
       "      holder = nobody",
@@ -145,10 +145,10 @@ describe("a system that diverges from the model", () => {
   })
 
   it("diverges identically on replay", async () => {
-    const message = await refusal(conforms(lock, careless))
+    const message = await failureOf(conforms(lock, careless))
     const replay = JSON.parse(message.slice(message.indexOf("["), -2)) as ReadonlyArray<number>
-    expect(await refusal(conforms(lock, { ...careless, replay }))).toBe(message)
-    expect(await assertConforms(lock, { ...whole, system: () => new RealLock(), replay })).toMatchObject({ steps: 2 })
+    expect(await failureOf(conforms(lock, { ...careless, replay }))).toBe(message)
+    expect(await assertConforms(lock, { ...adapter, system: () => new RealLock(), replay })).toMatchObject({ steps: 2 })
   })
 
   it.each([
@@ -159,30 +159,30 @@ describe("a system that diverges from the model", () => {
     ["fails", () => Effect.fail({ _tag: "Refused" }), "release(c: c1) failed: Refused"],
     ["never answers", () => new Promise(() => {}), "release(c: c1) timed out after 20 ms"],
     ["never ends", () => Effect.never, "release(c: c1) timed out after 20 ms"],
-  ])("is reported if a call %s", async (_, release, said) => {
+  ])("is reported if a call %s", async (_, release, expected) => {
     const system = () => new RealLock()
-    const message = await refusal(
-      conforms(lock, { ...whole, actions: { ...whole.actions, release }, system, milliseconds: 20 }),
+    const message = await failureOf(
+      conforms(lock, { ...adapter, actions: { ...adapter.actions, release }, system, milliseconds: 20 }),
     )
     expect(message).toMatch(/\n {2}1 release\(c: c[12]\)\n {6}nothing changes\n/)
-    expect(message.split("\n").at(-3)?.replace("c2", "c1")).toBe(`  ${said}`)
+    expect(message.split("\n").at(-3)?.replace("c2", "c1")).toBe(`  ${expected}`)
   })
 
   it("has no timeout if milliseconds is Infinity", async () => {
     const observe = ({ holder }: RealLock) =>
       new Promise<{ holder: typeof holder }>((resolve) => setTimeout(resolve, 5, { holder }))
     const { steps } = await Effect.runPromise(
-      conforms(lock, { ...whole, observe, system: () => new RealLock(), milliseconds: Infinity, replay: [0] }),
+      conforms(lock, { ...adapter, observe, system: () => new RealLock(), milliseconds: Infinity, replay: [0] }),
     )
     expect(steps).toBe(0)
   })
 
   it("is reported if it cannot be created or observed", async () => {
     const broken = () => Promise.reject(new Error("ECONNREFUSED"))
-    expect(await refusal(conforms(lock, { ...whole, system: broken }))).toContain(
+    expect(await failureOf(conforms(lock, { ...adapter, system: broken }))).toContain(
       "\n  creating the system failed: Error: ECONNREFUSED\n  reproduce with: { replay: [0] }",
     )
-    expect(await refusal(conforms(lock, { ...whole, system: () => new RealLock(), observe: broken }))).toContain(
+    expect(await failureOf(conforms(lock, { ...adapter, system: () => new RealLock(), observe: broken }))).toContain(
       "\n  observe failed: Error: ECONNREFUSED\n",
     )
   })
@@ -193,7 +193,7 @@ describe("a system that diverges from the model", () => {
       released = true
     }
     const never = { acquire: () => new Promise(() => {}), release: () => new Promise(() => {}) }
-    const test = conforms(lock, { ...whole, actions: never, system: () => new RealLock(), release })
+    const test = conforms(lock, { ...adapter, actions: never, system: () => new RealLock(), release })
     await Effect.runPromise(Effect.gen(function*() {
       const fiber = yield* Effect.forkChild(test)
       yield* Effect.sleep(10)
@@ -255,8 +255,8 @@ describe("an observation", () => {
     [{ last: { by: { c1: undefined } } }, "last.by.c1 is undefined, expected 0"],
     [{ tags: new Set(["a"]) }, "tags is {a}, expected {a, b}"],
     [{ seen: "c2" }, "seen is c2, which is not a collection"],
-  ])("is reported at the path where it differs: %o", async (observed, said) => {
-    expect((await refusal(after(observed))).split("\n").at(-2)).toBe(`  ${said}`)
+  ])("is reported at the path where it differs: %o", async (observed, expected) => {
+    expect((await failureOf(after(observed))).split("\n").at(-2)).toBe(`  ${expected}`)
   })
 
   it.each([
@@ -283,8 +283,8 @@ describe("an observation", () => {
       { last: { by: {} } },
       "shop: observe returns last, but never any of its keys; return some of them, or omit it",
     ],
-  ])("must match the model's declared variables: %o", async (observed, said) => {
-    expect(await refusal(after(observed as object))).toBe(said)
+  ])("must match the model's declared variables: %o", async (observed, expected) => {
+    expect(await failureOf(after(observed as object))).toBe(expected)
   })
 })
 
@@ -298,7 +298,7 @@ describe("a vacuous or invalid test", () => {
       release: action({ c: clients }, () => ({})),
     },
   })
-  const nothing = { ...whole, system, observe: () => ({}) }
+  const nothing = { ...adapter, system, observe: () => ({}) }
 
   it.each([
     [locked, {}, "locked: acquire was never taken in 100 walks of 20 steps; raise walks or depth"],
@@ -322,21 +322,21 @@ describe("a vacuous or invalid test", () => {
     [locked, { actions: { acquire: () => {} } }, "locked: the system has no function for the action release of locked"],
     [
       locked,
-      { actions: { ...whole.actions, tock: () => {} } },
+      { actions: { ...adapter.actions, tock: () => {} } },
       "locked: unknown key tock in the actions of the system for locked; expected one of: acquire, release",
     ],
-  ])("is rejected: %#", async (model, options, said) => {
-    expect(await refusal(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(said)
+  ])("is rejected: %#", async (model, options, expected) => {
+    expect(await failureOf(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(expected)
   })
 
   it("does not compile", async () => {
-    const { actions } = whole
+    const { actions } = adapter
     // @ts-expect-error -- there is no function for the action `release`
-    expect(await refusal(conforms(lock, { ...nothing, actions: { acquire: actions.acquire } }))).toContain("release")
+    expect(await failureOf(conforms(lock, { ...nothing, actions: { acquire: actions.acquire } }))).toContain("release")
     // @ts-expect-error -- the model has no variable `hodler`
-    expect(await refusal(conforms(lock, { ...nothing, observe: () => ({ hodler: "c1" }) }))).toContain("hodler")
+    expect(await failureOf(conforms(lock, { ...nothing, observe: () => ({ hodler: "c1" }) }))).toContain("hodler")
     const mistaken = conforms(lock, {
-      ...whole,
+      ...adapter,
       system,
       actions: {
         acquire: actions.acquire,
@@ -344,7 +344,7 @@ describe("a vacuous or invalid test", () => {
         release: (lock, { d }) => lock.release(d),
       },
     })
-    expect(await refusal(mistaken)).toContain("holder is")
+    expect(await failureOf(mistaken)).toContain("holder is")
   })
 
   it("is accepted if its unreachable action is declared with a reason", async () => {

@@ -42,7 +42,7 @@ describe("a version 0.2 trace with in-flight messages to a stopped process", () 
         }),
       ],
     ] as const,
-  )("is replayed without those messages: %j", (network, lost, onTheirWay) => {
+  )("is replayed without those messages: %j", (network, lost, inFlight) => {
     const model = modelOf(network as ReturnType<typeof unordered>)
     const none = { p: 0, q: 0 }
     const stateOf = (n: number, loss: number, stops: number, traffic: object) => ({
@@ -69,18 +69,18 @@ describe("a version 0.2 trace with in-flight messages to a stopped process", () 
       ...traffic,
     })
     const steps = [
-      { action: null, parameters: {}, state: stateOf(1, 1, 1, onTheirWay(1)) },
-      { action: "stop", parameters: { process: "q" }, state: stateOf(1, 1, 0, onTheirWay(1)) },
-      { action: "p.more", parameters: {}, state: stateOf(2, 1, 0, onTheirWay(1, 2)) },
-      { action: "lose", parameters: lost, state: stateOf(2, 0, 0, onTheirWay(2)) },
-      { action: "p.more", parameters: {}, state: stateOf(3, 0, 0, onTheirWay(2, 3)) },
+      { action: null, parameters: {}, state: stateOf(1, 1, 1, inFlight(1)) },
+      { action: "stop", parameters: { process: "q" }, state: stateOf(1, 1, 0, inFlight(1)) },
+      { action: "p.more", parameters: {}, state: stateOf(2, 1, 0, inFlight(1, 2)) },
+      { action: "lose", parameters: lost, state: stateOf(2, 0, 0, inFlight(2)) },
+      { action: "p.more", parameters: {}, state: stateOf(3, 0, 0, inFlight(2, 3)) },
     ]
     const { difference, trace, violation } = replay(model, { steps })
     expect(difference).toBeUndefined()
     expect(violation?.property).toBe("few")
     expect(trace.steps.map(({ action }) => action)).toEqual([null, "stop", "p.more", "p.more"])
     // A real difference is still reported at its original step number.
-    const odd = { ...steps[4]!, state: stateOf(7, 0, 0, onTheirWay(2, 3)) }
+    const odd = { ...steps[4]!, state: stateOf(7, 0, 0, inFlight(2, 3)) }
     expect(replay(model, { steps: [...steps.slice(0, 4), odd] }).difference?.step).toBe(4)
   })
 })

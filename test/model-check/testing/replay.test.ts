@@ -70,8 +70,8 @@ describe("a trace that was written as JSON", () => {
       fc.property(valueModelDescription, fc.array(fc.nat(), { maxLength: 8 }), (description, choices) => {
         // Omit deadlock properties: a walk detects a deadlock only when it tries another step.
         const random = randomValueModel(description)
-        const claimed = Object.entries(random.properties).filter(([, { kind }]) => kind !== "deadlockFree")
-        const model = { ...random, properties: Object.fromEntries(claimed) }
+        const checked = Object.entries(random.properties).filter(([, { kind }]) => kind !== "deadlockFree")
+        const model = { ...random, properties: Object.fromEntries(checked) }
         try {
           const { trace, violation } = walks(model)(choices)
           const again = replay(model, written(model, trace))
@@ -197,7 +197,7 @@ describe("replaying a stored counterexample", () => {
   it.each([
     [{ steps: [] }, "cannot replay a trace without an initial state"],
     [{ step: 3 }, /^cannot replay a malformed trace: /],
-  ])("rejects a malformed trace: %o", (trace, said) => {
-    expect(() => replay(lock(), trace as unknown as Trace)).toThrow(said)
+  ])("rejects a malformed trace: %o", (trace, message) => {
+    expect(() => replay(lock(), trace as unknown as Trace)).toThrow(message)
   })
 })

@@ -34,7 +34,7 @@ const TRACE = [
 /** The last line, and the file that it names. */
 const PICTURE = /\n {2}diagram: (.+\.html)$/
 
-const refusal = (effect: Effect.Effect<unknown, { readonly message: string }>): string =>
+const failureOf = (effect: Effect.Effect<unknown, { readonly message: string }>): string =>
   Effect.runSync(Effect.flip(effect)).message
 
 describe("holds", () => {
@@ -46,13 +46,13 @@ describe("holds", () => {
   })
 
   it("fails with the counterexample of a violated model", () => {
-    const said = refusal(holds(counter({ natural, low })))
-    expect(said.replace(PICTURE, "")).toBe(`a counter: verdict violated (low), expected holds\n${TRACE}`)
-    const [, file = ""] = PICTURE.exec(said) ?? []
+    const text = failureOf(holds(counter({ natural, low })))
+    expect(text.replace(PICTURE, "")).toBe(`a counter: verdict violated (low), expected holds\n${TRACE}`)
+    const [, file = ""] = PICTURE.exec(text) ?? []
     const page = readFileSync(file, "utf8")
     expect(Array.from(page.matchAll(/<span class="says">(.*?)</g), ([, words]) => words))
       .toEqual(["The initial state", "increment", "increment", "increment"])
-    expect(refusal(holds(counter({ natural, low })))).toBe(said)
+    expect(failureOf(holds(counter({ natural, low })))).toBe(text)
   })
 
   it.each([
@@ -66,8 +66,8 @@ describe("holds", () => {
       "high was never exercised: its premise was never true",
     ],
     [counter({ natural }), { unreachable: { reset: "it wraps" } }, "reset is listed as unreachable, but was reached"],
-  ])("fails on wrong counts, an incomplete search or a vacuous check: %#", (of, options, said) => {
-    expect(refusal(holds(of, options))).toBe(`a counter: ${said}`)
+  ])("fails on wrong counts, an incomplete search or a vacuous check: %#", (of, options, text) => {
+    expect(failureOf(holds(of, options))).toBe(`a counter: ${text}`)
   })
 
   it("accepts an unexercised action that is listed as unreachable", () => {
@@ -76,7 +76,7 @@ describe("holds", () => {
   })
 
   it("fails with a model error and the trace to it", () => {
-    expect(refusal(holds(counter({ natural }, 9)))).toMatch(
+    expect(failureOf(holds(counter({ natural }, 9)))).toMatch(
       /^a counter: action increment sets n to 6, which is outside its domain: .*\n {2}trace to the error:\n/,
     )
   })
@@ -92,11 +92,11 @@ describe("violates", () => {
 
   it("fails if the property holds, has a different trace length, or does not exist", () => {
     const both = counter({ natural, low })
-    expect(refusal(violates(both, "natural"))).toBe("a counter: verdict holds, expected violated (natural)")
-    expect(refusal(violates(both, "low", { steps: 2 })).replace(PICTURE, "")).toBe(
+    expect(failureOf(violates(both, "natural"))).toBe("a counter: verdict holds, expected violated (natural)")
+    expect(failureOf(violates(both, "low", { steps: 2 })).replace(PICTURE, "")).toBe(
       `a counter: low violated in 3 steps, expected 2\n${TRACE}`,
     )
-    expect(refusal(violates(both, "lwo"))).toBe("a counter has no property lwo; expected one of: natural, low")
+    expect(failureOf(violates(both, "lwo"))).toBe("a counter has no property lwo; expected one of: natural, low")
   })
 })
 
@@ -141,14 +141,14 @@ describe("checkSuite", () => {
   })
 
   it("reports every unexpected outcome", () => {
-    expect(refusal(checkSuite(counters(4, unreachable), { all: true }))).toMatch(
+    expect(failureOf(checkSuite(counters(4, unreachable), { all: true }))).toMatch(
       /^counters\/two: 3 distinct states, expected 4\n\ncounters\/nine: action increment sets n to 6/,
     )
   })
 
   it("fails if no configuration exercises an action", () => {
     const all = counters(3)
-    expect(refusal(checkSuite({ ...all, configurations: all.configurations.slice(0, 2) }))).toBe([
+    expect(failureOf(checkSuite({ ...all, configurations: all.configurations.slice(0, 2) }))).toBe([
       "counters: reset is not exercised by any configuration that holds: it was never enabled",
       `counters: if this is intended, give the reasons in the suite:\nunreachable: {\n  "reset": "", // it was never enabled\n},`,
     ].join("\n\n"))
@@ -163,7 +163,7 @@ describe("checkSuite", () => {
     const model = () => {
       throw new Error("no such counter")
     }
-    expect(refusal(checkSuite({ ...counters(3), configurations: [{ ...broken!, model }] }))).toBe(
+    expect(failureOf(checkSuite({ ...counters(3), configurations: [{ ...broken!, model }] }))).toBe(
       "counters/two: its model cannot be built: no such counter",
     )
   })

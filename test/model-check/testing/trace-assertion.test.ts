@@ -31,11 +31,12 @@ it("the logs of several machines are merged", () => {
 })
 
 it("an empty trace fails the test, even with `not`", () => {
-  const said = "TwoPhase: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }"
-  expect(() => assertRefines(model, [])).toThrow(said)
+  const message =
+    "TwoPhase: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }"
+  expect(() => assertRefines(model, [])).toThrow(message)
   for (const trace of [[], [[], []]]) {
-    expect(() => expect(trace).toRefine(model)).toThrow(said)
-    expect(() => expect(trace).not.toRefine(model)).toThrow(said)
+    expect(() => expect(trace).toRefine(model)).toThrow(message)
+    expect(() => expect(trace).not.toRefine(model)).toThrow(message)
     expect(trace).toRefine(model, { allowEmpty: true })
   }
 })
@@ -55,11 +56,11 @@ it("the message links to a diagram of the accepted prefix and the rejected event
 
 it("an unknown verdict fails the test, even with `not`, as do invalid arguments", () => {
   const many = Array.from({ length: 4 }, () => [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }]).flat()
-  const said = "No verdict: the memory limit was reached"
+  const message = "No verdict: the memory limit was reached"
   const limits = { bytes: 1 }
-  expect(() => assertRefines(model, many, limits)).toThrow(said)
-  expect(() => expect(many).toRefine(model, limits)).toThrow(said)
-  expect(() => expect(many).not.toRefine(model, limits)).toThrow(said)
+  expect(() => assertRefines(model, many, limits)).toThrow(message)
+  expect(() => expect(many).toRefine(model, limits)).toThrow(message)
+  expect(() => expect(many).not.toRefine(model, limits)).toThrow(message)
   expect(() => expect("a log").toRefine(model)).toThrow("expect(…) was not given a list of events")
   expect(() => expect(right).toRefine({} as never)).toThrow("toRefine(…) was not given a model")
 })

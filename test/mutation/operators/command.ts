@@ -15,8 +15,8 @@ const COMMANDS = new Set(["send", "broadcast", "setTimer", "cancelTimer", "reply
 export const isCommand = (node: ts.Node): boolean => COMMANDS.has(calledName(node) ?? "")
 
 /** Whether the other branch of a conditional is `[]`. Mutating the condition then already drops the command. */
-const isOneOfTwo = ({ parent }: ts.Node): boolean =>
-  ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some((way) => way.getText() === "[]")
+const hasEmptyAlternative = ({ parent }: ts.Node): boolean =>
+  ts.isConditionalExpression(parent) && [parent.whenTrue, parent.whenFalse].some((branch) => branch.getText() === "[]")
 
 /** The mutation operator for commands. */
 export const command: Operator = (node) => {
@@ -31,7 +31,7 @@ export const command: Operator = (node) => {
     : []
   const { parent } = node
   // The arguments of `next` are mutated at that call.
-  if (calledName(parent) === "next" || isOneOfTwo(node)) return notToAll
+  if (calledName(parent) === "next" || hasEmptyAlternative(node)) return notToAll
   if (ts.isArrayLiteralExpression(parent)) return [...notToAll, withoutMember("command", parent.elements, node)]
   return [...notToAll, replaced("command", ts.isSpreadElement(parent) ? parent.expression : node, "[]")]
 }

@@ -25,7 +25,7 @@ const EQUALITIES: {
 }
 
 /** Whether a length is compared with 0. Ordering mutants would be redundant, since a length cannot be negative. */
-const asksForNone = ({ left, right }: ts.BinaryExpression): boolean =>
+const isEmptinessTest = ({ left, right }: ts.BinaryExpression): boolean =>
   right.getText() === "0" && ts.isPropertyAccessExpression(left) && left.name.text === "length"
 
 /** Whether a node is an ordering or equality comparison. */
@@ -44,5 +44,5 @@ export const comparison: Operator = (node, types) => {
   }
   const { negated, orders } = EQUALITIES[kind] as typeof EQUALITIES[number]
   const areNumbers = [left, right].every((operand) => isNumber(types.getTypeAtLocation(operand)))
-  return [negated, ...areNumbers && !asksForNone(node) ? orders : []].map((operator) => compared(operator))
+  return [negated, ...areNumbers && !isEmptinessTest(node) ? orders : []].map((operator) => compared(operator))
 }

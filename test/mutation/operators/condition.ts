@@ -9,7 +9,7 @@ import { type Operator, replaced } from "../mutant.ts"
 const { SyntaxKind } = ts
 
 /** The condition of an `if` or a conditional expression. */
-const decides = (node: ts.Node): ts.Expression | undefined =>
+const conditionOf = (node: ts.Node): ts.Expression | undefined =>
   ts.isIfStatement(node) ? node.expression : ts.isConditionalExpression(node) ? node.condition : undefined
 
 const LOGICAL: ReadonlySet<ts.SyntaxKind> = new Set([
@@ -20,7 +20,7 @@ const LOGICAL: ReadonlySet<ts.SyntaxKind> = new Set([
 
 /** The mutation operator for conditions. */
 export const condition: Operator = (node) => {
-  const decisive = decides(node)
+  const decisive = conditionOf(node)
   if (decisive !== undefined) return ["true", "false"].map((always) => replaced("condition", decisive, always))
   // Loop conditions are not forced to true, since an infinite loop would not go unnoticed.
   if (ts.isForStatement(node) && node.condition) return [replaced("condition", node.condition, "false")]

@@ -21,7 +21,7 @@ const ARITHMETIC: { readonly [operator: number]: string } = {
 const ROUNDING: { readonly [called: string]: string } = { max: "min", min: "max", ceil: "floor", floor: "ceil" }
 
 /** The value of a numeric literal, with its sign. */
-const written = (node: ts.Node): number | undefined => {
+const literalValue = (node: ts.Node): number | undefined => {
   if (ts.isNumericLiteral(node)) return ts.isPrefixUnaryExpression(node.parent) ? undefined : Number(node.text)
   return ts.isPrefixUnaryExpression(node) && node.operator === SyntaxKind.MinusToken &&
       ts.isNumericLiteral(node.operand)
@@ -38,7 +38,7 @@ const shifted = (node: ts.Node, before = ""): ReadonlyArray<Edit> =>
 
 /** The mutation operator for numbers. */
 export const number: Operator = (node, types) => {
-  const value = written(node)
+  const value = literalValue(node)
   // The comparison operator already shifts a literal in a comparison.
   if (value !== undefined) {
     return isComparison(node.parent)

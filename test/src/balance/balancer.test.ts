@@ -12,7 +12,7 @@ const all = Object.values(balance).filter((value): value is Balancer<any, any> =
 ).concat(balance.maglev(31), balance.consistentHashing(), balance.consistentHashing({ percent: 125 }))
   .map((balancer) => [balancer.name, balancer] as const)
 
-const refusal = (run: () => unknown): string => {
+const errorMessage = (run: () => unknown): string => {
   try {
     run()
   } catch (error) {
@@ -59,39 +59,43 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
   const choice = chances(state, { key: "k", candidates: three })[0]?.choice
 
   it("rejects an empty or invalid list of backends", () => {
-    expect(refusal(() => start([]))).toBe("there is no backend; give at least one")
-    expect(refusal(() => start([...three, ...backends({ b: 2 })]))).toBe("b is given twice; give each backend once")
+    expect(errorMessage(() => start([]))).toBe("there is no backend; give at least one")
+    expect(errorMessage(() => start([...three, ...backends({ b: 2 })]))).toBe(
+      "b is given twice; give each backend once",
+    )
     for (const weight of [-1, 0.5, Number.NaN, Infinity, -Infinity, 2 ** 53]) {
-      expect(refusal(() => start(backends({ a: 1, b: weight })))).toBe(
+      expect(errorMessage(() => start(backends({ a: 1, b: weight })))).toBe(
         `the weight of b is ${weight}; give a whole number from 0`,
       )
     }
-    expect(refusal(() => start(backends({ a: 0, b: 0 })))).toBe(
+    expect(errorMessage(() => start(backends({ a: 0, b: 0 })))).toBe(
       "all weights are 0; let some backend take requests",
     )
   })
 
   it("rejects adding a member or removing a non-member", () => {
-    expect(refusal(() => join(state, "b"))).toBe("b cannot join, because it is already a member; add each backend once")
-    expect(refusal(() => leave(state, "d"))).toBe(
+    expect(errorMessage(() => join(state, "b"))).toBe(
+      "b cannot join, because it is already a member; add each backend once",
+    )
+    expect(errorMessage(() => leave(state, "d"))).toBe(
       "d cannot leave, because it is not a member; remove each backend once",
     )
-    expect(refusal(() => leave(leave(state, "b"), "b"))).toContain("b cannot leave")
+    expect(errorMessage(() => leave(leave(state, "b"), "b"))).toContain("b cannot leave")
     expect(join(state, "d").members).toEqual(["a", "b", "c", "d"])
     expect(join(leave(state, "a"), "a").members).toEqual(["b", "c", "a"])
   })
 
   it("rejects invalid candidates", () => {
     const asked = (candidates: ReturnType<typeof backends>) => () => choose(state, { key: "k", candidates }, choice)
-    expect(refusal(asked(backends({ d: 1 })))).toBe("d is a candidate but not a member; let it join first")
-    expect(refusal(asked([...three, ...three]))).toBe("a is given twice; give each backend once")
-    expect(refusal(asked(backends({ a: -2 })))).toBe("the weight of a is -2; give a whole number from 0")
-    expect(refusal(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("not a member")
+    expect(errorMessage(asked(backends({ d: 1 })))).toBe("d is a candidate but not a member; let it join first")
+    expect(errorMessage(asked([...three, ...three]))).toBe("a is given twice; give each backend once")
+    expect(errorMessage(asked(backends({ a: -2 })))).toBe("the weight of a is -2; give a whole number from 0")
+    expect(errorMessage(() => chances(state, { key: "k", candidates: backends({ d: 1 }) }))).toContain("not a member")
   })
 
   it("selects no backend if no candidate has a positive weight", () => {
-    const nobody = [{ state, backend: null, probability: { numerator: 1, denominator: 1 } }]
-    expect(outcomes({ ...all[0]![1], choose, chances }, state, { key: "k", candidates: [] })).toEqual(nobody)
+    const noBackend = [{ state, backend: null, probability: { numerator: 1, denominator: 1 } }]
+    expect(outcomes({ ...all[0]![1], choose, chances }, state, { key: "k", candidates: [] })).toEqual(noBackend)
     expect(choose(state, { key: "k", candidates: backends({ a: 0, c: 0 }) }, choice)).toEqual({ state, backend: null })
     expect(chances(state, { key: "k", candidates: backends({ b: 0 }) })).toEqual([])
   })

@@ -6,7 +6,7 @@
  */
 
 /** Creates a generator of numbers in [0, 1). */
-export const dice = (seed: number): () => number => {
+export const seededRandom = (seed: number): () => number => {
   let state = seed
   return () => {
     state = (state + 0x6d2b79f5) | 0

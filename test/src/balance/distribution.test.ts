@@ -12,13 +12,18 @@ import {
 } from "../../../src/balance/index.ts"
 import { encode, names } from "../../../src/index.ts"
 import { fits } from "./chi-squared.ts"
-import { dice } from "./dice.ts"
+import { seededRandom } from "./dice.ts"
 
 const equal = (count: number) => backends(Object.fromEntries(names("b", count).map((name) => [name, 1])))
 
 /** Simulates `requests` requests, and counts the selections of each backend. */
-const sample = (balancer: Balancer<any, any>, weights: ReturnType<typeof backends>, requests: number, seed: number) => {
-  const random = dice(seed)
+const simulate = (
+  balancer: Balancer<any, any>,
+  weights: ReturnType<typeof backends>,
+  requests: number,
+  seed: number,
+) => {
+  const random = seededRandom(seed)
   const counts = new Map(weights.map(({ name }) => [name, 0]))
   let state = balancer.start(weights)
   for (let request = 0; request < requests; request++) {
@@ -35,7 +40,7 @@ const sample = (balancer: Balancer<any, any>, weights: ReturnType<typeof backend
 }
 
 /** The exact expected maximum load of `n` balls in `n` bins, computed from the balancer's outcome probabilities. */
-const expectedFullest = (balancer: Balancer<any, any>, n: number): Fraction => {
+const expectedMaxLoad = (balancer: Balancer<any, any>, n: number): Fraction => {
   const candidates = equal(n)
   type Reached = {
     readonly state: any
@@ -72,7 +77,7 @@ const expectedFullest = (balancer: Balancer<any, any>, n: number): Fraction => {
 }
 
 /** The same expectation by brute force: enumerates all sequences of samples, with one or two choices per ball. */
-const countedFullest = (n: number, choices: 1 | 2): Fraction => {
+const bruteForceMaxLoad = (n: number, choices: 1 | 2): Fraction => {
   let total = 0n
   const throwing = (bins: Array<number>, left: number): void => {
     if (left === 0) {
@@ -96,18 +101,18 @@ describe("the expected maximum load of n balls in n bins", () => {
   it.each([[2, "3/2"], [3, "17/9"], [4, "17/8"], [5, "1429/625"], [6, "3121/1296"]] as const)(
     "for one choice and n = %i is %s",
     (n, expected) => {
-      expect(expectedFullest(uniformRandom, n).toFraction()).toBe(expected)
-      expect(countedFullest(n, 1).toFraction()).toBe(expected)
+      expect(expectedMaxLoad(uniformRandom, n).toFraction()).toBe(expected)
+      expect(bruteForceMaxLoad(n, 1).toFraction()).toBe(expected)
     },
   )
 
   it.each([[2, "5/4"], [3, "41/27"], [4, "439/256"]] as const)("for two choices and n = %i is %s", (n, expected) => {
-    expect(expectedFullest(powerOfTwoChoices, n).toFraction()).toBe(expected)
-    expect(countedFullest(n, 2).toFraction()).toBe(expected)
+    expect(expectedMaxLoad(powerOfTwoChoices, n).toFraction()).toBe(expected)
+    expect(bruteForceMaxLoad(n, 2).toFraction()).toBe(expected)
   })
 
   it("is 1 with least connections", () => {
-    for (const n of [2, 3, 4]) expect(expectedFullest(leastConnections, n).toFraction()).toBe("1")
+    for (const n of [2, 3, 4]) expect(expectedMaxLoad(leastConnections, n).toFraction()).toBe("1")
   })
 
   it.each([[uniformRandom.name, uniformRandom, 1], [powerOfTwoChoices.name, powerOfTwoChoices, 2]] as const)(
@@ -115,17 +120,17 @@ describe("the expected maximum load of n balls in n bins", () => {
     (_, balancer, seed) => {
       const n = 4
       const runs = 4_000
-      const fullest = Array.from(
+      const maxLoads = Array.from(
         { length: runs },
-        (_, run) => Math.max(...sample(balancer, equal(n), n, 1_000_000 * seed + run).values()),
+        (_, run) => Math.max(...simulate(balancer, equal(n), n, 1_000_000 * seed + run).values()),
       )
-      const mean = fullest.reduce((sum, one) => sum + one, 0) / runs
-      const variance = fullest.reduce((sum, one) => sum + (one - mean) ** 2, 0) / (runs - 1)
+      const mean = maxLoads.reduce((sum, one) => sum + one, 0) / runs
+      const variance = maxLoads.reduce((sum, one) => sum + (one - mean) ** 2, 0) / (runs - 1)
       const within = 2.576 * Math.sqrt(variance / runs)
-      expect(Math.abs(mean - expectedFullest(balancer, n).valueOf())).toBeLessThan(within)
+      expect(Math.abs(mean - expectedMaxLoad(balancer, n).valueOf())).toBeLessThan(within)
       // The interval is narrow enough to distinguish the two algorithms.
       const other = balancer === uniformRandom ? powerOfTwoChoices : uniformRandom
-      expect(Math.abs(mean - expectedFullest(other as Balancer<any, any>, n).valueOf())).toBeGreaterThan(within)
+      expect(Math.abs(mean - expectedMaxLoad(other as Balancer<any, any>, n).valueOf())).toBeGreaterThan(within)
     },
   )
 })
@@ -133,7 +138,7 @@ describe("the expected maximum load of n balls in n bins", () => {
 describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () => {
   const requests = 20_000
   const observed = (balancer: Balancer<any, any>, weights: ReturnType<typeof backends>) => [
-    ...sample(balancer, weights, requests, 7).values(),
+    ...simulate(balancer, weights, requests, 7).values(),
   ]
 
   it("finds uniform random unbiased among 20 backends", () => {
@@ -150,7 +155,7 @@ describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () 
 
   it("detects the modulo bias of a random byte", () => {
     const counts = Array.from({ length: 20 }, () => 0)
-    const random = dice(7)
+    const random = seededRandom(7)
     for (let request = 0; request < requests; request++) {
       const bin = Math.floor(random() * 256) % 20
       counts[bin] = counts[bin] as number + 1

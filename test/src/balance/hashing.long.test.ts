@@ -6,6 +6,7 @@ import {
   capacity,
   consistentHashing,
   filledMaglevTable,
+  fmix32,
   fnv1a,
   hashOf,
   InvalidBackends,
@@ -13,7 +14,6 @@ import {
   jumpHashing,
   maglev,
   maglevTable,
-  mixed,
   rendezvous,
 } from "../../../src/balance/index.ts"
 import { InvalidDefinition, names, range } from "../../../src/index.ts"
@@ -24,9 +24,9 @@ const equal = (all: ReadonlyArray<string>) => backends(Object.fromEntries(all.ma
 /** Returns the mapping from keys to backends for these candidates. */
 const homes = (balancer: Balancer<any, any>, members: ReadonlyArray<string>, candidates = members) => {
   const among = equal(candidates)
-  const began = balancer.start(equal(members))
+  const initial = balancer.start(equal(members))
   // A first request rebuilds Maglev's table. The load that it adds does not affect unbounded consistent hashing.
-  const { state } = balancer.choose(began, { key: "k", candidates: among }, null)
+  const { state } = balancer.choose(initial, { key: "k", candidates: among }, null)
   return (key: string): string => balancer.choose(state, { key, candidates: among }, null).backend as string
 }
 
@@ -52,12 +52,12 @@ describe("the hash function", () => {
   })
 
   it("is mixed by the finaliser of MurmurHash3, with its published values", () => {
-    expect([0, 1, 2 ** 32 - 1].map(mixed)).toEqual([0, 0x514e28b7, 0x81f16f39])
+    expect([0, 1, 2 ** 32 - 1].map(fmix32)).toEqual([0, 0x514e28b7, 0x81f16f39])
   })
 
   it("flips about half of the output bits when one input bit flips", () => {
     const ones = (number: number): number => number.toString(2).replaceAll("0", "").length
-    const changed = Array.from({ length: 32 }, (_, bit) => ones((mixed(12_345) ^ mixed(12_345 ^ (1 << bit))) >>> 0))
+    const changed = Array.from({ length: 32 }, (_, bit) => ones((fmix32(12_345) ^ fmix32(12_345 ^ (1 << bit))) >>> 0))
     expect(Math.min(...changed)).toBeGreaterThan(6)
     expect(Math.max(...changed)).toBeLessThan(26)
   })
@@ -138,8 +138,8 @@ describe("with 20,000 keys and 10 backends", () => {
       const moved = keys(20_000).filter((key) => before(key) !== after(key))
       const others = moved.filter((key) => before(key) !== gone)
       // Allow four standard deviations above a tenth, and more on a ring, whose arc lengths vary too.
-      const most = balancer.name === "consistent hashing" ? 3_000 : 2_000 + 4 * Math.sqrt(20_000 * 0.1 * 0.9)
-      expect(moved.length - others.length).toBeLessThan(most)
+      const maxMoved = balancer.name === "consistent hashing" ? 3_000 : 2_000 + 4 * Math.sqrt(20_000 * 0.1 * 0.9)
+      expect(moved.length - others.length).toBeLessThan(maxMoved)
       // Only Maglev moves a few keys of other backends.
       expect(others.length).toBeLessThanOrEqual(balancer.name === "Maglev hashing" ? 0.01 * 20_000 : 0)
       expect(moved.every((key) => after(key) !== gone)).toBe(true)

@@ -13,7 +13,7 @@ import {
 } from "../../../src/balance/index.ts"
 import { InvalidDefinition, names } from "../../../src/index.ts"
 
-const refusal = (run: () => unknown): string => {
+const errorMessage = (run: () => unknown): string => {
   try {
     run()
   } catch (error) {
@@ -25,7 +25,7 @@ const refusal = (run: () => unknown): string => {
 
 describe("a health check", () => {
   /** The health state after each probe result: + is a success or healthy, - is a failure or unhealthy. */
-  const believed = (fall: number, rise: number, results: string): string => {
+  const healthStates = (fall: number, rise: number, results: string): string => {
     const check = healthCheck({ fall, rise })
     let health = { healthy: true, against: 0 }
     return [...results].map((result) => {
@@ -35,23 +35,23 @@ describe("a health check", () => {
   }
 
   it("changes state when consecutive results reach the threshold", () => {
-    expect(believed(3, 2, "--+---+-++-")).toBe("+++++----++")
-    expect(believed(1, 1, "-+-")).toBe("-+-")
+    expect(healthStates(3, 2, "--+---+-++-")).toBe("+++++----++")
+    expect(healthStates(1, 1, "-+-")).toBe("-+-")
   })
 
   it("rejects thresholds that are not positive integers", () => {
     for (const wrong of [0, -1, 1.5, Number.NaN]) {
-      expect(refusal(() => healthCheck({ fall: wrong, rise: 1 }))).toContain(
+      expect(errorMessage(() => healthCheck({ fall: wrong, rise: 1 }))).toContain(
         `the threshold fall is ${wrong}; give a whole number from 1`,
       )
-      expect(refusal(() => healthCheck({ fall: 1, rise: wrong }))).toContain(`the threshold rise is ${wrong}`)
+      expect(errorMessage(() => healthCheck({ fall: 1, rise: wrong }))).toContain(`the threshold rise is ${wrong}`)
     }
   })
 })
 
 describe("Envoy's health check", () => {
   /** The health state after each probe result: + is a success, - a failure, and ! an unexpected response. */
-  const believed = (unhealthyThreshold: number, healthyThreshold: number, results: string): string => {
+  const healthStates = (unhealthyThreshold: number, healthyThreshold: number, results: string): string => {
     const { probed, start } = envoyHealthCheck({ unhealthyThreshold, healthyThreshold })
     const read: { readonly [result: string]: ProbeResult } = { "+": "success", "-": "failure", "!": "unexpected" }
     let health = start
@@ -62,20 +62,20 @@ describe("Envoy's health check", () => {
   }
 
   it("applies the threshold to timeouts, but fails immediately on an unexpected response", () => {
-    expect(believed(3, 2, "+--+---+-++!++")).toBe("++++++----+--+")
+    expect(healthStates(3, 2, "+--+---+-++!++")).toBe("++++++----+--+")
   })
 
   it("lets the first probe decide, and applies the threshold afterwards", () => {
-    expect(believed(2, 3, "+")).toBe("+")
-    expect(believed(2, 3, "-+++")).toBe("---+")
-    expect(believed(2, 3, "!+++")).toBe("---+")
+    expect(healthStates(2, 3, "+")).toBe("+")
+    expect(healthStates(2, 3, "-+++")).toBe("---+")
+    expect(healthStates(2, 3, "!+++")).toBe("---+")
   })
 
   it("rejects invalid thresholds, using Envoy's names for them", () => {
-    expect(refusal(() => envoyHealthCheck({ unhealthyThreshold: 0, healthyThreshold: 1 }))).toContain(
+    expect(errorMessage(() => envoyHealthCheck({ unhealthyThreshold: 0, healthyThreshold: 1 }))).toContain(
       "the threshold unhealthyThreshold is 0; give a whole number from 1",
     )
-    expect(refusal(() => envoyHealthCheck({ unhealthyThreshold: 1, healthyThreshold: 1.5 }))).toContain(
+    expect(errorMessage(() => envoyHealthCheck({ unhealthyThreshold: 1, healthyThreshold: 1.5 }))).toContain(
       "the threshold healthyThreshold is 1.5",
     )
   })
@@ -112,20 +112,20 @@ describe("outlier ejection", () => {
   })
 
   it("allows one ejection at any percentage, but spares a sole member below 100 percent", () => {
-    const most = (percent: number) => [1, 2, 3, 10].map(outlierEjection({ failures: 1, percent }).mostEjected)
-    expect(most(0)).toEqual([0, 1, 1, 1])
-    expect(most(10)).toEqual([0, 1, 1, 1])
-    expect(most(50)).toEqual([0, 1, 1, 5])
-    expect(most(100)).toEqual([1, 2, 3, 10])
+    const caps = (percent: number) => [1, 2, 3, 10].map(outlierEjection({ failures: 1, percent }).mostEjected)
+    expect(caps(0)).toEqual([0, 1, 1, 1])
+    expect(caps(10)).toEqual([0, 1, 1, 1])
+    expect(caps(50)).toEqual([0, 1, 1, 5])
+    expect(caps(100)).toEqual([1, 2, 3, 10])
     expect(outlierEjection({ failures: 1, percent: 50 }).mostEjected(99)).toBe(49)
   })
 
   it("rejects invalid thresholds and percentages", () => {
-    expect(refusal(() => outlierEjection({ failures: 0, percent: 50 }))).toContain(
+    expect(errorMessage(() => outlierEjection({ failures: 0, percent: 50 }))).toContain(
       "ejection after 0 failures; give a whole number from 1",
     )
     for (const percent of [-1, 101, 0.5]) {
-      expect(refusal(() => outlierEjection({ failures: 1, percent }))).toContain(
+      expect(errorMessage(() => outlierEjection({ failures: 1, percent }))).toContain(
         `${percent} % may be ejected; give a whole number from 0 to 100`,
       )
     }
@@ -152,7 +152,7 @@ describe("panic", () => {
 
   it("rejects an invalid percentage", () => {
     for (const percent of [-1, 101, 1.5]) {
-      expect(refusal(() => panicBelow(percent))).toContain(`a panic below ${percent} %`)
+      expect(errorMessage(() => panicBelow(percent))).toContain(`a panic below ${percent} %`)
     }
   })
 })
@@ -185,7 +185,9 @@ describe("slow start", () => {
 
   it("rejects invalid windows", () => {
     for (const [minimum, window] of [[0, 4], [5, 4], [1, 2.5], [1.5, 4]] as const) {
-      expect(refusal(() => slowStart({ window, minimum }))).toContain(`a slow start from ${minimum} to ${window} steps`)
+      expect(errorMessage(() => slowStart({ window, minimum }))).toContain(
+        `a slow start from ${minimum} to ${window} steps`,
+      )
     }
   })
 })
@@ -204,7 +206,11 @@ describe("a retry budget", () => {
   })
 
   it("rejects options that are not non-negative integers", () => {
-    expect(refusal(() => retryBudget({ percent: -1, minimum: 0 }))).toContain("the percent of a retry budget is -1")
-    expect(refusal(() => retryBudget({ percent: 1, minimum: Infinity }))).toContain("the minimum of a retry budget")
+    expect(errorMessage(() => retryBudget({ percent: -1, minimum: 0 }))).toContain(
+      "the percent of a retry budget is -1",
+    )
+    expect(errorMessage(() => retryBudget({ percent: 1, minimum: Infinity }))).toContain(
+      "the minimum of a retry budget",
+    )
   })
 })

@@ -43,16 +43,19 @@ describe("least connections", () => {
     }
   })
 
-  it.each([leastConnections, two])("keeps counting the requests of a draining backend: $name", ({ join, leave, release }) => {
-    const left = leave(busy({ a: 2, b: 0 }), "a")
-    expect(left).toEqual({ members: ["b"], connections: { a: 2, b: 0 } })
-    expect(join(left, "a")).toEqual({ members: ["b", "a"], connections: { a: 2, b: 0 } })
-    expect(release(left, "a")).toEqual({ members: ["b"], connections: { a: 1, b: 0 } })
-    // The counter is dropped once the backend has drained.
-    expect(release(release(left, "a"), "a")).toEqual({ members: ["b"], connections: { b: 0 } })
-    expect(leave(left, "b")).toEqual({ members: [], connections: { a: 2 } })
-    expect(join(leave(left, "b"), "b").connections).toEqual({ a: 2, b: 0 })
-  })
+  it.each([leastConnections, two])(
+    "keeps counting the requests of a draining backend: $name",
+    ({ join, leave, release }) => {
+      const left = leave(busy({ a: 2, b: 0 }), "a")
+      expect(left).toEqual({ members: ["b"], connections: { a: 2, b: 0 } })
+      expect(join(left, "a")).toEqual({ members: ["b", "a"], connections: { a: 2, b: 0 } })
+      expect(release(left, "a")).toEqual({ members: ["b"], connections: { a: 1, b: 0 } })
+      // The counter is dropped once the backend has drained.
+      expect(release(release(left, "a"), "a")).toEqual({ members: ["b"], connections: { b: 0 } })
+      expect(leave(left, "b")).toEqual({ members: [], connections: { a: 2 } })
+      expect(join(leave(left, "b"), "b").connections).toEqual({ a: 2, b: 0 })
+    },
+  )
 
   it("rejects a choice that is not a candidate", () => {
     expect(() => leastConnections.choose(idle, { key: "k", candidates: backends({ a: 1 }) }, "b")).toThrow(

@@ -6,11 +6,11 @@ import { backends, healthCheck, outlierEjection, retryBudget, roundRobin } from 
 import { type Model, names } from "../../../src/index.ts"
 
 /** Checks by random simulation, because thresholds this high make the state space too large. */
-const walked = (model: Model<any>) => {
+const simulate = (model: Model<any>) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 50, depth: 100, seed: 1 }))
   return [verdict, ...properties.filter((one) => one.verdict === "violated").map(({ name }) => name)]
 }
-const NOTHING_WRONG = ["incomplete"]
+const NO_VIOLATION = ["incomplete"]
 
 describe("with the documented defaults of real products", () => {
   it("HAProxy marks a server down after 3 failures (1 at startup), and up after 2 successes", () => {
@@ -32,14 +32,14 @@ describe("with the documented defaults of real products", () => {
       ...outliers,
       panic: 50,
     })
-    expect(walked(system.model(healthy(system)))).toEqual(NOTHING_WRONG)
+    expect(simulate(system.model(healthy(system)))).toEqual(NO_VIOLATION)
   })
 
   it("retries add at most a quarter of the load, or three requests: Envoy's 20 % and 3", () => {
     const budget = { percent: 20, minimum: 3 }
     const system = retrying({ clients: names("c", 25), retries: 3, cancels: false, mayRetry: retryBudget(budget) })
     const atMost = (percent: number) => system.model({ loadAtRetry: system.loadAtRetry({ percent, minimum: 3 }) })
-    expect(walked(atMost(125))).toEqual(NOTHING_WRONG)
-    expect(walked(atMost(115))).toEqual(["violated", "loadAtRetry"])
+    expect(simulate(atMost(125))).toEqual(NO_VIOLATION)
+    expect(simulate(atMost(115))).toEqual(["violated", "loadAtRetry"])
   })
 })

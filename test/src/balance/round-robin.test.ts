@@ -45,8 +45,8 @@ describe("round robin", () => {
   })
 
   it("resets when all backends have left", () => {
-    const nobody = ["a", "b", "c"].reduce(roundRobin.leave, turns(2).state)
-    expect(nobody).toEqual({ members: [], next: 0 })
-    expect(turns(2, backends({ b: 1 }), roundRobin.join(nobody, "b")).chosen).toBe("b b")
+    const empty = ["a", "b", "c"].reduce(roundRobin.leave, turns(2).state)
+    expect(empty).toEqual({ members: [], next: 0 })
+    expect(turns(2, backends({ b: 1 }), roundRobin.join(empty, "b")).chosen).toBe("b b")
   })
 })

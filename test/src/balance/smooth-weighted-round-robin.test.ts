@@ -51,9 +51,9 @@ describe("smooth weighted round robin", () => {
       const total = taking.reduce((sum, weight) => sum + weight, 0)
       const harmonic = taking.reduce((sum, _, index) => sum + 1 / (index + 1), 0)
       // A backend with a positive current weight is below its share.
-      for (const owed of turns(total, weights).current.flat()) {
-        expect(owed).toBeGreaterThan(-total)
-        expect(owed).toBeLessThanOrEqual((harmonic - 1) * total + 1e-9)
+      for (const credit of turns(total, weights).current.flat()) {
+        expect(credit).toBeGreaterThan(-total)
+        expect(credit).toBeLessThanOrEqual((harmonic - 1) * total + 1e-9)
       }
     }))
   })

@@ -5,7 +5,7 @@ import { names, range, unordered } from "../../../src/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 /** The **Costs** paragraph of a protocol's documentation, without line breaks. */
-const said = (protocol: string): string => {
+const documentedCosts = (protocol: string): string => {
   const source = readFileSync(new URL(`../../../src/commit/${protocol}.ts`, import.meta.url), "utf8")
   return source.slice(source.indexOf("**Costs**")).split("\n *\n")[0]?.replaceAll("\n * ", " ") ?? ""
 }
@@ -106,7 +106,7 @@ describe.each(protocols)("$protocol has the expected costs", ({ F, abort, commit
   const cases = F.flatMap((one) => [1, 2, 3, 5].map((n) => [n, one] as const))
 
   it("in its documentation", () => {
-    for (const figure of says) expect(said(protocol)).toContain(figure)
+    for (const figure of says) expect(documentedCosts(protocol)).toContain(figure)
   })
 
   it.each(cases)("for a commit of %i participants, F = %i", (n, F) => {
@@ -124,7 +124,7 @@ describe.each(protocols)("$protocol has the expected costs", ({ F, abort, commit
 
 describe("paxos-commit", () => {
   it.each([[2, 0], [3, 1], [4, 2]])("costs 2F + 1 messages more for each further no: n = %i, F = %i", (n, F) => {
-    expect(said("paxos-commit")).toContain("plus `2F + 1` messages for each further *no*")
+    expect(documentedCosts("paxos-commit")).toContain("plus `2F + 1` messages for each further *no*")
     const paxos = protocols.find(({ protocol }) => protocol === "paxos-commit")
     const sent = range(1, n).map((noes) =>
       voted(paxos!.definition(n, F), range(1, n).map((index) => index > noes)).sent

@@ -56,19 +56,20 @@ describe("Paxos Commit", () => {
   it("commits only if a majority has accepted in the same ballot", () => {
     const run = voted(1, 1, "p1")
     run.loseAll()
-    const tell = (from: string, ballot: number) => {
+    const deliverPhase2b = (from: string, ballot: number) => {
       const message: { readonly _tag: string } = { _tag: "Phase2b", ballot, values: { p1: "prepared" } } as never
-      return run.happens("l1", { _tag: "Message", message }, from)
+      return run.dispatch("l1", { _tag: "Message", message }, from)
     }
-    expect([tell("a1", 0), tell("a1", 0), tell("a2", 2), tell("a2", 0)]).toEqual([true, false, true, false])
+    expect([deliverPhase2b("a1", 0), deliverPhase2b("a1", 0), deliverPhase2b("a2", 2), deliverPhase2b("a2", 0)])
+      .toEqual([true, false, true, false])
     expect(run.decisions("l1")).toEqual(["none"])
-    expect(tell("a3", 2)).toBe(true)
+    expect(deliverPhase2b("a3", 2)).toBe(true)
     expect(run.decisions("l1")).toEqual(["committed"])
   })
 
   /** Delivers an acceptor's message to a leader. */
-  const tells = (run: HandDriven, leader: string, from: string, message: { readonly _tag: string }) =>
-    run.happens(leader, { _tag: "Message", message }, from)
+  const deliver = (run: HandDriven, leader: string, from: string, message: { readonly _tag: string }) =>
+    run.dispatch(leader, { _tag: "Message", message }, from)
   const promise = (ballot: number, accepted: object = {}) => ({ _tag: "Phase1b", ballot, accepted })
 
   it.each([[0, 1], [1, 0]])(
@@ -78,8 +79,8 @@ describe("Paxos Commit", () => {
       run.timeout("l1", "p1")
       run.loseAll()
       const reports = [{ p1: { ballot: 0, value: "prepared" } }, { p1: { ballot: 1, value: "aborted" } }]
-      tells(run, "l1", "a1", promise(2, reports[first]))
-      tells(run, "l1", "a2", promise(2, reports[second]))
+      deliver(run, "l1", "a1", promise(2, reports[first]))
+      deliver(run, "l1", "a2", promise(2, reports[second]))
       expect(run.inTransit.map(({ message }) => message)).toEqual(
         names("a", 3).map(() => ({ _tag: "Phase2a", ballot: 2, values: { p1: "aborted" } })),
       )
@@ -90,25 +91,25 @@ describe("Paxos Commit", () => {
     const run = voted(1, 2, "p1")
     run.timeout("l2", "l1")
     expect(run.states.get("l2").ballot).toBe(1)
-    tells(run, "l2", "a1", promise(1))
-    tells(run, "l2", "a2", promise(1))
+    deliver(run, "l2", "a1", promise(1))
+    deliver(run, "l2", "a2", promise(1))
     run.timeout("l2", "ballot")
     // Of three leaders, each has every third ballot.
     expect(run.states.get("l2").ballot).toBe(4)
-    tells(run, "l2", "a3", promise(4))
-    tells(run, "l2", "a4", promise(4))
+    deliver(run, "l2", "a3", promise(4))
+    deliver(run, "l2", "a4", promise(4))
     expect(run.states.get("l2").phase).toBe("asking")
-    tells(run, "l2", "a5", promise(4))
+    deliver(run, "l2", "a5", promise(4))
     expect(run.states.get("l2").phase).toBe("proposed")
   })
 
   it("accumulates an acceptor's reports across messages", () => {
     const run = voted(2, 1)
     const aborted = (name: string) => ({ _tag: "Phase2b", ballot: 0, values: { [name]: "aborted" } })
-    tells(run, "l1", "a1", aborted("p1"))
-    tells(run, "l1", "a1", aborted("p2"))
+    deliver(run, "l1", "a1", aborted("p1"))
+    deliver(run, "l1", "a1", aborted("p2"))
     expect(run.decisions("l1")).toEqual(["none"])
-    tells(run, "l1", "a2", aborted("p1"))
+    deliver(run, "l1", "a2", aborted("p1"))
     expect(run.decisions("l1")).toEqual(["aborted"])
   })
 
@@ -122,7 +123,7 @@ describe("Paxos Commit", () => {
     run.deliverAll()
     expect(run.states.get("a1")).toMatchObject({ accepted: { p2: { ballot: 0, value: "aborted" } }, proposed: {} })
     const again = { _tag: "Phase2a", ballot: 0, values: { p1: "prepared" } } as { readonly _tag: string }
-    expect(run.happens("a1", { _tag: "Message", message: again }, "p1")).toBe(false)
+    expect(run.dispatch("a1", { _tag: "Message", message: again }, "p1")).toBe(false)
   })
 
   it("resends a participant's no vote on recovery", () => {
@@ -185,7 +186,7 @@ describe("Paxos Commit", () => {
 
     const prepared = voted(1, 0, "p1")
     prepared.deliverAll(["p1"])
-    prepared.happens("a1", {
+    prepared.dispatch("a1", {
       _tag: "Message",
       message: { _tag: "Phase2a", ballot: 0, values: { p1: "prepared" } } as { readonly _tag: string },
     }, "p1")

@@ -14,7 +14,7 @@ const start = (participants: number) =>
   )
 
 const vote = (run: HandDriven, name: string, vote: PresumedAbortVote) =>
-  run.happens(name, { _tag: "Input", input: "vote", args: { vote } })
+  run.dispatch(name, { _tag: "Input", input: "vote", args: { vote } })
 
 /** A run in which the participants have cast these votes, which are still in flight. */
 const voted = (...votes: ReadonlyArray<PresumedAbortVote>) => {
@@ -26,7 +26,7 @@ const voted = (...votes: ReadonlyArray<PresumedAbortVote>) => {
 
 const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) => run.states.get(name).phase)
 
-const told = (run: HandDriven) => run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
+const inFlight = (run: HandDriven) => run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
 
 /**
  * The costs in the comparison by Mohan, Lindsay and Obermarck, for one level of subordinates: log records, forced log
@@ -90,7 +90,7 @@ describe("the costs of presumed abort", () => {
     const run = voted("yes", "yes")
     run.deliverAll(["p2"])
     expect(run.answers).toEqual([])
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
     expect(run.answers).toEqual(["committed"])
     expect(["coordinator", "p1", "p2"].map((name) => run.costs(name).forced)).toEqual([1, 1, 1])
   })
@@ -108,21 +108,21 @@ describe("presumed abort", () => {
 
   it("sends no Abort to participants that voted no or are read-only", () => {
     const run = voted("yes", "readOnly", "no")
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "ReadOnly" } }, "p2")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "ReadOnly" } }, "p2")
     run.loseAll()
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "No" } }, "p3")
-    expect(told(run)).toEqual(["Abort to p1"])
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "No" } }, "p3")
+    expect(inFlight(run)).toEqual(["Abort to p1"])
   })
 
   it("remembers a commit until the last acknowledgement, and then presumes abort", () => {
     const run = voted("yes", "yes")
     run.deliverAll(["p2"])
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
     run.deliverAll(["p2"])
     expect(phases(run, "coordinator", "p1")).toEqual(["committing", "forgotten"])
     const ask = () => {
-      run.happens("coordinator", { _tag: "Message", message: { _tag: "DecisionRequest" } }, "p2")
-      return told(run)
+      run.dispatch("coordinator", { _tag: "Message", message: { _tag: "DecisionRequest" } }, "p2")
+      return inFlight(run)
     }
     expect(ask()).toEqual(["Commit to p2"])
     run.deliverAll()
@@ -136,15 +136,15 @@ describe("presumed abort", () => {
   it("resends Commit to all yes voters on recovery, and only to the unresponsive one on a timeout", () => {
     const run = voted("yes", "yes", "readOnly")
     run.deliverAll(["p2"])
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
     run.deliverAll(["p2"])
     expect(run.timeout("coordinator", "p1")).toBe(false)
     expect(run.timeout("coordinator", "p2")).toBe(true)
-    expect(told(run)).toEqual(["Commit to p2"])
+    expect(inFlight(run)).toEqual(["Commit to p2"])
     run.loseAll()
     run.crash("coordinator")
     run.restart("coordinator")
-    expect(told(run)).toEqual(["Commit to p1", "Commit to p2"])
+    expect(inFlight(run)).toEqual(["Commit to p1", "Commit to p2"])
     expect(run.timers.has("coordinator: p1")).toBe(true)
     run.deliverAll()
     expect(phases(run, "coordinator", "p1", "p2")).toEqual(["forgotten", "forgotten", "forgotten"])
@@ -152,7 +152,7 @@ describe("presumed abort", () => {
     // With the end record in its log, the coordinator has nothing to recover.
     run.crash("coordinator")
     run.restart("coordinator")
-    expect([told(run), phases(run, "coordinator")]).toEqual([[], ["forgotten"]])
+    expect([inFlight(run), phases(run, "coordinator")]).toEqual([[], ["forgotten"]])
   })
 
   it("resends Commit if the end record was lost, even to participants that have forgotten the transaction", () => {
@@ -161,7 +161,7 @@ describe("presumed abort", () => {
     run.crash("coordinator")
     run.states.set("coordinator", { ...run.states.get("coordinator"), endRecord: false })
     run.restart("coordinator")
-    expect(told(run)).toEqual(["Commit to p1"])
+    expect(inFlight(run)).toEqual(["Commit to p1"])
     run.deliverAll()
     expect(run.states.get("coordinator")).toMatchObject({ phase: "forgotten", endRecord: true })
   })
@@ -171,7 +171,7 @@ describe("presumed abort", () => {
     run.loseAll()
     run.crash("coordinator")
     run.restart("coordinator")
-    expect([told(run), run.answers]).toEqual([[], []])
+    expect([inFlight(run), run.answers]).toEqual([[], []])
     expect(run.timeout("p1", "coordinator")).toBe(true)
     run.deliverAll()
     expect(run.states.get("p1")).toMatchObject({ abortRecord: true, phase: "forgotten" })
@@ -183,7 +183,7 @@ describe("presumed abort", () => {
     prepared.loseAll()
     prepared.crash("p1")
     prepared.restart("p1")
-    expect([phases(prepared, "p1"), told(prepared)]).toEqual([["prepared"], ["DecisionRequest to coordinator"]])
+    expect([phases(prepared, "p1"), inFlight(prepared)]).toEqual([["prepared"], ["DecisionRequest to coordinator"]])
     const silent = start(1)
     silent.deliverAll()
     silent.crash("p1")
@@ -194,26 +194,26 @@ describe("presumed abort", () => {
     done.deliverAll()
     done.crash("p1")
     done.restart("p1")
-    expect([phases(done, "p1"), told(done)]).toEqual([["forgotten"], []])
+    expect([phases(done, "p1"), inFlight(done)]).toEqual([["forgotten"], []])
   })
 
   it("responds to Commit with Ack, and to Prepare with No, for a forgotten transaction", () => {
     const run = voted("readOnly")
     run.loseAll()
-    run.happens("p1", { _tag: "Message", message: { _tag: "Commit" } }, "coordinator")
-    run.happens("p1", { _tag: "Message", message: { _tag: "Prepare" } }, "coordinator")
+    run.dispatch("p1", { _tag: "Message", message: { _tag: "Commit" } }, "coordinator")
+    run.dispatch("p1", { _tag: "Message", message: { _tag: "Prepare" } }, "coordinator")
     expect(run.inTransit.map(({ message }) => message._tag)).toEqual(["Ack", "No"])
-    expect(run.happens("p1", { _tag: "Message", message: { _tag: "Abort" } }, "coordinator")).toBe(false)
+    expect(run.dispatch("p1", { _tag: "Message", message: { _tag: "Abort" } }, "coordinator")).toBe(false)
   })
 
   it("aborts when a vote or Prepare times out", () => {
     const run = start(2)
     run.loseAll()
     expect(run.timeout("p1", "coordinator")).toBe(true)
-    expect(told(run)).toEqual(["No to coordinator"])
+    expect(inFlight(run)).toEqual(["No to coordinator"])
     run.loseAll()
     expect(run.timeout("coordinator", "p2")).toBe(true)
-    expect([told(run), run.answers]).toEqual([["Abort to p1", "Abort to p2"], ["aborted"]])
+    expect([inFlight(run), run.answers]).toEqual([["Abort to p1", "Abort to p2"], ["aborted"]])
   })
 
   it("stops retrying at maxDecisionRequests and maxAnnouncements", () => {
@@ -223,16 +223,16 @@ describe("presumed abort", () => {
     run.deliverAll()
     vote(run, "p1", "yes")
     for (const _ of [1, 2, 3]) run.timeout("p1", "coordinator")
-    expect(told(run)).toEqual([
+    expect(inFlight(run)).toEqual([
       "Yes to coordinator",
       "DecisionRequest to coordinator",
       "DecisionRequest to coordinator",
     ])
     expect(run.timeout("p1", "coordinator")).toBe(false)
     run.deliverAll(["p1"])
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
     run.loseAll()
     expect([1, 2, 3].map(() => run.timeout("coordinator", "p1"))).toEqual([true, false, false])
-    expect(told(run)).toEqual(["Commit to p1"])
+    expect(inFlight(run)).toEqual(["Commit to p1"])
   })
 })

@@ -40,7 +40,7 @@ describe("three-phase commit", () => {
   it("commits without the coordinator if the backup is pre-committed", () => {
     const run = voted(3, "p1", "p2", "p3")
     run.deliverAll(["p2", "p3"])
-    for (const from of ["p2", "p3"]) run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, from)
+    for (const from of ["p2", "p3"]) run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, from)
     // The pre-commit reaches p1 alone; then the coordinator stops.
     run.deliverAll(["p2", "p3"])
     run.timeout("p2", "coordinator")
@@ -64,8 +64,8 @@ describe("three-phase commit", () => {
     run.deliverAll([])
     expect(run.decisions("p1", "p2")).toEqual(["committed", "committed"])
     const missing = voted(2, "p1", "p2")
-    missing.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
-    missing.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
+    missing.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
+    missing.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p2")
     missing.deliverAll(["p2"])
     expect(missing.decisions("coordinator")).toEqual(["none"])
     missing.timeout("coordinator", "p2")
@@ -90,7 +90,7 @@ describe("three-phase commit", () => {
     const participant = voted(2, "p1", "p2")
     participant.deliverAll(["p1"])
     participant.crash("p1")
-    participant.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
+    participant.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
     participant.deliverAll(["p1"])
     participant.timeout("coordinator", "p1")
     participant.deliverAll(["p1"])

@@ -11,7 +11,9 @@ const start = (rules: TutorialCommitRules = {}, several: { readonly coordinators
 /** Both participants give these responses, and all messages are delivered. */
 const answer = (run: HandDriven, ...answers: readonly [Answer, Answer]) => {
   run.deliverAll()
-  answers.forEach((answer, index) => run.happens(`p${index + 1}`, { _tag: "Input", input: "answer", args: { answer } }))
+  answers.forEach((answer, index) =>
+    run.dispatch(`p${index + 1}`, { _tag: "Input", input: "answer", args: { answer } })
+  )
   run.deliverAll()
 }
 

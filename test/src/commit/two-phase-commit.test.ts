@@ -40,7 +40,7 @@ describe("two-phase commit", () => {
     run.deliverAll()
     expect(run.vote("p1", true)).toBe(true)
     expect(run.vote("p1", false)).toBe(false)
-    expect(run.happens("p1", { _tag: "Message", message: { _tag: "Prepare" } }, "coordinator")).toBe(false)
+    expect(run.dispatch("p1", { _tag: "Message", message: { _tag: "Prepare" } }, "coordinator")).toBe(false)
   })
 
   it("aborts when a vote times out", () => {
@@ -68,7 +68,7 @@ describe("two-phase commit", () => {
     const run = voted(2, "p1", "p2")
     // The coordinator decides, and its message reaches p2 alone; then it is down.
     run.deliverAll(["p1"])
-    run.happens("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
+    run.dispatch("coordinator", { _tag: "Message", message: { _tag: "Yes" } }, "p1")
     run.deliverAll(["p1"])
     expect(run.decisions("p1", "p2")).toEqual(["none", "committed"])
     run.timeout("p1", "coordinator")

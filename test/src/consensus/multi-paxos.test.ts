@@ -25,7 +25,7 @@ const cluster = (servers: number, clients: number) => {
 }
 
 const ask = (run: HandDriven, client: string) =>
-  run.happens(client, { _tag: "Input", input: "ask", args: { operation: "increment" } })
+  run.dispatch(client, { _tag: "Input", input: "ask", args: { operation: "increment" } })
 
 const operation = (client: string, sequence = 1): LogEntry => ({
   _tag: "Operation",
@@ -49,7 +49,7 @@ describe("Multi-Paxos", () => {
       expect(forced()).toEqual(new Set([1]))
       expect(run.forcedBefore("s1")).toBe(servers === 1 ? 1 : 2)
       for (let request = 1; request <= 3; request++) {
-        run.countAnew()
+        run.resetCosts()
         ask(run, "c1")
         // A single server needs no round of votes.
         expect(run.settle(() => run.replies.length === request)).toBe(servers === 1 ? 2 : 4)
@@ -107,7 +107,7 @@ describe("Multi-Paxos", () => {
     run.settle()
     expect(run.replies).toEqual([{ from: "c1", value: 1 }])
     const again = { slot: 1, entry: operation("c1") }
-    run.happens("s3", { _tag: "Message", message: { _tag: "Chosen", ...again } as never }, "s2")
+    run.dispatch("s3", { _tag: "Message", message: { _tag: "Chosen", ...again } as never }, "s2")
     expect(log(run, "s3").length).toBe(2)
     expect(run.states.get("s3").applied.object).toBe(1)
   })
@@ -119,32 +119,32 @@ describe("Multi-Paxos", () => {
     expect(run.inTransit).toEqual([])
     run.timeout("s1", "election")
     run.settle()
-    const told = () => run.answers
+    const results = () => run.answers
     ask(run, "c1")
     // The request is lost.
     run.inTransit = []
     run.crash("c1")
     run.restart("c1")
     run.settle()
-    expect(told()).toEqual([1])
+    expect(results()).toEqual([1])
     run.crash("c1")
     run.restart("c1")
     expect(run.timers).toContain("c1: retry")
     // The client ignores new operations while a request is outstanding.
     ask(run, "c1")
     run.settle()
-    expect(told()).toEqual([1, 1])
+    expect(results()).toEqual([1, 1])
     expect(run.timers).not.toContain("c1: retry")
     ask(run, "c1")
     run.settle()
-    expect(told()).toEqual([1, 1, 2])
+    expect(results()).toEqual([1, 1, 2])
     expect(log(run, "s3")).toEqual([operation("c1", 1), operation("c1", 2)])
   })
 
   it("replies once per request, despite duplicate responses", () => {
     const run = cluster(3, 1)
     const response = { _tag: "Response", sequence: 1, result: 1 } as const
-    const answered = () => run.happens("c1", { _tag: "Message", message: response }, "s1")
+    const answered = () => run.dispatch("c1", { _tag: "Message", message: response }, "s1")
     answered()
     ask(run, "c1")
     answered()
@@ -177,7 +177,7 @@ describe("Multi-Paxos", () => {
   it("applies chosen entries in slot order", () => {
     const run = cluster(3, 1)
     const chosen = (slot: number, entry: LogEntry) =>
-      run.happens("s3", { _tag: "Message", message: { _tag: "Chosen", slot, entry } as never }, "s1")
+      run.dispatch("s3", { _tag: "Message", message: { _tag: "Chosen", slot, entry } as never }, "s1")
     chosen(2, operation("c1", 2))
     chosen(1, noop)
     expect(log(run, "s3")).toEqual([])
@@ -213,7 +213,7 @@ describe("Multi-Paxos", () => {
     run.timeout("s1", "election")
     run.settle()
     const prepare = { _tag: "Prepare", ballot: 32, slot: 0 } as const
-    run.happens("s2", { _tag: "Message", message: prepare }, "s3")
+    run.dispatch("s2", { _tag: "Message", message: prepare }, "s3")
     run.inTransit = []
     run.timeout("s1", "heartbeat")
     run.settle()
@@ -229,14 +229,14 @@ describe("Multi-Paxos", () => {
       run.timeout("s1", "election")
       run.settle()
       expect(run.states.get("s1").promised).toBe(ballot)
-      run.happens("s1", { _tag: "Message", message: { _tag: "Preempted", ballot: ballot + 1 } as never }, "s2")
+      run.dispatch("s1", { _tag: "Message", message: { _tag: "Preempted", ballot: ballot + 1 } as never }, "s2")
     }
     run.timeout("s1", "election")
     run.settle()
     const before = run.states.get("s1")
     expect(before).toMatchObject({ promised: 6, role: { _tag: "Leader" } })
     for (const ballot of [4, 6]) {
-      run.happens("s1", { _tag: "Message", message: { _tag: "Preempted", ballot } as never }, "s3")
+      run.dispatch("s1", { _tag: "Message", message: { _tag: "Preempted", ballot } as never }, "s3")
       expect(run.states.get("s1")).toEqual(before)
     }
   })
@@ -263,15 +263,15 @@ describe("Multi-Paxos", () => {
     run.inTransit = []
     const promised = (slot: number) => {
       const prepare = { _tag: "Prepare", ballot: 5 + 3 * slot, slot } as const
-      run.happens("s2", { _tag: "Message", message: prepare }, "s3")
+      run.dispatch("s2", { _tag: "Message", message: prepare }, "s3")
       return run.inTransit.splice(0).flatMap(({ message }: any) => message.votes.map((vote: SlotVote) => vote.slot))
     }
     expect([0, 1, 2].map(promised)).toEqual([[0, 1], [1], []])
   })
 
   /** Delivers a message from one server to another. */
-  const tell = (run: HandDriven, to: string, from: string, message: object) =>
-    run.happens(to, { _tag: "Message", message: message as never }, from)
+  const deliver = (run: HandDriven, to: string, from: string, message: object) =>
+    run.dispatch(to, { _tag: "Message", message: message as never }, from)
   const accepts = (run: HandDriven) =>
     run.inTransit.flatMap(({ message, to }: any) => message._tag === "Accept" && to === "s2" ? [message] : [])
 
@@ -289,10 +289,10 @@ describe("Multi-Paxos", () => {
 
   it("re-proposes reported votes, and skips slots that are known to be chosen", () => {
     const run = cluster(3, 0)
-    tell(run, "s1", "s3", { _tag: "Chosen", slot: 1, entry: noop })
+    deliver(run, "s1", "s3", { _tag: "Chosen", slot: 1, entry: noop })
     run.timeout("s1", "election")
     const votes = [0, 2].map((slot) => ({ slot, ballot: -1, entry: operation("c1", slot + 1) }))
-    tell(run, "s1", "s2", { _tag: "Promise", ballot: 0, votes })
+    deliver(run, "s1", "s2", { _tag: "Promise", ballot: 0, votes })
     expect(accepts(run).map(({ entry, slot }) => [slot, entry])).toEqual([
       [0, operation("c1", 1)],
       [2, operation("c1", 3)],
@@ -303,16 +303,16 @@ describe("Multi-Paxos", () => {
     const run = cluster(3, 1)
     for (const ballot of [0, 3]) {
       run.timeout("s1", "election")
-      tell(run, "s1", "s2", { _tag: "Promise", ballot, votes: [] })
+      deliver(run, "s1", "s2", { _tag: "Promise", ballot, votes: [] })
       if (ballot > 0) break
       run.crash("s1")
       run.restart("s1")
     }
     ask(run, "c1")
     run.deliver(({ to }) => to !== "s1")
-    tell(run, "s1", "s2", { _tag: "Accepted", ballot: 0, slot: 0 })
+    deliver(run, "s1", "s2", { _tag: "Accepted", ballot: 0, slot: 0 })
     expect(log(run, "s1")).toEqual([])
-    tell(run, "s1", "s2", { _tag: "Accepted", ballot: 3, slot: 0 })
+    deliver(run, "s1", "s2", { _tag: "Accepted", ballot: 3, slot: 0 })
     expect(log(run, "s1")).toEqual([operation("c1")])
   })
 

@@ -18,7 +18,7 @@ const intersects = ({ phase1, phase2 }: QuorumSystem): boolean =>
   phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))
 
 /** Whether a quorum system is rejected because its quorums do not intersect. */
-const isRefused = (make: () => QuorumSystem): boolean => {
+const isRejected = (make: () => QuorumSystem): boolean => {
   try {
     make()
     return false
@@ -59,8 +59,8 @@ describe("quorum systems", () => {
   it("with flexible sizes are rejected exactly if the sizes sum to at most n", () => {
     fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const sizes = { phase1: 1 + one % acceptors.length, phase2: 1 + other % acceptors.length }
-      const fitBeside = sizes.phase1 + sizes.phase2 <= acceptors.length
-      expect(isRefused(() => flexible(acceptors, sizes))).toBe(fitBeside)
+      const canBeDisjoint = sizes.phase1 + sizes.phase2 <= acceptors.length
+      expect(isRejected(() => flexible(acceptors, sizes))).toBe(canBeDisjoint)
     }))
   })
 
@@ -68,7 +68,7 @@ describe("quorum systems", () => {
     const given = members.chain((acceptors) => fc.tuple(fc.constant(acceptors), quorums(acceptors), quorums(acceptors)))
     fc.assert(fc.property(given, ([acceptors, phase1, phase2]) => {
       const system = { members: acceptors, phase1, phase2 }
-      expect(isRefused(() => quorumSystem(system))).toBe(!intersects(system))
+      expect(isRejected(() => quorumSystem(system))).toBe(!intersects(system))
       expect(quorumSystem({ ...system, mayBeDisjoint: true })).toEqual(system)
     }))
   })

@@ -28,7 +28,7 @@ describe("single-decree Paxos", () => {
   it.each([1, 3, 5, 7])("costs 2 n + 2 forced writes with %i acceptors, 4 of them sequential", (acceptors) => {
     const run = cluster(acceptors, 1)
     // Writes of the start step are not counted, so start another ballot.
-    run.countAnew()
+    run.resetCosts()
     run.timeout("p1", "retry")
     expect(run.settle(() => run.replies.length > 0)).toBe(4)
     expect(run.sent).toBe(4 * acceptors)
@@ -38,7 +38,7 @@ describe("single-decree Paxos", () => {
 
   it("sends to all acceptors, but only running ones respond and write", () => {
     const run = cluster(5, 1)
-    run.countAnew()
+    run.resetCosts()
     run.timeout("p1", "retry")
     run.deliverAll(({ to }) => to === "a4" || to === "a5")
     expect(run.replies.length).toBe(1)
@@ -49,9 +49,9 @@ describe("single-decree Paxos", () => {
   it("costs one nack per acceptor and no write for a preempted ballot", () => {
     const run = cluster(3, 2)
     run.settle()
-    run.countAnew()
+    run.resetCosts()
     const prepare = { _tag: "Prepare", ballot: 0 } as const
-    for (const name of names("a", 3)) run.happens(name, { _tag: "Message", message: prepare }, "p1")
+    for (const name of names("a", 3)) run.dispatch(name, { _tag: "Message", message: prepare }, "p1")
     expect(run.sent).toBe(3)
     expect(run.forced(names("a", 3))).toBe(0)
   })
@@ -114,7 +114,7 @@ describe("single-decree Paxos", () => {
     const run = cluster(3, 1)
     run.inTransit = []
     const prepare = { _tag: "Prepare", ballot: 101 } as const
-    for (const name of names("a", 3)) run.happens(name, { _tag: "Message", message: prepare }, "p2")
+    for (const name of names("a", 3)) run.dispatch(name, { _tag: "Message", message: prepare }, "p2")
     run.inTransit = []
     run.timeout("p1", "retry")
     expect(run.settle()).toBe(2)
@@ -136,32 +136,32 @@ describe("single-decree Paxos", () => {
       }
       for (const from of order) {
         const promise = { _tag: "Promise", ballot: 0, vote: votes[from] }
-        run.happens("p1", { _tag: "Message", message: promise as never }, from)
+        run.dispatch("p1", { _tag: "Message", message: promise as never }, from)
       }
       expect(run.inTransit[0]?.message).toEqual({ _tag: "Accept", ballot: 0, value: "high" })
     },
   )
 
   it("sends no nacks without negativeAnswers", () => {
-    const told = (negativeAnswers: boolean) => {
+    const responses = (negativeAnswers: boolean) => {
       const run = new HandDriven({
         processes: [named("a1", paxosAcceptor({ negativeAnswers })), named("p2", proposer(1, majority(["a1"])))],
       })
       run.settle()
       for (const message of [{ _tag: "Prepare", ballot: 0 }, { _tag: "Accept", ballot: 0, value: "v1" }] as const) {
-        run.happens("a1", { _tag: "Message", message }, "p1")
+        run.dispatch("a1", { _tag: "Message", message }, "p1")
       }
       return run.inTransit.map(({ message }) => message)
     }
-    expect(told(true)).toEqual([{ _tag: "Preempted", ballot: 1 }, { _tag: "Preempted", ballot: 1 }])
-    expect(told(false)).toEqual([])
+    expect(responses(true)).toEqual([{ _tag: "Preempted", ballot: 1 }, { _tag: "Preempted", ballot: 1 }])
+    expect(responses(false)).toEqual([])
   })
 
   it("makes an acceptor respond again to a duplicate request", () => {
     const run = new HandDriven({ processes: [named("a1", paxosAcceptor())] })
     const ask = (message: { readonly _tag: string; readonly ballot: number; readonly value?: string }) => {
       run.inTransit = []
-      run.happens("a1", { _tag: "Message", message }, "p1")
+      run.dispatch("a1", { _tag: "Message", message }, "p1")
       return run.inTransit.map((envelope) => envelope.message)
     }
     const promise = { _tag: "Promise", ballot: 2, vote: null }

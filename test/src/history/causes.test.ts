@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { CausalSearch } from "../../../model-check/oracle/histories/causal-search.ts"
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
-import { judgeByCauses } from "../../../src/history/causes.ts"
+import { checkCausalRegisters } from "../../../src/history/causes.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
 import { inFull, models, replay } from "../../replay.ts"
@@ -33,15 +33,15 @@ const threads = fc.array(step, { minLength: 5, maxLength: 12, size: "max" }).map
 })
 
 it("agrees with the causal search, and orders every completed operation exactly once", () => {
-  let [yes, no, nobody] = [0, 0, 0]
+  let [yes, no, inapplicable] = [0, 0, 0]
   fc.assert(
     fc.property(threads, (threads) => {
       const object = keyValueStore()
       const search = new CausalSearch(new Transitions(object), threads)
       search.run()
-      const found = judgeByCauses(object, threads)
+      const found = checkCausalRegisters(object, threads)
       if (found === undefined) {
-        nobody++
+        inapplicable++
         return true
       }
       if ("wrong" in found) {
@@ -51,12 +51,12 @@ it("agrees with the causal search, and orders every completed operation exactly 
       yes++
       const entries = threads.flat()
       const places = entries.map((_, entry) => found.order.indexOf(entry))
-      const isWhole = entries.every(({ answer }, entry) => answer === undefined || (places[entry] as number) >= 0)
-      return search.ending === "found" && isWhole && new Set(found.order).size === found.order.length
+      const isComplete = entries.every(({ answer }, entry) => answer === undefined || (places[entry] as number) >= 0)
+      return search.ending === "found" && isComplete && new Set(found.order).size === found.order.length
     }),
     { numRuns: models(1_000), ...replay },
   )
-  expect(Math.min(yes, no, nobody)).toBeGreaterThan(inFull(50))
+  expect(Math.min(yes, no, inapplicable)).toBeGreaterThan(inFull(50))
 })
 
 const entry = (operation: object, result: object): Entry => ({ operation, answer: { result }, invoked: 0, returned: 0 })
@@ -85,7 +85,7 @@ it.each([
   for (const [what, more] of [["order", right], ["wrong", wrong]] as const) {
     const whole = threads.with(last, [...threads[last] ?? [], ...more])
     for (const order of [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]]) {
-      const found = judgeByCauses(keyValueStore(), order.map((process) => whole[process] ?? []))
+      const found = checkCausalRegisters(keyValueStore(), order.map((process) => whole[process] ?? []))
       expect(Object.keys(found ?? {})).toEqual([what])
     }
   }

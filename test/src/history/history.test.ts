@@ -42,13 +42,13 @@ const events = fc.array(
 ).map((choices) => {
   const waiting = new Map<string, RegisterOperation>()
   return choices.map(({ client, isAnswer, operation, value }): Event => {
-    const asked = waiting.get(client)
+    const request = waiting.get(client)
     if (!isAnswer) {
       waiting.set(client, operation)
       return { client, invokes: operation }
     }
     waiting.delete(client)
-    return { client, result: asked?._tag === "Write" ? { _tag: "WriteOk" } : { _tag: "ReadOk", value } }
+    return { client, result: request?._tag === "Write" ? { _tag: "WriteOk" } : { _tag: "ReadOk", value } }
   })
 })
 
@@ -86,9 +86,9 @@ const subsets = <A>(items: ReadonlyArray<A>): ReadonlyArray<ReadonlyArray<A>> =>
  */
 const isExplained = (intervals: ReadonlyArray<Interval>, mustPrecede: (one: Interval, other: Interval) => boolean) => {
   const { apply, initial } = register(0)
-  const answered = intervals.filter(({ to }) => to < Infinity)
+  const completed = intervals.filter(({ to }) => to < Infinity)
   const pending = intervals.filter(({ to }) => to === Infinity)
-  return subsets(pending).flatMap((some) => permutations([...answered, ...some])).some((order) => {
+  return subsets(pending).flatMap((some) => permutations([...completed, ...some])).some((order) => {
     if (order.some((later, at) => order.slice(0, at).some((earlier) => mustPrecede(later, earlier)))) return false
     let state = initial
     return order.every(({ operation, result, to }) => {
@@ -99,13 +99,13 @@ const isExplained = (intervals: ReadonlyArray<Interval>, mustPrecede: (one: Inte
   })
 }
 
-const few = events.filter((events) => intervalsOf(events).length <= 6)
+const shortHistories = events.filter((events) => intervalsOf(events).length <= 6)
 
 describe("the witness search", () => {
   it("agrees with brute force on linearizability", () => {
     let [yes, no] = [0, 0]
     fc.assert(
-      fc.property(few, (events) => {
+      fc.property(shortHistories, (events) => {
         const explained = isExplained(intervalsOf(events), (one, other) => one.to < other.from)
         if (explained) yes++
         else no++
@@ -119,7 +119,7 @@ describe("the witness search", () => {
   it("agrees with brute force on sequential consistency", () => {
     let [yes, no] = [0, 0]
     fc.assert(
-      fc.property(few, (events) => {
+      fc.property(shortHistories, (events) => {
         const explained = isExplained(
           intervalsOf(events),
           (one, other) => one.client === other.client && one.from < other.from,
@@ -163,8 +163,8 @@ describe("a history", () => {
   it("ignores a response without a pending operation", () => {
     const history = invoked(emptyHistory, c1, write)
     expect(returned(history, c2, { _tag: "WriteOk" })).toBe(history)
-    const answered = returned(history, c1, { _tag: "WriteOk" })
-    expect(returned(answered, c1, { _tag: "WriteOk" })).toBe(answered)
+    const completed = returned(history, c1, { _tag: "WriteOk" })
+    expect(returned(completed, c1, { _tag: "WriteOk" })).toBe(completed)
   })
 
   it("does not let an abandoned operation take effect before its own client's earlier ones", () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { Numbered } from "../../../src/history/numbered.ts"
+import { ValueInterner } from "../../../src/history/numbered.ts"
 import { encode } from "../../../src/index.ts"
 import { models, replay } from "../../replay.ts"
 
@@ -28,7 +28,7 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
 it("values get the same ID if and only if they are equal, regardless of field order", () => {
   fc.assert(
     fc.property(fc.array(value, { minLength: 2, maxLength: 30 }), (values) => {
-      const numbered = new Numbered()
+      const numbered = new ValueInterner()
       const numbers = new Map<string, number>()
       for (const value of [...values, ...values.map(reversed)]) {
         const number = numbered.of(value)
@@ -44,7 +44,7 @@ it("values get the same ID if and only if they are equal, regardless of field or
 it("rejects a circular value, and remains usable", () => {
   const endless: Array<unknown> = []
   endless.push(endless)
-  const numbered = new Numbered()
+  const numbered = new ValueInterner()
   expect(() => numbered.of(endless)).toThrow("is circular, or nested too deeply")
   expect(numbered.of([1])).toBe(numbered.of([1]))
 })

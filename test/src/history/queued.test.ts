@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { queue } from "../../../model-check/oracle/index.ts"
-import { judgeQueue, takenFromNowhere } from "../../../src/history/queued.ts"
+import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queued.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { models, replay } from "../../replay.ts"
@@ -49,23 +49,23 @@ const entries = fc.record({
 
 it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
   let [yes, no] = [0, 0]
-  const isRight = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
+  const hasWitness = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(queue()), entries)
     search.run()
     return search.ending === "found"
   }
   fc.assert(
     fc.property(entries, (entries) => {
-      const nowhere = takenFromNowhere(queue(), entries.map((entry) => [entry]), true)
-      const found = nowhere === undefined ? judgeQueue(queue(), entries) : { wrong: nowhere }
+      const unmatched = unmatchedDequeues(queue(), entries.map((entry) => [entry]), true)
+      const found = unmatched === undefined ? checkQueueHistory(queue(), entries) : { wrong: unmatched }
       if (found === undefined) return true
-      const isLinearizable = isRight(entries.map((entry) => [entry]))
+      const isLinearizable = hasWitness(entries.map((entry) => [entry]))
       if ("wrong" in found) {
         no++
         const known = entries.map((entry, index): Entry =>
           found.wrong.includes(index) ? entry : { ...entry, answer: undefined, returned: Infinity }
         )
-        return !isLinearizable && !isRight(known.map((entry) => [entry]))
+        return !isLinearizable && !hasWitness(known.map((entry) => [entry]))
       }
       yes++
       // The order must respect real time, and be a valid sequential history.
@@ -73,9 +73,9 @@ it("the queue fast path agrees with the search, and returns a linearization or a
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)
       )
-      const isWhole = entries.every(({ answer }, index) => answer === undefined || found.order.includes(index))
-      return isLinearizable && inTime && isWhole &&
-        isRight([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
+      const isComplete = entries.every(({ answer }, index) => answer === undefined || found.order.includes(index))
+      return isLinearizable && inTime && isComplete &&
+        hasWitness([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
     }),
     { numRuns: models(1_000), ...replay },
   )

@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
-import { judgeByZones } from "../../../src/history/zones.ts"
+import { checkByZones } from "../../../src/history/zones.ts"
 import { register } from "../../../src/index.ts"
 import { inFull, models, replay } from "../../replay.ts"
 
@@ -33,7 +33,7 @@ it("the zone check agrees with the search, and returns a valid linearization", (
     fc.property(entries, (entries) => {
       const search = new WitnessSearch(new Transitions(register(0)), entries.map((entry) => [entry]))
       search.run()
-      const found = judgeByZones(register(0), entries)
+      const found = checkByZones(register(0), entries)
       if (found === undefined) throw new Error("all values are distinct")
       if ("wrong" in found) {
         no++

@@ -7,11 +7,11 @@ const start = (lock: DatabaseLock, clients: number, entries = 1) =>
   new HandDriven(databaseLock({ lock, clients, entries, network: connections() }).definition)
 
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") =>
-  run.happens(name, { _tag: "Input", input, args: {} })
+  run.dispatch(name, { _tag: "Input", input, args: {} })
 
 const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) => run.states.get(name).phase)
 
-const closed = (run: HandDriven, name: string, from: string) => run.happens(name, { _tag: "Closed", from }, from)
+const closed = (run: HandDriven, name: string, from: string) => run.dispatch(name, { _tag: "Closed", from }, from)
 
 /** The first client has the lock, and the others wait for it. */
 const held = (lock: DatabaseLock, clients: number, entries = 1) => {

@@ -16,16 +16,16 @@ const start = (fencing: Fencing = "all", requests = 2) =>
       .definition,
   )
 
-const acquire = (run: HandDriven, client: string) => run.happens(client, { _tag: "Input", input: "acquire", args: {} })
+const acquire = (run: HandDriven, client: string) => run.dispatch(client, { _tag: "Input", input: "acquire", args: {} })
 
 /** Delivers the first message of that tag. */
 const deliver = (run: HandDriven, tag: string): boolean => {
   const index = run.inTransit.findIndex(({ message }) => message._tag === tag)
   const [sent] = run.inTransit.splice(index, 1)
-  return sent !== undefined && run.happens(sent.to, { _tag: "Message", message: sent.message }, sent.from)
+  return sent !== undefined && run.dispatch(sent.to, { _tag: "Message", message: sent.message }, sent.from)
 }
 
-const onTheWay = (run: HandDriven) => run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
+const inFlight = (run: HandDriven) => run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
 
 /** `c1` has read the resource when its lease ends; `c2` gets the lock, and reads too. */
 const overtaken = (fencing: Fencing) => {
@@ -72,7 +72,7 @@ describe("the lease with a fencing token", () => {
   it("rejects a paused client's write as stale", () => {
     const run = overtaken("all")
     deliver(run, "Write")
-    expect(onTheWay(run)).toEqual(["Value to c2", "Stale to c1"])
+    expect(inFlight(run)).toEqual(["Value to c2", "Stale to c1"])
     run.deliverAll()
     expect(run.states.get("resource")).toEqual({ value: 1, token: 2 })
     expect(run.states.get("c1").phase).toBe("idle")
@@ -94,7 +94,7 @@ describe("the lease with a fencing token", () => {
     deliver(run, "Acquire")
     acquire(run, "c2")
     deliver(run, "Acquire")
-    expect(onTheWay(run)).toEqual(["Granted to c1", "Refused to c2"])
+    expect(inFlight(run)).toEqual(["Granted to c1", "Refused to c2"])
     deliver(run, "Refused")
     expect([run.states.get("c2").phase, [...run.timers]]).toEqual(["idle", ["c1: end", "server: expire"]])
   })
@@ -104,16 +104,17 @@ describe("the lease with a fencing token", () => {
     run.timeout("c1", "end")
     expect(run.states.get("c1")).toEqual({ requests: 1, phase: "idle", token: 0 })
     for (const _tag of ["Value", "Written", "Stale"] as const) {
-      expect(run.happens("c1", { _tag: "Message", message: { _tag, token: 1, value: 0 } as never }, "resource")).toBe(
+      expect(run.dispatch("c1", { _tag: "Message", message: { _tag, token: 1, value: 0 } as never }, "resource")).toBe(
         false,
       )
     }
-    const told = (message: typeof FencedLeaseMessage.Type) => run.happens("c1", { _tag: "Message", message }, "server")
-    expect(told({ _tag: "Granted", request: 1, token: 9 })).toBe(false)
-    expect(told({ _tag: "Refused", request: 1 })).toBe(false)
+    const receive = (message: typeof FencedLeaseMessage.Type) =>
+      run.dispatch("c1", { _tag: "Message", message }, "server")
+    expect(receive({ _tag: "Granted", request: 1, token: 9 })).toBe(false)
+    expect(receive({ _tag: "Refused", request: 1 })).toBe(false)
     acquire(run, "c1")
-    expect(told({ _tag: "Granted", request: 1, token: 9 })).toBe(false)
-    expect(told({ _tag: "Refused", request: 1 })).toBe(false)
+    expect(receive({ _tag: "Granted", request: 1, token: 9 })).toBe(false)
+    expect(receive({ _tag: "Refused", request: 1 })).toBe(false)
     expect(run.states.get("c1")).toEqual({ requests: 2, phase: "waiting", token: 0 })
     run.timeout("c1", "end")
     expect(acquire(run, "c1")).toBe(false)
@@ -127,7 +128,7 @@ describe("the lease with a fencing token", () => {
     for (const tag of ["Acquire", "Granted"]) deliver(run, tag)
     for (const _tag of ["Value", "Written", "Stale"] as const) {
       const message = { _tag, token: 1, ..._tag === "Value" && { value: 0 } } as never
-      expect(run.happens("c1", { _tag: "Message", message }, "resource")).toBe(false)
+      expect(run.dispatch("c1", { _tag: "Message", message }, "resource")).toBe(false)
     }
     expect(run.states.get("c1")).toEqual({ requests: 2, phase: "holding", token: 2 })
   })
@@ -153,7 +154,7 @@ describe("the server of the lease with a fencing token", () => {
   const released = (run: HandDriven, from: string, token: number) => {
     const message: typeof FencedLeaseMessage.Type = { _tag: "Release", token }
     run.inTransit = []
-    run.happens("server", { _tag: "Message", message }, from)
+    run.dispatch("server", { _tag: "Message", message }, from)
     return run.inTransit.map(({ message }) => message)
   }
 

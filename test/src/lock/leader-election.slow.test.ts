@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, unordered } from "../../../src/index.ts"
-import { leaderElection, type LeaderLease, leastDuration } from "../../../src/lock/index.ts"
+import { leaderElection, type LeaderLease, minDuration } from "../../../src/lock/index.ts"
 import { all } from "../../replay.ts"
 
 const network = unordered({ delay: { min: 0, max: 1 } })
@@ -16,7 +16,7 @@ describe("leader election by lease", () => {
     "with the clock %j and expiry by %s, is safe with a lease of %i ticks, and unsafe with one tick less",
     (clock, judgedBy, least) => {
       const times = { renewDeadline: 1, retryPeriod: 1, judgedBy } as const
-      expect(leastDuration(times, clock, network.delay)).toBe(least)
+      expect(minDuration(times, clock, network.delay)).toBe(least)
       const verdict = (duration: number) => {
         const lease = { ...times, duration, timeout: 9 }
         const system = leaderElection({ candidates: 2, lease, mayOverlap: true, updates: 1, network, clock })

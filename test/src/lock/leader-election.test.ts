@@ -6,7 +6,7 @@ import {
   leaderElection,
   leaderElectionCandidate,
   type LeaderLease,
-  leastDuration,
+  minDuration,
   NoTimeToRenew,
   NoTimeToStepDown,
 } from "../../../src/lock/index.ts"
@@ -72,7 +72,7 @@ describe("leader election by lease", () => {
     run.deliverAll()
     run.crash("c1")
     run.restart("c1")
-    expect(run.happens("c1", { _tag: "Message", message: { _tag: "Updated" } }, "store")).toBe(false)
+    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Updated" } }, "store")).toBe(false)
     expect(phases(run)).toEqual(["waiting", "waiting"])
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
@@ -103,7 +103,7 @@ describe("leader election by lease", () => {
 
   it("allows for clock drift up to the horizon if timestamps are compared", () => {
     const least = (judgedBy: LeaderLease["judgedBy"]) =>
-      leastDuration(
+      minDuration(
         { renewDeadline: 1, retryPeriod: 1, judgedBy },
         { horizon: 7, rate: { min: 1, max: 2 } },
         network.delay,
@@ -114,13 +114,13 @@ describe("leader election by lease", () => {
   it("has no safe duration if timestamps of drifting clocks are compared without a horizon", () => {
     const stamped = { renewDeadline: 10_000, retryPeriod: 2000, judgedBy: "stamp" } as const
     const clock = { rate: { min: 999, max: 1000 } }
-    expect(leastDuration(stamped, clock, network.delay)).toBe(Infinity)
-    expect(leastDuration(stamped, {}, network.delay)).toBe(12_003)
+    expect(minDuration(stamped, clock, network.delay)).toBe(Infinity)
+    expect(minDuration(stamped, {}, network.delay)).toBe(12_003)
   })
 
   it("defaults retryPeriod to renewDeadline when computing the minimum duration", () => {
     const least = (retryPeriod?: number) =>
-      leastDuration({ renewDeadline: 5, judgedBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)
+      minDuration({ renewDeadline: 5, judgedBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)
     expect([least(), least(5), least(2)]).toEqual([12, 12, 9])
   })
 

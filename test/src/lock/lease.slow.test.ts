@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, unordered } from "../../../src/index.ts"
-import { leastLease, pessimisticLock } from "../../../src/lock/index.ts"
+import { minLease, pessimisticLock } from "../../../src/lock/index.ts"
 
 describe("the minimum lease", () => {
   const clocks: ReadonlyArray<readonly [number, Clock]> = [
@@ -31,7 +31,7 @@ describe("the minimum lease", () => {
   }
 
   it.each(clocks)("for a term of %i and the clock %j is exclusive, and one tick less is not", (term, clock) => {
-    const least = leastLease(term, clock)
+    const least = minLease(term, clock)
     expect([exclusive(term, clock, least), exclusive(term, clock, least - 1)]).toEqual(["holds", "violated"])
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { type Clock, InvalidDefinition } from "../../../src/index.ts"
-import { LeaseTooShort, leastDuration, leastLease, leastLeaseGranted, longEnough } from "../../../src/lock/index.ts"
+import { LeaseTooShort, longEnough, minDuration, minLease, minLeaseGranted } from "../../../src/lock/index.ts"
 
 describe("the minimum lease", () => {
   it.each<readonly [number, Clock, number]>([
@@ -14,7 +14,7 @@ describe("the minimum lease", () => {
     [2, { horizon: 20, jumps: { total: "unbounded", by: [-1] } }, Infinity],
     [2, { horizon: 20, jumps: { total: "unbounded", by: [] } }, 3],
   ])("for a term of %i and the clock %j is %i", (term, clock, least) => {
-    expect(leastLease(term, clock)).toBe(least)
+    expect(minLease(term, clock)).toBe(least)
   })
 })
 
@@ -59,7 +59,7 @@ describe("the minimum lease in continuous time", () => {
 
   it("outlasts the term of the slowest client on the fastest server", () => {
     const tooShort = cases.filter(({ late, max, min, term }) =>
-      leastLease(term, { rate: { min, max }, late }) / max <= (term + late) / min
+      minLease(term, { rate: { min, max }, late }) / max <= (term + late) / min
     )
     expect(tooShort).toEqual([])
   })
@@ -67,7 +67,7 @@ describe("the minimum lease in continuous time", () => {
   it("also outlasts the delay of the grant, if the term starts when the grant arrives", () => {
     const delay = { min: 0, max: 40 }
     const tooShort = cases.filter(({ late, max, min, term }) =>
-      leastLeaseGranted(term, { rate: { min, max }, late }, delay) / max <= delay.max + (term + late) / min
+      minLeaseGranted(term, { rate: { min, max }, late }, delay) / max <= delay.max + (term + late) / min
     )
     expect(tooShort).toEqual([])
   })
@@ -76,7 +76,7 @@ describe("the minimum lease in continuous time", () => {
     const [delay, retryPeriod] = [{ min: 0, max: 40 }, 200]
     const tooShort = cases.filter(({ late, max, min, term }) => {
       const lease = { renewDeadline: term, retryPeriod, judgedBy: "change" } as const
-      return leastDuration(lease, { rate: { min, max }, late }, delay) / max <=
+      return minDuration(lease, { rate: { min, max }, late }, delay) / max <=
         delay.max + (retryPeriod + term + late) / min
     })
     expect(tooShort).toEqual([])

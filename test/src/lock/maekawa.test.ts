@@ -7,14 +7,14 @@ import { HandDriven } from "../hand-driven.ts"
 const PLANES = [[0, 1], [0, 1, 3], [0, 1, 3, 9]].map((differences) => ({ differences }))
 
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") =>
-  run.happens(name, { _tag: "Input", input, args: {} })
+  run.dispatch(name, { _tag: "Input", input, args: {} })
 
 /** Delivers all messages in FIFO order, and counts them by tag, excluding those that a node sends to itself. */
 const settle = (run: HandDriven, sent: Map<string, number> = new Map()) => {
   for (let one = run.inTransit.shift(); one !== undefined; one = run.inTransit.shift()) {
     const { from, message, to } = one
     if (from !== to) sent.set(message._tag, (sent.get(message._tag) ?? 0) + 1)
-    run.happens(to, { _tag: "Message", message } as never, from)
+    run.dispatch(to, { _tag: "Message", message } as never, from)
   }
   return sent
 }
@@ -92,7 +92,7 @@ describe("Maekawa's algorithm", () => {
   it("sends Failed to an overtaken request, and Inquire only once", () => {
     const { run } = start([0, 1, 3])
     const request = (number: number, from: string) => {
-      run.happens("p4", { _tag: "Message", message: { _tag: "Request", number } } as never, from)
+      run.dispatch("p4", { _tag: "Message", message: { _tag: "Request", number } } as never, from)
       const sent = run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)
       run.loseAll()
       return sent
@@ -101,7 +101,7 @@ describe("Maekawa's algorithm", () => {
     expect(request(6, "p2")).toEqual(["Failed to p2"])
     expect(request(4, "p3")).toEqual(["Failed to p2", "Inquire to p1"])
     expect(request(3, "p5")).toEqual(["Failed to p3"])
-    run.happens("p4", { _tag: "Message", message: { _tag: "Relinquish" } } as never, "p1")
+    run.dispatch("p4", { _tag: "Message", message: { _tag: "Relinquish" } } as never, "p1")
     expect(run.states.get("p4")).toMatchObject({
       lockedFor: { number: 3, from: "p5" },
       queue: [{ number: 4, from: "p3" }, { number: 5, from: "p1" }, { number: 6, from: "p2" }],
@@ -116,7 +116,7 @@ describe("Maekawa's algorithm", () => {
     expect(choose(run, "p1", "acquire")).toBe(true)
     expect(choose(run, "p1", "acquire")).toBe(false)
     settle(run)
-    expect(run.happens("p1", { _tag: "Message", message: { _tag: "Inquire" } }, "p2")).toBe(false)
+    expect(run.dispatch("p1", { _tag: "Message", message: { _tag: "Inquire" } }, "p2")).toBe(false)
     choose(run, "p1", "release")
     expect(choose(run, "p1", "acquire")).toBe(false)
   })
@@ -127,7 +127,7 @@ it("defaults a node's entries to 0, and allows one request at a time", () => {
   const run = new HandDriven(maekawa({ requestSets, entries: [2], network: fifo() }).definition)
   expect(["p1", "p1", "p2", "p3"].map((name) => choose(run, name, "acquire"))).toEqual([true, false, false, false])
   // A member's `Locked` cancels its earlier `Failed`.
-  for (const _tag of ["Failed", "Locked"]) run.happens("p1", { _tag: "Message", message: { _tag } }, "p2")
+  for (const _tag of ["Failed", "Locked"]) run.dispatch("p1", { _tag: "Message", message: { _tag } }, "p2")
   expect(run.states.get("p1")).toMatchObject({ locked: ["p2"], failed: [] })
 })
 

@@ -15,7 +15,7 @@ const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) 
 const deliverFrom = (run: HandDriven, from: string, to: string) => {
   const index = run.inTransit.findIndex((sent) => sent.from === from && sent.to === to)
   const [{ message }] = run.inTransit.splice(index, 1) as [(typeof run.inTransit)[number]]
-  return run.happens(to, { _tag: "Message", message } as never, from)
+  return run.dispatch(to, { _tag: "Message", message } as never, from)
 }
 
 /** A run in which both clients have read the record, and neither write has arrived. */
@@ -76,7 +76,7 @@ describe("an optimistic lock", () => {
       deliverFrom(run, "c1", "store")
       run.deliverAll()
       expect([phases(run, "c1", "c2"), run.states.get("store").value]).toEqual([["updated", "updated"], 0])
-      run.happens("store", { _tag: "Message", message } as never, "c1")
+      run.dispatch("store", { _tag: "Message", message } as never, "c1")
       run.deliverAll()
       expect(run.states.get("store").value).toBe(value)
     }
@@ -87,9 +87,9 @@ describe("an optimistic lock", () => {
     deliverFrom(run, "c2", "store")
     deliverFrom(run, "c1", "store")
     const refused = { _tag: "Refused", attempt: 0, value: 10, version: 1 } as const
-    expect(run.happens("c1", { _tag: "Message", message: refused } as never, "store")).toBe(true)
-    expect(run.happens("c1", { _tag: "Message", message: refused } as never, "store")).toBe(false)
-    expect(run.happens("c1", { _tag: "Message", message: { _tag: "Written", attempt: 0 } } as never, "store")).toBe(
+    expect(run.dispatch("c1", { _tag: "Message", message: refused } as never, "store")).toBe(true)
+    expect(run.dispatch("c1", { _tag: "Message", message: refused } as never, "store")).toBe(false)
+    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Written", attempt: 0 } } as never, "store")).toBe(
       false,
     )
     expect(run.states.get("c1")).toEqual({ phase: "writing", refusals: 1 })
@@ -102,7 +102,7 @@ describe("an optimistic lock", () => {
     run.crash("c1")
     run.restart("c1")
     expect(run.states.get("store")).toEqual({ value: 5, version: 1 })
-    expect(run.happens("c1", { _tag: "Message", message: { _tag: "Written", attempt: 0 } } as never, "store")).toBe(
+    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Written", attempt: 0 } } as never, "store")).toBe(
       false,
     )
     expect(phases(run, "c1")).toEqual(["unknown"])

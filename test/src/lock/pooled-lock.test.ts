@@ -8,7 +8,7 @@ const start = (pooling: Pooling, lock: AdvisoryLock, clients: number, sessions: 
 
 /** Applies a client's input, and delivers all messages. */
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") => {
-  const happened = run.happens(name, { _tag: "Input", input, args: {} })
+  const happened = run.dispatch(name, { _tag: "Input", input, args: {} })
   run.deliverAll()
   return happened
 }
@@ -42,9 +42,9 @@ describe("a lock through a pool", () => {
     (pooling) => {
       const run = start(pooling, "session", 2, 2)
       choose(run, "c1", "acquire")
-      run.happens("c1", { _tag: "Input", input: "release", args: {} })
+      run.dispatch("c1", { _tag: "Input", input: "release", args: {} })
       const [unlock] = run.inTransit.splice(0)
-      run.happens("database", { _tag: "Message", message: unlock!.message } as never, "c1")
+      run.dispatch("database", { _tag: "Message", message: unlock!.message } as never, "c1")
       expect(run.inTransit.map(({ message }) => message)).toEqual([{ _tag: "Unlocked", wasLocked: false }])
       run.deliverAll()
       expect([phases(run, "c1"), run.states.get("database").owner]).toEqual([["idle"], "s1"])
@@ -91,9 +91,9 @@ describe("a lock through a pool", () => {
   it("makes a client wait for a free session", () => {
     const run = start("session", "session", 2, 1)
     choose(run, "c1", "acquire")
-    run.happens("c2", { _tag: "Input", input: "acquire", args: {} })
+    run.dispatch("c2", { _tag: "Input", input: "acquire", args: {} })
     const [lock] = run.inTransit.splice(0)
-    const locks = () => run.happens("database", { _tag: "Message", message: lock!.message } as never, "c2")
+    const locks = () => run.dispatch("database", { _tag: "Message", message: lock!.message } as never, "c2")
     expect(locks()).toBe(false)
     choose(run, "c1", "release")
     expect(locks()).toBe(true)
@@ -105,7 +105,7 @@ describe("a lock through a pool", () => {
     for (const _ of [1, 2]) {
       expect(choose(run, "c1", "acquire")).toBe(true)
       expect(choose(run, "c1", "acquire")).toBe(false)
-      run.happens("c1", { _tag: "Input", input: "release", args: {} })
+      run.dispatch("c1", { _tag: "Input", input: "release", args: {} })
       expect(phases(run, "c1")).toEqual(["releasing"])
       run.deliverAll()
     }

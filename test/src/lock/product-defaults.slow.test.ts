@@ -5,8 +5,8 @@ import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Model, unordered } from "../../../src/index.ts"
 import {
   leaderElection,
-  leastLease,
-  leastLeaseGranted,
+  minLease,
+  minLeaseGranted,
   NoTimeToStepDown,
   pessimisticLock,
   pooledLock,
@@ -18,11 +18,11 @@ import {
  * Returns the overall verdict, and whether `c1` ever held the lock. Uses random simulation, because these durations
  * make the state space too large.
  */
-const walked = (model: Model<any>) => {
+const simulate = (model: Model<any>) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 150, depth: 150, seed: 1 }))
   return [verdict, properties.find(({ name }) => name === "c1MayHold")?.verdict]
 }
-const NOTHING_WRONG = ["incomplete", "holds"]
+const NO_VIOLATION = ["incomplete", "holds"]
 
 /** A tick is a second. */
 describe("with the documented timings of real products", () => {
@@ -38,13 +38,13 @@ describe("with the documented timings of real products", () => {
         clock: {},
       })
     const system = make({})
-    expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
+    expect(simulate(system.model(mutualExclusion(system)))).toEqual(NO_VIOLATION)
     // client-go accepts these values, although the old and the new leader can overlap for three seconds.
     expect(() => make({ duration: 16, renewDeadline: 14, retryPeriod: 5 })).toThrow(NoTimeToStepDown)
   })
 
   it("a lock in one Redis is exclusive: PX 30000, if the client stops a second earlier", () => {
-    expect(leastLease(29, {})).toBe(30)
+    expect(minLease(29, {})).toBe(30)
     const system = pessimisticLock({
       clients: 2,
       lease: { term: 29, lease: 30 },
@@ -53,7 +53,7 @@ describe("with the documented timings of real products", () => {
       network: unordered(),
       clock: {},
     })
-    expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
+    expect(simulate(system.model(mutualExclusion(system)))).toEqual(NO_VIOLATION)
   })
 
   it("Redlock is exclusive: 5 nodes, a TTL of 10 s, and a timeout of less than a second per node", () => {
@@ -67,15 +67,15 @@ describe("with the documented timings of real products", () => {
       clock: {},
       faults: { crashRecovery: 1 },
     })
-    expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
+    expect(simulate(system.model(mutualExclusion(system)))).toEqual(NO_VIOLATION)
   })
 
   it("a lock in ZooKeeper is exclusive: sessions of 20 ticks of 2 s, and a client timeout of two thirds of that", () => {
     // The term starts at the last response, which may have been in flight for at most twelve seconds.
     const [term, lease, delay] = [27, 40, { min: 0, max: 12 }]
-    expect(leastLeaseGranted(term, {}, delay)).toBe(lease)
+    expect(minLeaseGranted(term, {}, delay)).toBe(lease)
     const system = semaphore({ permits: 1, clients: 2, lease: { term, lease }, requests: 3, delay, clock: {} })
-    expect(walked(system.model(mutualExclusion(system)))).toEqual(NOTHING_WRONG)
+    expect(simulate(system.model(mutualExclusion(system)))).toEqual(NO_VIOLATION)
   })
 
   it("an advisory lock of PostgreSQL is exclusive behind PgBouncer: pool_mode session, and the last session first", () => {

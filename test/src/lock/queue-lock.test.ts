@@ -7,7 +7,7 @@ const start = (clients: number, more: { readonly identifies?: boolean } = {}) =>
   new HandDriven(queueLock({ clients, entries: 1, network: connections(), ...more }).definition)
 
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") =>
-  run.happens(name, { _tag: "Input", input, args: {} })
+  run.dispatch(name, { _tag: "Input", input, args: {} })
 
 const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) => run.states.get(name).phase)
 
@@ -17,7 +17,7 @@ const nodes = (run: HandDriven) =>
 /** Breaks a client's connection to the ensemble: drops its in-flight messages, and notifies the client. */
 const disconnect = (run: HandDriven, name: string) => {
   run.inTransit = run.inTransit.filter(({ from, to }) => from !== name && to !== name)
-  return run.happens(name, { _tag: "Closed", from: "ensemble" }, "ensemble")
+  return run.dispatch(name, { _tag: "Closed", from: "ensemble" }, "ensemble")
 }
 
 describe("a queue lock", () => {
@@ -73,7 +73,7 @@ describe("a queue lock", () => {
     const run = start(1)
     choose(run, "c1", "acquire")
     const [create] = run.inTransit.splice(0)
-    run.happens("ensemble", { _tag: "Message", message: create!.message } as never, "c1")
+    run.dispatch("ensemble", { _tag: "Message", message: create!.message } as never, "c1")
     expect(disconnect(run, "c1")).toBe(true)
     run.deliverAll()
     expect([phases(run, "c1"), nodes(run)]).toEqual([["holding"], ["1 of c1"]])
@@ -91,7 +91,7 @@ describe("a queue lock", () => {
     const run = start(1, { identifies: false })
     choose(run, "c1", "acquire")
     const [create] = run.inTransit.splice(0)
-    run.happens("ensemble", { _tag: "Message", message: create!.message } as never, "c1")
+    run.dispatch("ensemble", { _tag: "Message", message: create!.message } as never, "c1")
     disconnect(run, "c1")
     run.deliverAll()
     expect([phases(run, "c1"), nodes(run)]).toEqual([["waiting"], ["1 of c1", "2 of c1"]])
@@ -120,7 +120,7 @@ describe("a queue lock", () => {
     for (
       const message of [{ _tag: "Create", identifier: "" }, { _tag: "GetChildren" }, { _tag: "Exists", number: 3 }]
     ) {
-      for (const name of ["c1", "c2"]) run.happens("ensemble", { _tag: "Message", message } as never, name)
+      for (const name of ["c1", "c2"]) run.dispatch("ensemble", { _tag: "Message", message } as never, name)
       expect(run.inTransit.map(({ message }) => message._tag)).toEqual(["Expired", "Expired"])
       run.loseAll()
     }
@@ -169,7 +169,7 @@ describe("a queue lock", () => {
     choose(run, "c1", "acquire")
     expect(choose(run, "c1", "acquire")).toBe(false)
     expect(choose(run, "c1", "release")).toBe(false)
-    expect(run.happens("c2", { _tag: "Closed", from: "c1" }, "c1")).toBe(false)
+    expect(run.dispatch("c2", { _tag: "Closed", from: "c1" }, "c1")).toBe(false)
   })
 })
 

@@ -28,11 +28,11 @@ const lock = (nodes: number, persistence: RedlockPersistence = "memory", request
 const start = (nodes = 3, persistence: RedlockPersistence = "memory") =>
   new HandDriven(lock(nodes, persistence).definition)
 
-const does = (run: HandDriven, client: string, input: "acquire" | "release") =>
-  run.happens(client, { _tag: "Input", input, args: {} })
+const applyInput = (run: HandDriven, client: string, input: "acquire" | "release") =>
+  run.dispatch(client, { _tag: "Input", input, args: {} })
 
 const arrives = (run: HandDriven, name: string, message: typeof RedlockMessage.Type, from: string) =>
-  run.happens(name, { _tag: "Message", message }, from)
+  run.dispatch(name, { _tag: "Message", message }, from)
 
 const owners = (run: HandDriven, nodes = 3) =>
   Array.from({ length: nodes }, (_, index) => run.states.get(`n${index + 1}`).owner)
@@ -46,12 +46,12 @@ describe("Redlock", () => {
 
   it.each([[1, 1], [3, 2], [5, 3]])("on %i nodes needs a quorum of %i", (nodes, quorum) => {
     const run = start(nodes)
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "idle"])
     expect(owners(run, nodes)).toEqual(Array.from({ length: nodes }, (_, index) => index < quorum ? "c1" : null))
     expect([run.sent, run.rounds]).toEqual([2 * quorum, 2 * quorum])
-    does(run, "c1", "release")
+    applyInput(run, "c1", "release")
     run.deliverAll()
     expect([run.sent, run.rounds, [...run.timers]]).toEqual([3 * quorum, 2 * quorum + 1, []])
     expect(owners(run, nodes)).toEqual(Array(nodes).fill(null))
@@ -69,7 +69,7 @@ describe("Redlock", () => {
     const run = start()
     for (const node of ["n3", "n2"]) arrives(run, node, { _tag: "Set", request: 9 }, "c1")
     run.loseAll()
-    does(run, "c2", "acquire")
+    applyInput(run, "c2", "acquire")
     run.deliverAll()
     expect([phases(run), owners(run)]).toEqual([["idle", "idle"], [null, "c1", "c1"]])
     expect(run.timers).toEqual(new Set(["n3: expire", "n2: expire"]))
@@ -79,20 +79,20 @@ describe("Redlock", () => {
     const run = start()
     arrives(run, "n2", { _tag: "Set", request: 9 }, "c1")
     run.loseAll()
-    does(run, "c2", "acquire")
+    applyInput(run, "c2", "acquire")
     run.deliverAll()
     expect([phases(run), owners(run)]).toEqual([["idle", "holding"], ["c2", "c1", "c2"]])
   })
 
   it("times the term at the client, and the lease at each node", () => {
     const run = start()
-    does(run, "c1", "acquire")
-    expect(does(run, "c1", "acquire")).toBe(false)
+    applyInput(run, "c1", "acquire")
+    expect(applyInput(run, "c1", "acquire")).toBe(false)
     run.deliverAll()
     expect([...run.after]).toEqual([["c1: next", 0], ["c1: end", 2], ["n1: expire", 3], ["n2: expire", 3]])
     for (const [persistence, timer] of [["disk", "n1: expire"], ["delayedRestart", "n1: rejoin"]] as const) {
       const run = start(1, persistence)
-      does(run, "c1", "acquire")
+      applyInput(run, "c1", "acquire")
       run.deliverAll()
       run.after.clear()
       run.restart("n1")
@@ -111,34 +111,34 @@ describe("Redlock", () => {
 
   it("at the end of the term, deletes a waiting client's keys, and lets a holder's keys expire", () => {
     const run = start()
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     expect(run.timeout("c1", "end")).toBe(true)
     expect(run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)).toEqual(["Set to n1", "Del to n1"])
     run.deliverAll()
     expect(owners(run)).toEqual([null, null, null])
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     run.deliverAll()
     run.timeout("c1", "end")
     expect([phases(run), run.inTransit]).toEqual([["idle", "idle"], []])
     expect(owners(run)).toEqual(["c1", "c1", null])
     expect(run.timeout("n1", "expire")).toBe(true)
     expect(owners(run)).toEqual([null, "c1", null])
-    expect(does(run, "c1", "acquire")).toBe(false)
+    expect(applyInput(run, "c1", "acquire")).toBe(false)
   })
 
   it("skips a node that times out, but includes it in the release", () => {
     const run = start()
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     run.loseAll()
     expect(run.timeout("c1", "next")).toBe(true)
     run.deliverAll()
     expect([phases(run), owners(run)]).toEqual([["holding", "idle"], [null, "c1", "c1"]])
-    does(run, "c1", "release")
+    applyInput(run, "c1", "release")
     expect(run.inTransit.map(({ message, to }) => `${message._tag} to ${to}`)).toEqual(
       ["Del to n1", "Del to n2", "Del to n3"],
     )
     run.deliverAll()
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     run.loseAll()
     run.timeout("c1", "next")
     run.loseAll()
@@ -171,26 +171,26 @@ describe("Redlock", () => {
       requests: 1,
     } as const
     const clock = { rate: { min: 1, max: 2 } }
-    const patience = (more: { timeout?: number } = {}) => {
+    const nodeTimeout = (more: { timeout?: number } = {}) => {
       const network = unordered({ delay: { min: 0, max: 1 } })
       const run = new HandDriven(redlock({ ...definition, clock, network, ...more }).definition)
-      does(run, "c1", "acquire")
+      applyInput(run, "c1", "acquire")
       return run.after.get("c1: next")
     }
-    expect([patience(), patience({ timeout: 1 })]).toEqual([4, 1])
+    expect([nodeTimeout(), nodeTimeout({ timeout: 1 })]).toEqual([4, 1])
   })
 
   it("ignores all responses except the awaited one", () => {
     const run = start()
-    does(run, "c1", "acquire")
-    const told = (_tag: "Ok" | "Nil", request: number, from: string) => arrives(run, "c1", { _tag, request }, from)
-    expect([told("Ok", 0, "n1"), told("Nil", 0, "n1"), told("Ok", 1, "n2"), told("Nil", 1, "n3")]).toEqual(
+    applyInput(run, "c1", "acquire")
+    const receive = (_tag: "Ok" | "Nil", request: number, from: string) => arrives(run, "c1", { _tag, request }, from)
+    expect([receive("Ok", 0, "n1"), receive("Nil", 0, "n1"), receive("Ok", 1, "n2"), receive("Nil", 1, "n3")]).toEqual(
       Array(4).fill(false),
     )
-    expect([told("Ok", 1, "n1"), told("Ok", 1, "n1"), told("Ok", 1, "n2"), told("Ok", 1, "n2")]).toEqual(
+    expect([receive("Ok", 1, "n1"), receive("Ok", 1, "n1"), receive("Ok", 1, "n2"), receive("Ok", 1, "n2")]).toEqual(
       [true, false, true, false],
     )
-    expect(does(run, "c2", "release")).toBe(false)
+    expect(applyInput(run, "c2", "release")).toBe(false)
   })
 
   it("on five nodes, too many to explore, is exclusive in random walks", () => {
@@ -206,7 +206,7 @@ describe("Redlock", () => {
 describe("a node of Redlock that crashes", () => {
   const crashed = (persistence: RedlockPersistence) => {
     const run = start(3, persistence)
-    does(run, "c1", "acquire")
+    applyInput(run, "c1", "acquire")
     run.deliverAll()
     run.crash("n2")
     run.restart("n2")
@@ -225,14 +225,14 @@ describe("a node of Redlock that crashes", () => {
   it("loses an in-memory key, and immediately grants it to another client", () => {
     const run = crashed("memory")
     expect(owners(run)).toEqual(["c1", null, null])
-    does(run, "c2", "acquire")
+    applyInput(run, "c2", "acquire")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "holding"])
   })
 
   it("ignores requests for one lease with a delayed restart", () => {
     const run = crashed("delayedRestart")
-    does(run, "c2", "acquire")
+    applyInput(run, "c2", "acquire")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
     expect(run.timeout("n2", "rejoin")).toBe(true)

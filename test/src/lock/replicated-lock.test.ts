@@ -6,7 +6,7 @@ import { HandDriven } from "../hand-driven.ts"
 const start = (answers: ReplicatedLockAnswers) =>
   new HandDriven(replicatedLock({ clients: 2, answers, requests: 2, detector: "perfect" }).definition)
 
-const input = (run: HandDriven, name: string, input: string) => run.happens(name, { _tag: "Input", input, args: {} })
+const input = (run: HandDriven, name: string, input: string) => run.dispatch(name, { _tag: "Input", input, args: {} })
 const phases = (run: HandDriven) => ["c1", "c2"].map((name) => run.states.get(name).phase)
 const owners = (run: HandDriven) => ["primary", "replica"].map((name) => run.states.get(name).owner)
 
@@ -34,7 +34,7 @@ describe("a lock with a replica", () => {
     expect([...run.states.keys()]).toEqual(["primary", "replica", "c1", "c2"])
     // The replica defers requests while the primary serves.
     for (const _tag of ["Acquire", "Release"]) {
-      expect(run.happens("replica", { _tag: "Message", message: { _tag } }, "c1")).toBe(false)
+      expect(run.dispatch("replica", { _tag: "Message", message: { _tag } }, "c1")).toBe(false)
     }
     for (const _ of [1, 2]) {
       expect([input(run, "c1", "release"), input(run, "c1", "acquire"), input(run, "c1", "acquire")]).toEqual(
@@ -105,7 +105,7 @@ describe("a lock with a replica", () => {
     for (const server of ["primary", "replica"]) {
       run.crash(server)
       run.restart(server)
-      expect(run.happens(server, { _tag: "Message", message: { _tag: "Acquire" } }, "c1")).toBe(false)
+      expect(run.dispatch(server, { _tag: "Message", message: { _tag: "Acquire" } }, "c1")).toBe(false)
       expect([...run.timers]).not.toContain(`${server}: primary`)
     }
   })
@@ -114,8 +114,8 @@ describe("a lock with a replica", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
     run.timeout("c1", "primary")
-    expect(run.happens("c1", { _tag: "Message", message: { _tag: "Refused" } }, "primary")).toBe(false)
-    expect(run.happens("c1", { _tag: "Message", message: { _tag: "Refused" } }, "replica")).toBe(true)
+    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Refused" } }, "primary")).toBe(false)
+    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Refused" } }, "replica")).toBe(true)
   })
 })
 

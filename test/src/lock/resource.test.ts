@@ -5,7 +5,7 @@ import { exclusiveAtResource, noLostUpdate, withReaders, withSections } from "..
 import { ignore, machine, named, react, system, unordered } from "../../../src/index.ts"
 import { type Fencing, resource, ResourceMessage } from "../../../src/lock/index.ts"
 
-const ask = (fencing: Fencing, message: typeof ResourceMessage.Type) => {
+const request = (fencing: Fencing, message: typeof ResourceMessage.Type) => {
   const reaction = react("r", resource(fencing), { value: 7, token: 34 }, { _tag: "Message", message }, {
     now: 0,
     from: "c1",
@@ -24,24 +24,24 @@ describe("a resource", () => {
   const stale = (token: number) => ({ _tag: "Stale", token })
 
   it("without fencing executes every request", () => {
-    expect(ask("none", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
-    expect(ask("none", write(33))).toEqual([{ value: 8, token: 34 }, written(33)])
+    expect(request("none", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
+    expect(request("none", write(33))).toEqual([{ value: 8, token: 34 }, written(33)])
   })
 
   it("with fenced writes checks and records only the tokens of writes", () => {
-    expect(ask("writes", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
-    expect(ask("writes", read(35))).toEqual([{ value: 7, token: 34 }, value(35)])
-    expect(ask("writes", write(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
-    expect(ask("writes", write(34))).toEqual([{ value: 8, token: 34 }, written(34)])
-    expect(ask("writes", write(35))).toEqual([{ value: 8, token: 35 }, written(35)])
+    expect(request("writes", read(33))).toEqual([{ value: 7, token: 34 }, value(33)])
+    expect(request("writes", read(35))).toEqual([{ value: 7, token: 34 }, value(35)])
+    expect(request("writes", write(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
+    expect(request("writes", write(34))).toEqual([{ value: 8, token: 34 }, written(34)])
+    expect(request("writes", write(35))).toEqual([{ value: 8, token: 35 }, written(35)])
   })
 
   it("with full fencing also checks and records the tokens of reads", () => {
-    expect(ask("all", read(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
-    expect(ask("all", read(34))).toEqual([{ value: 7, token: 34 }, value(34)])
-    expect(ask("all", read(35))).toEqual([{ value: 7, token: 35 }, value(35)])
-    expect(ask("all", write(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
-    expect(ask("all", write(35))).toEqual([{ value: 8, token: 35 }, written(35)])
+    expect(request("all", read(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
+    expect(request("all", read(34))).toEqual([{ value: 7, token: 34 }, value(34)])
+    expect(request("all", read(35))).toEqual([{ value: 7, token: 35 }, value(35)])
+    expect(request("all", write(33))).toEqual([{ value: 7, token: 34 }, stale(33)])
+    expect(request("all", write(35))).toEqual([{ value: 8, token: 35 }, written(35)])
   })
 })
 
@@ -64,7 +64,7 @@ const user = (token: number, times: number, reads = true) => {
 }
 
 describe("the use of a resource", () => {
-  const judged = (fencing: Fencing, ...users: ReadonlyArray<ReturnType<typeof user>>) => {
+  const verdicts = (fencing: Fencing, ...users: ReadonlyArray<ReturnType<typeof user>>) => {
     const used = withReaders(withSections(system({
       name: "users",
       processes: [named("r", resource(fencing)), ...users.map((user, index) => named(`u${index + 1}`, user))],
@@ -79,22 +79,22 @@ describe("the use of a resource", () => {
   }
 
   it("is exclusive for a single user with repeated accesses", () => {
-    expect(judged("none", user(0, 2))).toEqual(["holds", "holds", "holds"])
+    expect(verdicts("none", user(0, 2))).toEqual(["holds", "holds", "holds"])
   })
 
   it("interleaves and loses an update for two users without a lock", () => {
-    expect(judged("none", user(0, 1), user(0, 1))).toEqual(["violated", "violated", "holds"])
+    expect(verdicts("none", user(0, 1), user(0, 1))).toEqual(["violated", "violated", "holds"])
   })
 
   it("is exclusive if all tokens are checked, because the higher token fences off the lower", () => {
-    expect(judged("all", user(1, 1), user(2, 1))).toEqual(["holds", "holds", "holds"])
+    expect(verdicts("all", user(1, 1), user(2, 1))).toEqual(["holds", "holds", "holds"])
   })
 
   it("interleaves if only writes are fenced", () => {
-    expect(judged("writes", user(1, 1), user(2, 1))).toEqual(["violated", "violated", "holds"])
+    expect(verdicts("writes", user(1, 1), user(2, 1))).toEqual(["violated", "violated", "holds"])
   })
 
   it("loses an update on a blind write", () => {
-    expect(judged("none", user(0, 2, false))).toEqual(["violated", "violated", "violated"])
+    expect(verdicts("none", user(0, 2, false))).toEqual(["violated", "violated", "violated"])
   })
 })

@@ -7,7 +7,7 @@ const start = (nodes: number, entries = 2) =>
   new HandDriven(ricartAgrawala({ nodes, entries, network: unordered() }).definition)
 
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") =>
-  run.happens(name, { _tag: "Input", input, args: {} })
+  run.dispatch(name, { _tag: "Input", input, args: {} })
 
 const phases = (run: HandDriven, ...of: ReadonlyArray<string>) => of.map((name) => run.states.get(name).phase)
 
@@ -53,7 +53,7 @@ describe("Ricart and Agrawala's algorithm", () => {
   it("ignores events in the wrong phase, and entries beyond the limit", () => {
     const run = start(2, 1)
     expect(choose(run, "p1", "release")).toBe(false)
-    expect(run.happens("p1", { _tag: "Message", message: { _tag: "Reply" } }, "p2")).toBe(false)
+    expect(run.dispatch("p1", { _tag: "Message", message: { _tag: "Reply" } }, "p2")).toBe(false)
     choose(run, "p1", "acquire")
     expect(run.states.get("p1")).toMatchObject({ number: 1, highest: 1 })
     expect(choose(run, "p1", "acquire")).toBe(false)

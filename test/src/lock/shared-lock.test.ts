@@ -3,8 +3,8 @@ import { InvalidDefinition } from "../../../src/index.ts"
 import {
   admitsReadersOrWriter,
   LeaseTooShort,
-  leastLeaseGranted,
   longEnoughGranted,
+  minLeaseGranted,
   readerWriterLock,
   semaphore,
 } from "../../../src/lock/index.ts"
@@ -20,7 +20,7 @@ const locking = (readers: number, writers: number) =>
 
 /** A client asks for the lock or releases it, and all messages arrive. */
 const choose = (run: HandDriven, name: string, input: "acquire" | "release") => {
-  const happened = run.happens(name, { _tag: "Input", input, args: {} })
+  const happened = run.dispatch(name, { _tag: "Input", input, args: {} })
   run.deliverAll()
   return happened
 }
@@ -35,7 +35,7 @@ const message = (
   to: string,
   message: { readonly _tag: string; readonly [of: string]: unknown },
   from: string,
-) => run.happens(to, { _tag: "Message", message }, from)
+) => run.dispatch(to, { _tag: "Message", message }, from)
 
 describe("a semaphore", () => {
   it("costs 2 messages to acquire a permit and 1 to release it", () => {
@@ -177,9 +177,9 @@ describe("a reader–writer lock", () => {
 
 describe("the lease of a queued client", () => {
   it("must exceed the term by the message delay, measured on the fastest clock", () => {
-    expect(leastLeaseGranted(1, {}, { min: 0, max: 1 })).toBe(3)
-    expect(leastLeaseGranted(1, {}, { min: 0, max: 4 })).toBe(6)
-    expect(leastLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 })).toBe(13)
+    expect(minLeaseGranted(1, {}, { min: 0, max: 1 })).toBe(3)
+    expect(minLeaseGranted(1, {}, { min: 0, max: 4 })).toBe(6)
+    expect(minLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 })).toBe(13)
   })
 
   it("is rejected if it is too short, unless mayOverlap is set", () => {

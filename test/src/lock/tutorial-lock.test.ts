@@ -12,7 +12,7 @@ const start = (rules: TutorialLockRules) =>
   new HandDriven(tutorialLock({ clients: 2, rules, lease: 10, work: 2, network: unordered(), clock: {} }).definition)
 
 const lock = (run: HandDriven, client: string) => {
-  const asks = run.happens(client, { _tag: "Input", input: "lock", args: {} })
+  const asks = run.dispatch(client, { _tag: "Input", input: "lock", args: {} })
   run.deliverAll()
   return asks
 }
@@ -78,11 +78,11 @@ describe("the lock of the tutorials", () => {
     const run = start({ set: "ifAbsent", del: "always" })
     expect([...run.states.keys()]).toEqual(["server", "c1", "c2"])
     const deleted = () => {
-      run.happens("server", { _tag: "Message", message: { _tag: "Del" } }, "c2")
+      run.dispatch("server", { _tag: "Message", message: { _tag: "Del" } }, "c2")
       return run.inTransit.splice(0).map(({ message }) => message)
     }
     expect(deleted()).toEqual([{ _tag: "Deleted", keys: 0 }])
-    run.happens("c1", { _tag: "Input", input: "lock", args: {} })
+    run.dispatch("c1", { _tag: "Input", input: "lock", args: {} })
     expect(seen(run).phases).toEqual(["waiting", "idle"])
     run.deliverAll()
     run.timeout("c1", "done")

@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { Memory } from "../../../model-check/engine/memory.ts"
 import { range } from "../../../src/index.ts"
-import { Children } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/children.ts"
 import { replay } from "../../replay.ts"
 
 it("behaves like a Map while it grows and nodes are dropped", () => {
@@ -12,7 +12,7 @@ it("behaves like a Map while it grows and nodes are dropped", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 3_000, size: "max" }), (steps) => {
       const memory = new Memory()
-      const children = new Children(memory)
+      const children = new ChildTable(memory)
       const expected = new Map<string, number>()
       for (const step of steps) {
         if ("kept" in step) {

@@ -20,7 +20,8 @@ import { naiveTwin } from "../../naive-twin.ts"
 import { long, slow } from "../../slow.ts"
 
 const listed = <A>(schema: Schema.Schema<A>): ReadonlyArray<A> => Result.getOrThrow(values(schema))
-const refused = (schema: Schema.Top): string => Result.getOrThrow(Result.flip(values(schema as Schema.Schema<unknown>)))
+const failureOf = (schema: Schema.Top): string =>
+  Result.getOrThrow(Result.flip(values(schema as Schema.Schema<unknown>)))
 
 class Point extends Schema.Class<Point>("Point")({ x: Schema.Literals([1, 2]), at: Schema.optionalKey(Schema.Null) }) {
   get double() {
@@ -270,7 +271,7 @@ describe("the values of a finite Schema", () => {
     ],
     ["too many combinations", Schema.Tuple(Array.from({ length: 17 }, () => Schema.Boolean)), /131072 values/],
   ])("cannot be enumerated: %s", (_, schema, reason) => {
-    expect(refused(schema)).toMatch(reason)
+    expect(failureOf(schema)).toMatch(reason)
   })
 
   long("may exceed the default size limit if `most` raises it", () => {
@@ -365,9 +366,9 @@ describe("parameters and variables over finite Schemas", () => {
         initial: { of: Option.none(), to: new Point({ x: 1 }) },
         actions: { go: action(() => update as never) },
       })
-    const said = (update: object) => Effect.runSync(Effect.flip(check(strays(update)))).message
-    expect(said({ of: Option.some(3) })).toContain("of to some(3), which is outside its domain: one of")
-    expect(said({ to: new Far({ x: 1, far: true }) })).toContain("which is outside its domain")
+    const errorOf = (update: object) => Effect.runSync(Effect.flip(check(strays(update)))).message
+    expect(errorOf({ of: Option.some(3) })).toContain("of to some(3), which is outside its domain: one of")
+    expect(errorOf({ to: new Far({ x: 1, far: true }) })).toContain("which is outside its domain")
   })
 })
 

@@ -28,7 +28,7 @@ const desks = () => list(Job, 3)
 const numbers = () => list([1, 2], 3)
 
 const checked = (model: Model<any>) => Effect.runSync(check(model))
-const refused = (update: (s: Desk) => any) => {
+const errorOf = (update: (s: Desk) => any) => {
   const wrong = model({ name: "wrong", initial: { queue: [one], done: 0 }, actions: { step: action(update) } })
   return Effect.runSync(Effect.flip(check(wrong))).reason
 }
@@ -228,7 +228,7 @@ describe("a refinement", () => {
 
 describe("a list rejects", () => {
   it("more items than its maximum length", () => {
-    const full = (update: (s: Desk) => any) => refused((s) => s.queue.length < 4 && update(s))
+    const full = (update: (s: Desk) => any) => errorOf((s) => s.queue.length < 4 && update(s))
     for (const update of [() => ({ queue: append(one) }), (s: Desk) => ({ queue: [...s.queue, one] })]) {
       const reason = full(update)
       expect(reason).toBeInstanceOf(ValueOutsideDomain)
@@ -241,12 +241,12 @@ describe("a list rejects", () => {
   })
 
   it("invalid items, and values that are not arrays", () => {
-    expect(refused(() => ({ queue: [one, { _tag: "Job", n: 3 }] })).message).toMatch(
+    expect(errorOf(() => ({ queue: [one, { _tag: "Job", n: 3 }] })).message).toMatch(
       "action step sets queue[1] to {\"_tag\":\"Job\",\"n\":3}, which is outside its domain: one of",
     )
-    expect(refused(() => ({ queue: append({ _tag: "Jab" }) })).message).toMatch(/queue\[1\].*Jab/s)
-    expect(refused(() => ({ queue: "none" })).message).toMatch(/queue.*a list of at most 3 items/s)
-    expect(refused(() => ({ queue: new Set([one]) }))).toBeInstanceOf(ValueOutsideDomain)
+    expect(errorOf(() => ({ queue: append({ _tag: "Jab" }) })).message).toMatch(/queue\[1\].*Jab/s)
+    expect(errorOf(() => ({ queue: "none" })).message).toMatch(/queue.*a list of at most 3 items/s)
+    expect(errorOf(() => ({ queue: new Set([one]) }))).toBeInstanceOf(ValueOutsideDomain)
   })
 
   it("in-place mutation and lost updates", () => {
@@ -259,11 +259,11 @@ describe("a list rejects", () => {
       (queue) => Object.freeze(queue),
     ]
     for (const change of changes) {
-      const reason = refused((s) => ({ done: Number(change(s.queue as Array<typeof one>)) }))
+      const reason = errorOf((s) => ({ done: Number(change(s.queue as Array<typeof one>)) }))
       expect(reason).toBeInstanceOf(InputMutated)
       expect(reason.message).toContain("action step mutates its input (Cannot")
     }
-    expect(refused(() => sequence({ queue: append(two) }, { queue: [one] }))).toBeInstanceOf(LostUpdate)
+    expect(errorOf(() => sequence({ queue: append(two) }, { queue: [one] }))).toBeInstanceOf(LostUpdate)
   })
 
   it.each([0, -1, 1.5, Number.NaN, Infinity, 65_537])("a maximum length of %s", (most) => {

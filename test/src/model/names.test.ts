@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { Memory } from "../../../model-check/engine/memory.ts"
 import { snapshot } from "../../../model-check/engine/state/snapshot.ts"
 import { encode, UnencodableValue } from "../../../src/index.ts"
-import { Names } from "../../../src/model/names.ts"
+import { HashConser } from "../../../src/model/names.ts"
 
 /** Random values, many of which are equal but constructed differently. */
 const values = fc.letrec<{ value: unknown }>((tie) => ({
@@ -19,15 +19,15 @@ const values = fc.letrec<{ value: unknown }>((tie) => ({
 })).value
 
 it("gives two values the same ID if and only if they have the same encoding, snapshots included", () => {
-  fc.assert(fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, areKept) => {
-    const table = new Names(new Memory())
-    const other = new Names(new Memory())
+  fc.assert(fc.property(fc.array(values, { maxLength: 30 }), fc.infiniteStream(fc.boolean()), (all, coinFlips) => {
+    const table = new HashConser(new Memory())
+    const other = new HashConser(new Memory())
     const names = new Map<string, number>()
     const taken = new Set<number>()
     for (const value of all) {
-      const given = areKept.next().value === true ? snapshot([value])[0] : value
+      const given = coinFlips.next().value === true ? snapshot([value])[0] : value
       // An interner must ignore the ID that another one has cached on the value.
-      if (areKept.next().value === true) other.name(given, encode)
+      if (coinFlips.next().value === true) other.name(given, encode)
       const encoded = encode(value)
       const name = table.name(given, encode)
       const known = names.get(encoded)
@@ -43,7 +43,7 @@ it("rejects unencodable values", () => {
   cycle.push([cycle])
   const hidden = Object.defineProperty({ a: 1 }, "b", { value: 1 })
   const more = Object.assign([1], { b: 1 })
-  const table = new Names(new Memory())
+  const table = new HashConser(new Memory())
   for (const given of [{ a: 1 }, [1]]) table.name(given, encode)
   for (const value of [Symbol(), () => 1, { [Symbol()]: 1 }, hidden, more, new URL("a:b"), cycle]) {
     expect(() => table.name(value, encode)).toThrow(UnencodableValue)

@@ -6,13 +6,13 @@ import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-sea
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
 import {
+  type CounterAbstraction,
   fair,
   type Fairness,
   machine,
   type Model,
   named,
   names,
-  type Numbers,
   range,
   record,
   system,
@@ -180,12 +180,18 @@ describe("a view", () => {
       { decides: eventually((s) => s.decided.p1 !== null || s.decided.p2 !== null) },
       (s) => Math.max(s.highest.p1, s.highest.p2) < 4 && s.network.size <= 2,
     )
-    const ballots: Numbers = { difference: ["ballot", "highest", "promised"], multiplesOf: 2, nothing: ["begun"] }
+    const ballots: CounterAbstraction = {
+      difference: ["ballot", "highest", "promised"],
+      multiplesOf: 2,
+      nothing: ["begun"],
+    }
     const { properties: [open] } = Effect.runSync(check(decides))
     expect(open?.verdict).toBe("incomplete")
-    const { properties: [outbid], assumptions } = Effect.runSync(check(view(decides, ballots)))
-    expect(outbid?.verdict).toBe("violated")
-    expect(outbid?.trace?.steps.slice((outbid.trace.loop ?? 0) + 1).map(({ action }) => action)).toContain("timeout")
+    const { properties: [duelling], assumptions } = Effect.runSync(check(view(decides, ballots)))
+    expect(duelling?.verdict).toBe("violated")
+    expect(duelling?.trace?.steps.slice((duelling.trace.loop ?? 0) + 1).map(({ action }) => action)).toContain(
+      "timeout",
+    )
     expect(assumptions?.map(({ kind }) => kind)).toContain("view")
   })
 
@@ -198,7 +204,7 @@ describe("a view", () => {
     const endless = model({ decides: eventually((s) => s.decided.p1 !== null || s.decided.p2 !== null) })
     // Only a preempted proposer retries, so a message is always in flight when the lowest ballot disappears.
     const { timeout } = endless.actions
-    const outbid = variant(endless, "outbid", ({ action, each }) => ({
+    const duelling = variant(endless, "outbid", ({ action, each }) => ({
       actions: {
         timeout: fair(
           action(
@@ -209,8 +215,12 @@ describe("a view", () => {
         ),
       },
     }))
-    const ballots: Numbers = { difference: ["ballot", "highest", "promised"], multiplesOf: 2, nothing: ["begun"] }
-    const { distinct, properties: [decides] } = Effect.runSync(check(view(outbid, ballots)))
+    const ballots: CounterAbstraction = {
+      difference: ["ballot", "highest", "promised"],
+      multiplesOf: 2,
+      nothing: ["begun"],
+    }
+    const { distinct, properties: [decides] } = Effect.runSync(check(view(duelling, ballots)))
     expect([distinct, decides?.verdict]).toEqual([65, "violated"])
   })
 

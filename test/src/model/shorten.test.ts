@@ -1,13 +1,13 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { shortened } from "../../../src/model/shorten.ts"
+import { shrinkList } from "../../../src/model/shorten.ts"
 import { replay } from "../../replay.ts"
 
 const shortest = <A>(
   list: ReadonlyArray<A>,
   needed: (part: ReadonlyArray<A>) => ReadonlyArray<A> | undefined,
 ): ReadonlyArray<A> => {
-  const trials = shortened(list, needed)
+  const trials = shrinkList(list, needed)
   for (;;) {
     const trial = trials.next()
     if (trial.done === true) return trial.value

@@ -28,7 +28,7 @@ const cluster = (replicas: number, isSoleWriter?: boolean) => {
     ],
   })
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   const ready = (delays = run.settle()) => ({ delays, answer: run.answers.at(-1) })
   return { ask, ready, run }
 }
@@ -41,7 +41,7 @@ describe("ABD register", () => {
     expect(run.sent).toBe(4 * replicas)
     expect(run.forced()).toBe(replicas + 2)
     expect(run.beforeReply.forced).toBe(3)
-    run.countAnew()
+    run.resetCosts()
     ask("c2", READ)
     expect(ready()).toEqual({ delays: 4, answer: { _tag: "ReadOk", value: "v1" } })
     expect(run.sent).toBe(4 * replicas)
@@ -109,7 +109,7 @@ describe("ABD register", () => {
   })
 
   it("runs the query phase of a write only if there are several writers", () => {
-    const asked = (...clients: ReadonlyArray<ReadonlyArray<typeof READ | ReturnType<typeof write>>>) => {
+    const firstMessages = (...clients: ReadonlyArray<ReadonlyArray<typeof READ | ReturnType<typeof write>>>) => {
       const { processes } = abdRegister({
         quorums: majority(["r1"]),
         initial: "v0",
@@ -117,11 +117,11 @@ describe("ABD register", () => {
         network: unordered(),
       }).definition
       const run = new HandDriven({ processes })
-      run.happens("c1", { _tag: "Input", input: "ask", args: { operation: write("v1") } })
+      run.dispatch("c1", { _tag: "Input", input: "ask", args: { operation: write("v1") } })
       return run.inTransit.map(({ message }) => message._tag)
     }
-    expect(asked([write("v1")], [READ])).toEqual(["Store"])
-    expect(asked([write("v1")], [READ, write("v2")])).toEqual(["Query"])
+    expect(firstMessages([write("v1")], [READ])).toEqual(["Store"])
+    expect(firstMessages([write("v1")], [READ, write("v2")])).toEqual(["Query"])
   })
 
   it("rejects an empty replica set, disjoint quorums and duplicate replicas", () => {
@@ -138,33 +138,33 @@ describe("ABD register", () => {
     const run = new HandDriven({
       processes: [named("c1", client), ...members.map((name) => named(name, abdReplica("v0")))],
     })
-    const asks = () => run.happens("c1", { _tag: "Input", input: "ask", args: { operation: READ } })
-    expect([asks(), asks()]).toEqual([true, false])
+    const invoke = () => run.dispatch("c1", { _tag: "Input", input: "ask", args: { operation: READ } })
+    expect([invoke(), invoke()]).toEqual([true, false])
     run.settle()
-    expect([asks(), asks()]).toEqual([true, false])
+    expect([invoke(), invoke()]).toEqual([true, false])
     run.settle()
-    expect(asks()).toBe(false)
+    expect(invoke()).toBe(false)
     expect(run.replies).toHaveLength(2)
   })
 
   it("counts each replica once, and only for the current operation", () => {
     const { ask, run } = cluster(5)
-    const hears = (_tag: "Queried" | "Stored", operation: number, from: string) => {
+    const deliver = (_tag: "Queried" | "Stored", operation: number, from: string) => {
       const version = { number: 0, writer: "", value: "v0" }
-      run.happens("c1", { _tag: "Message", message: { _tag, operation, version } as any }, from)
+      run.dispatch("c1", { _tag: "Message", message: { _tag, operation, version } as any }, from)
       return run.states.get("c1").phase
     }
     ask("c1", READ)
-    for (const from of ["r1", "r1"]) expect(hears("Queried", 1, from)).toMatchObject({ answered: ["r1"] })
-    hears("Queried", 1, "r2")
-    expect(hears("Queried", 1, "r3")).toMatchObject({ _tag: "Storing", answered: [] })
-    for (const from of ["r1", "r1"]) expect(hears("Stored", 1, from)).toMatchObject({ answered: ["r1"] })
-    hears("Stored", 1, "r2")
-    expect(hears("Stored", 1, "r3")).toEqual({ _tag: "Idle" })
+    for (const from of ["r1", "r1"]) expect(deliver("Queried", 1, from)).toMatchObject({ answered: ["r1"] })
+    deliver("Queried", 1, "r2")
+    expect(deliver("Queried", 1, "r3")).toMatchObject({ _tag: "Storing", answered: [] })
+    for (const from of ["r1", "r1"]) expect(deliver("Stored", 1, from)).toMatchObject({ answered: ["r1"] })
+    deliver("Stored", 1, "r2")
+    expect(deliver("Stored", 1, "r3")).toEqual({ _tag: "Idle" })
     ask("c1", READ)
-    expect(hears("Queried", 1, "r4")).toMatchObject({ _tag: "Querying", answered: [] })
-    for (const from of ["r1", "r2", "r3"]) hears("Queried", 2, from)
-    expect(hears("Stored", 1, "r4")).toMatchObject({ _tag: "Storing", answered: [] })
+    expect(deliver("Queried", 1, "r4")).toMatchObject({ _tag: "Querying", answered: [] })
+    for (const from of ["r1", "r2", "r3"]) deliver("Queried", 2, from)
+    expect(deliver("Stored", 1, "r4")).toMatchObject({ _tag: "Storing", answered: [] })
   })
 
   it("ignores duplicate responses, and those from before a crash", () => {

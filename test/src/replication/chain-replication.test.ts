@@ -26,7 +26,7 @@ const chain = (servers: number, reads?: "asUpdates", members?: ReadonlyArray<str
   const { processes } = definitionOf(names("s", servers), reads, members)
   const run = new HandDriven({ processes })
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   /** All messages arrive but those to and from a server. */
   const settleWithout = (server: string) => {
     run.deliverAll(({ from, to }) => from === server || to === server)
@@ -49,13 +49,13 @@ describe("chain replication", () => {
   it("reads with 2 messages at a clean server, and with 4 at a dirty one, which returns the tail's version", () => {
     const { answer, ask, run } = chain(3)
     for (const client of ["c2", "c3"]) {
-      run.countAnew()
+      run.resetCosts()
       ask(client, READ)
       expect([run.settle(), run.sent, answer()]).toEqual([2, 2, { _tag: "ReadOk", value: "v0" }])
     }
     ask("c1", write("v1"))
     run.deliver()
-    run.countAnew()
+    run.resetCosts()
     ask("c3", READ)
     expect([run.settle(), run.sent, answer()]).toEqual([4, 4, { _tag: "ReadOk", value: "v0" }])
   })
@@ -147,7 +147,7 @@ describe("chain replication", () => {
     type Message = MessageOf<typeof head>
     /** Three updates are acknowledged, and the head has forwarded two more. */
     const state = { view, sessions: at(3), count: 3, sent: [update(4), update(5)] }
-    const told = (given: typeof state | { readonly sessions: null }, message: Message, from = "s3") => {
+    const deliver = (given: typeof state | { readonly sessions: null }, message: Message, from = "s3") => {
       const reaction = react("s1", head, { ...state, ...given }, { _tag: "Message", message }, { now: 0, from })
       if (reaction._tag !== "Next") return reaction._tag
       const sent = reaction.commands.map((command) => command._tag === "Send" && [command.to, command.message])
@@ -158,7 +158,7 @@ describe("chain replication", () => {
       "reads at the tail's version %i, or at a later acknowledged one",
       (count, value) => {
         const query = { client: "c2", sequence: 1, operation: READ }
-        expect(told(state, { _tag: "Version", view: 3, count, query })).toMatchObject({
+        expect(deliver(state, { _tag: "Version", view: 3, count, query })).toMatchObject({
           sent: [["c2", { _tag: "Response", sequence: 1, result: { _tag: "ReadOk", value } }]],
         })
       },
@@ -166,7 +166,7 @@ describe("chain replication", () => {
 
     it("resends its sent list in order to a new successor", () => {
       const without = { number: 4, members: ["s1", "s3"], complete: ["s1", "s3"] }
-      expect(told(state, { _tag: "NewView", view: without } as Message, "views")).toMatchObject({
+      expect(deliver(state, { _tag: "NewView", view: without } as Message, "views")).toMatchObject({
         sent: [["s3", { _tag: "Update", count: 4 }], ["s3", { _tag: "Update", count: 5 }]],
       })
     })
@@ -178,26 +178,26 @@ describe("chain replication", () => {
         count: 6,
         update: { client: "c2", sequence: 1, operation: write("v6") },
       }
-      expect(told(state, update as Message)).toMatchObject({
+      expect(deliver(state, update as Message)).toMatchObject({
         sent: [[expect.any(String), { _tag: "Update", count: 6 }]],
       })
-      expect(told(state, { ...update, view: 2 } as Message)).toBe("Ignored")
+      expect(deliver(state, { ...update, view: 2 } as Message)).toBe("Ignored")
     })
 
     it("ignores a duplicate NewView", () => {
-      expect(told(state, { _tag: "NewView", view } as Message, "views")).toBe("Ignored")
+      expect(deliver(state, { _tag: "NewView", view } as Message, "views")).toBe("Ignored")
     })
 
     it("ignores a History of its current or an earlier view", () => {
       for (const number of [2, 3]) {
         const history = { _tag: "History", view: { ...view, number }, count: 1, sessions: at(1) }
-        expect(told({ sessions: null }, history as Message, "s2")).toBe("Ignored")
+        expect(deliver({ sessions: null }, history as Message, "s2")).toBe("Ignored")
       }
     })
 
     it("rejoins if it has lost the state but the view lists it as complete", () => {
       const next = { ...view, number: 4 }
-      expect(told({ sessions: null }, { _tag: "NewView", view: next } as Message, "views")).toMatchObject({
+      expect(deliver({ sessions: null }, { _tag: "NewView", view: next } as Message, "views")).toMatchObject({
         sent: [["views", { _tag: "Join", view: 4 }]],
       })
     })

@@ -12,7 +12,7 @@ import { HandDriven } from "../hand-driven.ts"
 const READ = { _tag: "Read" } as const
 const write = (value: string) => ({ _tag: "Write", value }) as const
 
-const given = (servers: ReadonlyArray<string>, members?: ReadonlyArray<string>) => ({
+const optionsOf = (servers: ReadonlyArray<string>, members?: ReadonlyArray<string>) => ({
   object: register("v0"),
   servers,
   ...members !== undefined && { members },
@@ -24,23 +24,24 @@ const definitionOf = (
   members?: ReadonlyArray<string>,
   safeguards: Partial<Safeguards> = {},
   promotions = 9,
-) => failover({ ...given(servers, members), safeguards, promotions, network: fifo(), detector: "perfect" }).definition
+) =>
+  failover({ ...optionsOf(servers, members), safeguards, promotions, network: fifo(), detector: "perfect" }).definition
 
 const service = (servers: number, members = servers, safeguards: Partial<Safeguards> = {}) => {
   const { processes } = definitionOf(names("s", servers), names("s", members), safeguards)
   const run = new HandDriven({ processes })
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
-  const promote = (server: string) => run.happens("operator", { _tag: "Input", input: "promote", args: { server } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
+  const promote = (server: string) => run.dispatch("operator", { _tag: "Input", input: "promote", args: { server } })
   return { ask, promote, run, answer: () => run.answers.at(-1), view: () => run.states.get("manager").view }
 }
 
-const hears = (
+const deliver = (
   run: HandDriven,
   to: string,
   from: string,
   message: { readonly _tag: string; readonly [field: string]: unknown },
-) => run.happens(to, { _tag: "Message", message }, from)
+) => run.dispatch(to, { _tag: "Message", message }, from)
 
 /** Settles while nothing reaches or leaves a server. */
 const settleWithout = (run: HandDriven, server: string): number => {
@@ -54,7 +55,7 @@ describe("failover", () => {
     const { answer, ask, run } = service(servers)
     ask("c1", write("v1"))
     expect([run.settle(), run.sent, answer()]).toEqual([4, messages, { _tag: "WriteOk" }])
-    run.countAnew()
+    run.resetCosts()
     ask("c2", READ)
     expect([run.settle(), run.sent, answer()]).toEqual([4, messages, { _tag: "ReadOk", value: "v1" }])
   })
@@ -63,7 +64,7 @@ describe("failover", () => {
     const { answer, ask, run, view } = service(servers)
     ask("c1", write("v1"))
     run.settle()
-    run.countAnew()
+    run.resetCosts()
     run.timeout("s2", "s1")
     // With two servers, no replica is left that needs a state transfer.
     expect(settleWithout(run, "s1")).toBe(servers === 2 ? 2 : 4)
@@ -94,7 +95,7 @@ describe("failover", () => {
     run.settle()
     expect(answer()).toEqual({ _tag: "ReadOk", value: "v1" })
     const other = service(3, 2)
-    other.run.countAnew()
+    other.run.resetCosts()
     other.promote("s3")
     other.run.settle()
     expect(other.view().number).toBe(1)
@@ -114,9 +115,9 @@ describe("failover", () => {
 
   it("limits switchovers to the promotions budget, which defaults to 0", () => {
     const run = new HandDriven(definitionOf(["s1", "s2"], ["s1", "s2"], {}, 2))
-    const promote = () => run.happens("operator", { _tag: "Input", input: "promote", args: { server: "s2" } })
+    const promote = () => run.dispatch("operator", { _tag: "Input", input: "promote", args: { server: "s2" } })
     expect([promote(), promote(), promote()]).toEqual([true, true, false])
-    const { definition } = failover({ ...given(["s1", "s2"]), network: fifo(), detector: "perfect" })
+    const { definition } = failover({ ...optionsOf(["s1", "s2"]), network: fifo(), detector: "perfect" })
     expect(definition.processes.map(({ name }) => name)).toEqual(["manager", "s1", "s2", "c1", "c2"])
   })
 
@@ -136,7 +137,7 @@ describe("failover", () => {
     expect(run.inTransit).toMatchObject([{ from: "s1", to: "s2", message: { _tag: "TakeOver" } }])
     run.settle()
     expect(view()).toMatchObject({ number: 2, members: ["s2", "s1", "s3"] })
-    expect(hears(run, "s2", "s1", { _tag: "TakeOver", view: 1 })).toBe(false)
+    expect(deliver(run, "s2", "s1", { _tag: "TakeOver", view: 1 })).toBe(false)
   })
 
   it("ignores a duplicate Join", () => {
@@ -144,9 +145,9 @@ describe("failover", () => {
     run.timeout("s1", "s3")
     run.settle()
     expect(view()).toMatchObject({ number: 3, members: ["s1", "s2", "s3"] })
-    expect(hears(run, "manager", "s3", { _tag: "Join", view: 2 })).toBe(false)
+    expect(deliver(run, "manager", "s3", { _tag: "Join", view: 2 })).toBe(false)
     // A duplicate NewView does not restart the monitoring timers either.
-    expect(hears(run, "s3", "manager", { _tag: "NewView", view: view() })).toBe(false)
+    expect(deliver(run, "s3", "manager", { _tag: "NewView", view: view() })).toBe(false)
   })
 
   it("keeps the manager's view across a crash", () => {
@@ -169,7 +170,7 @@ describe("failover", () => {
 
   it("keeps its other rules when a safeguard is off", () => {
     const silent = service(2, 2, { tellsRefused: false })
-    expect(hears(silent.run, "manager", "s2", { _tag: "Lead", view: 0, without: "s1" })).toBe(false)
+    expect(deliver(silent.run, "manager", "s2", { _tag: "Lead", view: 0, without: "s1" })).toBe(false)
     const unfenced = service(2, 2, { fences: false })
     unfenced.ask("c1", write("v1"))
     unfenced.run.settle()
@@ -187,7 +188,7 @@ describe("failover", () => {
   it("by heartbeats monitors between the primary and its replicas, and resumes heartbeats after a restart", () => {
     const faults = { crashRecovery: 1 }
     const { definition } = failoverByHeartbeats({
-      ...given(["s1", "s2", "s3"]),
+      ...optionsOf(["s1", "s2", "s3"]),
       period: 2,
       timeout: 4,
       clock: {},
@@ -214,7 +215,7 @@ describe("failover", () => {
     expect(() => definitionOf(["s1"], ["s1"], {}, -1)).toThrow(InvalidBudget)
     const beating = (timeout: number) =>
       failoverByHeartbeats({
-        ...given(["s1", "s2"]),
+        ...optionsOf(["s1", "s2"]),
         period: 2,
         timeout,
         clock: {},

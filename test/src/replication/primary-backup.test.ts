@@ -20,7 +20,7 @@ const service = (servers: number, members?: ReadonlyArray<string>) => {
   const { processes } = definitionOf(names("s", servers), members)
   const run = new HandDriven({ processes })
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   return { ask, run, answer: () => run.answers.at(-1), view: () => run.states.get("views").view }
 }
 
@@ -38,7 +38,7 @@ describe("primary-backup replication", () => {
           value: "v1",
         }]] as const
       ) {
-        run.countAnew()
+        run.resetCosts()
         ask("c1", operation)
         expect(run.settle()).toBe(delays)
         expect([answer(), run.sent, run.forced()]).toEqual([result, messages, 0])
@@ -50,7 +50,7 @@ describe("primary-backup replication", () => {
     const { answer, ask, run, view } = service(servers)
     ask("c1", write("v1"))
     run.settle()
-    run.countAnew()
+    run.resetCosts()
     run.timeout("views", "s1")
     const isLost = withoutServer("s1")
     run.deliverAll(isLost)
@@ -74,7 +74,7 @@ describe("primary-backup replication", () => {
     expect(run.states.get("s1").sessions.object).toBe("v1")
     // Now the old primary receives it.
     const message: { readonly _tag: string } = Object.assign({ _tag: "NewView" }, { view: view() })
-    run.happens("s1", { _tag: "Message", message }, "views")
+    run.dispatch("s1", { _tag: "Message", message }, "views")
     run.settle()
     expect(view()).toEqual({ number: 3, members: ["s2", "s1"], complete: ["s2", "s1"] })
     // The clients learn of the new view, and retry.
@@ -110,7 +110,7 @@ describe("primary-backup replication", () => {
     expect(view().complete).toEqual(["s1", "s2"])
     expect(run.states.get("s2").sessions.object).toBe("v1")
     // Complete is not sent again with later requests.
-    run.countAnew()
+    run.resetCosts()
     ask("c2", READ)
     run.settle()
     expect(run.sent).toBe(4)
@@ -122,10 +122,10 @@ describe("primary-backup replication", () => {
     ask("c2", write("v2"))
     run.deliver()
     const [first, second] = [1, 2].map((count) => ({ _tag: "Copied", view: 1, count }))
-    for (const message of [second!, first!]) run.happens("s1", { _tag: "Message", message }, "s2")
+    for (const message of [second!, first!]) run.dispatch("s1", { _tag: "Message", message }, "s2")
     run.inTransit = []
     const again = { _tag: "Request", view: 1, sequence: 1, operation: write("v2") }
-    run.happens("s1", { _tag: "Message", message: again }, "c2")
+    run.dispatch("s1", { _tag: "Message", message: again }, "c2")
     expect(run.inTransit).toMatchObject([{ to: "c2", message: { _tag: "Response" } }])
   })
 
@@ -134,11 +134,11 @@ describe("primary-backup replication", () => {
     const { sessions } = run.states.get("s1")
     const view = { number: 2, members: ["s1", "s2"], complete: ["s1"] }
     const state: { readonly _tag: string } = Object.assign({ _tag: "State" }, { view, count: 3, sessions })
-    run.happens("s2", { _tag: "Message", message: state }, "s1")
+    run.dispatch("s2", { _tag: "Message", message: state }, "s1")
     const copy = (count: number) => {
       const request = { client: "c1", sequence: count, operation: write("v1") }
       const message: { readonly _tag: string } = Object.assign({ _tag: "Copy" }, { view: 2, count, request })
-      return run.happens("s2", { _tag: "Message", message }, "s1")
+      return run.dispatch("s2", { _tag: "Message", message }, "s1")
     }
     expect([copy(5), copy(4), copy(5)]).toEqual([false, true, true])
   })
@@ -148,7 +148,7 @@ describe("primary-backup replication", () => {
     run.timeout("views", "s1")
     run.settle()
     const join: { readonly _tag: string } = Object.assign({ _tag: "Join" }, { view: 2 })
-    expect(run.happens("views", { _tag: "Message", message: join }, "s1")).toBe(false)
+    expect(run.dispatch("views", { _tag: "Message", message: join }, "s1")).toBe(false)
     run.crash("views")
     expect(view()).toEqual({ number: 3, members: ["s2", "s1"], complete: ["s2", "s1"] })
   })
@@ -157,7 +157,7 @@ describe("primary-backup replication", () => {
     const { ask, run, view } = service(2)
     ask("c1", READ)
     const message: { readonly _tag: string } = Object.assign({ _tag: "NewView" }, { view: view() })
-    expect(run.happens("c1", { _tag: "Message", message }, "views")).toBe(false)
+    expect(run.dispatch("c1", { _tag: "Message", message }, "views")).toBe(false)
   })
 
   it("uses the given failure detector", () => {

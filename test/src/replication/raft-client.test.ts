@@ -4,10 +4,10 @@ import { raftClient } from "../../../src/replication/index.ts"
 
 const read = { _tag: "Read" }
 const ask = { _tag: "Input", input: "ask", args: { operation: read } }
-const answer = (sequence: number) => ({ _tag: "Message", message: { _tag: "Response", sequence, result: "v1" } })
+const response = (sequence: number) => ({ _tag: "Message", message: { _tag: "Response", sequence, result: "v1" } })
 
 describe("a client of Raft that finds the leader itself", () => {
-  const made = (how = {}) => raftClient({ servers: ["s1", "s2"], operations: [read], requests: 3, ...how })
+  const made = (options = {}) => raftClient({ servers: ["s1", "s2"], operations: [read], requests: 3, ...options })
   const reaction = (client: any, state: any, event: any): any =>
     react("c1", client, state, event, { now: 0, from: "s1" })
 
@@ -25,13 +25,13 @@ describe("a client of Raft that finds the leader itself", () => {
     const client = made({ numbers: 2 })
     const second = reaction(
       client,
-      reaction(client, reaction(client, client.start.state, ask).state, answer(1)).state,
+      reaction(client, reaction(client, client.start.state, ask).state, response(1)).state,
       ask,
     )
     expect(second.state).toMatchObject({ reserved: 2, asked: { sequence: 2 } })
-    const third = reaction(client, reaction(client, second.state, answer(2)).state, ask)
+    const third = reaction(client, reaction(client, second.state, response(2)).state, ask)
     expect(third.state).toMatchObject({ reserved: 4, asked: { sequence: 3 } })
-    expect(reaction(client, reaction(client, third.state, answer(3)).state, ask)._tag).toBe("Ignored")
+    expect(reaction(client, reaction(client, third.state, response(3)).state, ask)._tag).toBe("Ignored")
   })
 
   it("uses the configured retry timeout", () => {

@@ -44,7 +44,7 @@ const cluster = (servers: number, options: Parameters<typeof definitionOf>[3] = 
   const { processes } = definitionOf(names("s", servers), undefined, 9, options)
   const run = new HandDriven({ processes })
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   return { answer: () => run.answers.at(-1), ask, run }
 }
 
@@ -74,7 +74,7 @@ describe("a Raft cluster", () => {
         value: "v1",
       }]] as const
     ) {
-      run.countAnew()
+      run.resetCosts()
       ask("c1", operation)
       expect(run.settle()).toBe(4)
       expect([answer(), run.sent, run.forced(names("s", servers))]).toEqual([result, 2 * servers, servers])
@@ -82,22 +82,25 @@ describe("a Raft cluster", () => {
     }
   })
 
-  it.each([2, 3, 5])("of %i servers reads without a forced write, and under a lease without a confirmation round", (servers) => {
-    const { answer, ask, run } = cluster(servers, { reads: { isRead, lease: 2 } })
-    for (const server of names("s", servers)) if (server !== "s1") run.states.get(server).isLoyal = false
-    run.timeout("s1", "election")
-    run.settle()
-    for (const [messages, delays] of [[2 * servers, 4], [2, 2]]) {
-      run.countAnew()
-      ask("c1", READ)
-      expect(run.settle()).toBe(delays)
-      expect([answer(), run.sent, run.forced()]).toEqual([{ _tag: "ReadOk", value: "v0" }, messages, 0])
-    }
-    // A follower that granted the lease rejects votes until its own election timer fires.
-    run.timeout("s2", "election")
-    run.deliverAll(["s1"])
-    expect(run.states.get("s2").role._tag).toBe("Candidate")
-  })
+  it.each([2, 3, 5])(
+    "of %i servers reads without a forced write, and under a lease without a confirmation round",
+    (servers) => {
+      const { answer, ask, run } = cluster(servers, { reads: { isRead, lease: 2 } })
+      for (const server of names("s", servers)) if (server !== "s1") run.states.get(server).isLoyal = false
+      run.timeout("s1", "election")
+      run.settle()
+      for (const [messages, delays] of [[2 * servers, 4], [2, 2]]) {
+        run.resetCosts()
+        ask("c1", READ)
+        expect(run.settle()).toBe(delays)
+        expect([answer(), run.sent, run.forced()]).toEqual([{ _tag: "ReadOk", value: "v0" }, messages, 0])
+      }
+      // A follower that granted the lease rejects votes until its own election timer fires.
+      run.timeout("s2", "election")
+      run.deliverAll(["s1"])
+      expect(run.states.get("s2").role._tag).toBe("Candidate")
+    },
+  )
 
   it("overwrites an old leader's uncommitted entry, and executes the retried request once", () => {
     const { answer, ask, run } = cluster(3)
@@ -145,7 +148,7 @@ describe("a Raft cluster", () => {
       ask("c1", write(value))
       run.deliverAll(["s3"])
     }
-    run.happens("s1", { _tag: "Input", input: "compact", args: {} })
+    run.dispatch("s1", { _tag: "Input", input: "compact", args: {} })
     expect(run.states.get("s1")).toMatchObject({ log: [], snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 } })
     run.timeout("s1", "heartbeat")
     run.settle()
@@ -169,7 +172,7 @@ describe("a Raft cluster", () => {
 
   it("changes its members one at a time", () => {
     const { ask, run } = cluster(3, { members: ["s1", "s2"], changes: 3 })
-    const change = (server: string) => run.happens("s1", { _tag: "Input", input: "change", args: { server } })
+    const change = (server: string) => run.dispatch("s1", { _tag: "Input", input: "change", args: { server } })
     run.timeout("s1", "election")
     run.settle()
     expect(change("s3")).toBe(true)
@@ -197,7 +200,7 @@ describe("a Raft cluster", () => {
     const { run } = cluster(1, { changes: 1 })
     run.timeout("s1", "election")
     expect(run.states.get("s1").role._tag).toBe("Leader")
-    expect(run.happens("s1", { _tag: "Input", input: "change", args: { server: "s1" } })).toBe(false)
+    expect(run.dispatch("s1", { _tag: "Input", input: "change", args: { server: "s1" } })).toBe(false)
   })
 
   it("does not elect a candidate that lacks a committed entry", () => {
@@ -238,7 +241,7 @@ describe("reads of a Raft cluster", () => {
   it("without a lease are each confirmed, and do not restrict voting", () => {
     const { ask, run } = led({ isRead })
     for (const client of ["c1", "c2", "c1"]) {
-      run.countAnew()
+      run.resetCosts()
       ask(client, READ)
       run.settle()
       expect(run.sent).toBe(6)
@@ -268,7 +271,7 @@ describe("reads of a Raft cluster", () => {
   it("are confirmed again once the lease expires", () => {
     const { ask, run } = led({ isRead, lease: 1 })
     const cost = () => {
-      run.countAnew()
+      run.resetCosts()
       ask("c1", READ)
       run.settle()
       return run.sent
@@ -506,7 +509,7 @@ describe("a server of Raft", () => {
 
   it("stores the committed configuration in a snapshot, not a pending one", () => {
     const { run } = cluster(3, { members: ["s1", "s2"], changes: 3, takesSnapshots: true })
-    const happens = (input: string, args: object) => run.happens("s1", { _tag: "Input", input, args: { ...args } })
+    const happens = (input: string, args: object) => run.dispatch("s1", { _tag: "Input", input, args: { ...args } })
     run.timeout("s1", "election")
     run.settle()
     happens("change", { server: "s3" })
@@ -546,14 +549,14 @@ describe("a Raft cluster rejects", () => {
   })
 
   it("a too short election timeout, and a too long lease", () => {
-    const refused = (options: Parameters<typeof definitionOf>[3]) => () => definitionOf(["s1"], {}, 1, options)
-    expect(refused({ timing: { heartbeat: 3, election: 3 } }))
+    const creating = (options: Parameters<typeof definitionOf>[3]) => () => definitionOf(["s1"], {}, 1, options)
+    expect(creating({ timing: { heartbeat: 3, election: 3 } }))
       .toThrow(new TimeoutTooShort({ period: 3, timeout: 3, least: 4 }))
     const reads = { isRead: () => true, lease: 6 }
     const clock = { rate: { min: 1, max: 2 } }
     const timing = { heartbeat: 2, election: 10 }
-    expect(refused({ reads, timing, clock })).toThrow(new LeaseTooLong({ lease: 6, election: 10, longest: 5 }))
-    expect(refused({ reads, timing, clock })).toThrow("give a lease of at most 5, or set mayBeWrong")
+    expect(creating({ reads, timing, clock })).toThrow(new LeaseTooLong({ lease: 6, election: 10, longest: 5 }))
+    expect(creating({ reads, timing, clock })).toThrow("give a lease of at most 5, or set mayBeWrong")
     expect(longestLease(11, { rate: { min: 9, max: 10 } })).toBe(9)
     expect(longestLease(150, { rate: { min: 99, max: 100 } })).toBe(148)
     // The same clocks, described in a finer unit, allow the same lease.
@@ -561,7 +564,7 @@ describe("a Raft cluster rejects", () => {
     expect(longestLease(1, {})).toBe(1)
     expect(() => longestLease(0, {})).toThrow(InvalidDefinition)
     expect(longestLease(10, clock)).toBe(5)
-    expect(refused({ reads, timing, clock, mayBeWrong: true })).not.toThrow()
+    expect(creating({ reads, timing, clock, mayBeWrong: true })).not.toThrow()
   })
 
   it.each([

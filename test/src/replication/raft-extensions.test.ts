@@ -16,7 +16,7 @@ const cluster = (servers: number, options: Partial<Parameters<typeof raftCluster
     raftCluster({ object, servers: names("s", servers), clients, network: fifo(), ...options }).definition,
   )
   const ask = (client: string, operation: KeyValueOperation) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   return {
     run,
     ask,
@@ -30,7 +30,7 @@ const cluster = (servers: number, options: Partial<Parameters<typeof raftCluster
       run.deliverAll(lost)
     },
     change: (leader: string, server: string) =>
-      run.happens(leader, { _tag: "Input", input: "change", args: { server } }),
+      run.dispatch(leader, { _tag: "Input", input: "change", args: { server } }),
   }
 }
 
@@ -155,7 +155,7 @@ describe("a seeking client", () => {
 
     ask("c1", { _tag: "Get", key: "x" })
     const hint = (from: string, leader: string) =>
-      run.happens("c1", { _tag: "Message", message: { _tag: "NotLeader", sequence: 2, leader } as never }, from)
+      run.dispatch("c1", { _tag: "Message", message: { _tag: "NotLeader", sequence: 2, leader } as never }, from)
     expect([hint("s1", "s2"), hint("s3", "s9"), hint("s3", "s2"), hint("s2", "s3")]).toEqual([
       false,
       false,
@@ -201,7 +201,7 @@ describe("a follower that is far behind", () => {
     })
     for (const key of range(1, 50)) put(`key ${key}`, "€😀\"".repeat(30), ["s3"])
     // It no longer gets a message for each write.
-    run.countAnew()
+    run.resetCosts()
     put("last", "1", ["s3"])
     expect(run.sent).toBe(4)
 

@@ -94,10 +94,10 @@ it("an oversized request is rejected immediately, and the largest accepted one c
         ),
     )
     const { message } = yield* Effect.flip(client!.request("ask", { operation: write("x".repeat(9_000)) }))
-    const [, bytes, most] =
+    const [, bytes, limit] =
       /^c1 rejects the input ask: its message Request to s1 has (\d+) bytes, and the limit is (\d+); send less, or raise messageBytes on all processes$/
         .exec(message)!
-    const largest = 9_000 - (Number(bytes) - Number(most))
+    const largest = 9_000 - (Number(bytes) - Number(limit))
     expect(yield* request(client!, write("x".repeat(largest)))).toEqual({ _tag: "WriteOk" })
   })))
 })

@@ -22,13 +22,16 @@ const team = (workers: number, keyOf?: KeyOf, attempts?: Budget) =>
   })
 
 describe("redundant workers", () => {
-  it.each([1, 2, 5])("cost 2 messages each, 2 delays and one forced write of the service, with %i workers", (workers) => {
-    const run = team(workers, "task")
-    expect(run.settle()).toBe(2)
-    expect(run.sent).toBe(2 * workers)
-    expect(run.costs("service").forced).toBe(1)
-    expect(run.timers).toEqual(new Set())
-  })
+  it.each([1, 2, 5])(
+    "cost 2 messages each, 2 delays and one forced write of the service, with %i workers",
+    (workers) => {
+      const run = team(workers, "task")
+      expect(run.settle()).toBe(2)
+      expect(run.sent).toBe(2 * workers)
+      expect(run.costs("service").forced).toBe(1)
+      expect(run.timers).toEqual(new Set())
+    },
+  )
 
   it.each([["task", 1], ["worker", 2], ["attempt", 4], ["nothing", 4]] as const)(
     "with keyOf %s perform the task %i times if two workers each start twice",

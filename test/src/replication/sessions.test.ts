@@ -57,7 +57,7 @@ const services = (maxSessions?: number) => {
 }
 
 const ask = (run: HandDriven, client: string, operation: unknown = "add") =>
-  run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+  run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
 
 const completes = (run: HandDriven, client: string) => {
   ask(run, client)
@@ -135,7 +135,7 @@ describe("the session table", () => {
             run.restart(client)
           } else {
             const envelope = run.inTransit.at(kind === "last" ? -1 : choice % run.inTransit.length)
-            if (envelope) run.happens(envelope.to, { _tag: "Message", message: envelope.message }, envelope.from)
+            if (envelope) run.dispatch(envelope.to, { _tag: "Message", message: envelope.message }, envelope.from)
           }
         }
         const { answers, object } = run.states.get("server").sessions
@@ -152,7 +152,7 @@ describe("the session table", () => {
 })
 
 it("a client reserves another block before it uses a number beyond the last one", () => {
-  const session = clientSession({ most: Infinity, block: 10, expires: false })
+  const session = clientSession({ maxOperations: Infinity, block: 10, expires: false })
   const state = { asked: { sequence: 1_000_000_000, operation: null }, waiting: false }
   expect(session.invoked(state, null)).toMatchObject({ asked: { sequence: 1_000_000_001 }, reserved: 1_000_000_010 })
 })

@@ -7,8 +7,8 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/touchstone.ts"
 import { backOff, range, register, unordered } from "../../../src/index.ts"
-import { leastTimeout, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
-import { leastAllowance, leastKeyLife } from "../../../src/service/index.ts"
+import { minTimeout, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
+import { minAllowance, minKeyLifetime } from "../../../src/service/index.ts"
 import { models } from "../../replay.ts"
 
 const between = (min: number, max: number) =>
@@ -27,16 +27,16 @@ it("leastTimeout exceeds the longest real gap between two heartbeats", () => {
       const { late, rate } = clock
       // The sender's clock is slowest and its timer late; one heartbeat is fast and the next slow.
       const gap = Math.max((period + late) / rate.min + delay.max - delay.min, delay.max)
-      expect(leastTimeout(period, clock, delay)).toBeGreaterThan(gap * rate.max)
+      expect(minTimeout(period, clock, delay)).toBeGreaterThan(gap * rate.max)
     }),
     { numRuns: models(500) },
   )
 })
 
 it("leastTimeout for heartbeats every 50 ms", () => {
-  expect(leastTimeout(50, { late: 5 }, { min: 1, max: 20 })).toBe(75)
+  expect(minTimeout(50, { late: 5 }, { min: 1, max: 20 })).toBe(75)
   // With 1 % of drift a global tick is 100 ms, and a message takes up to one. The real gap is at most 152.0 ms.
-  expect(leastTimeout(50, { rate: { min: 99, max: 101 } }, { min: 0, max: 1 })).toBe(203)
+  expect(minTimeout(50, { rate: { min: 99, max: 101 } }, { min: 0, max: 1 })).toBe(203)
 })
 
 it("leastKeyLife exceeds the real time from the first arrival to the last", () => {
@@ -51,7 +51,7 @@ it("leastKeyLife exceeds the real time from the first arrival to the last", () =
         const retrying = range(1, attempts - 1).reduce((sum, attempt) => sum + wait(attempt) + clock.late, 0)
         const span = (retrying / clock.rate.min + delay.max - delay.min) * clock.rate.max
         // The service reads whole ticks, so a key may expire almost one tick early.
-        expect(leastKeyLife({ attempts, backOff: bounds }, clock, delay) - 1).toBeGreaterThanOrEqual(span - 1e-6)
+        expect(minKeyLifetime({ attempts, backOff: bounds }, clock, delay) - 1).toBeGreaterThanOrEqual(span - 1e-6)
       },
     ),
     { numRuns: models(500) },
@@ -59,7 +59,7 @@ it("leastKeyLife exceeds the real time from the first arrival to the last", () =
 })
 
 it("leastAllowance exceeds the delay by the tick that reading a clock can lose", () => {
-  expect(leastAllowance({ min: 1, max: 40 })).toBe(41)
+  expect(minAllowance({ min: 1, max: 40 })).toBe(41)
 })
 
 it("a view change completes when messages take much longer than the heartbeat period", () => {
@@ -70,7 +70,7 @@ it("a view change completes when messages take much longer than the heartbeat pe
     clients: [],
     recovery: "viewOnDisk",
     period: 4,
-    timeout: leastTimeout(4, {}, delay),
+    timeout: minTimeout(4, {}, delay),
     network: unordered({ delay }),
     clock: {},
     faults: { crashStop: { total: 1, of: ["r1"] } },

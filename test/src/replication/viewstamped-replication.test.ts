@@ -28,7 +28,7 @@ const definitionOf = (replicas: ReadonlyArray<string>, recovery: ViewstampedReco
 const service = (replicas: number, recovery?: ViewstampedRecovery) => {
   const run = new HandDriven(definitionOf(names("r", replicas), recovery))
   const ask = (client: string, operation: typeof READ | ReturnType<typeof write>) =>
-    run.happens(client, { _tag: "Input", input: "ask", args: { operation } })
+    run.dispatch(client, { _tag: "Input", input: "ask", args: { operation } })
   const restart = (name: string) => {
     run.crash(name)
     run.restart(name)
@@ -46,7 +46,7 @@ describe("Viewstamped Replication", () => {
   it.each([3, 5])("costs 2 n messages, 4 delays and no forced write per request, with %i replicas", (replicas) => {
     const { answer, ask, run } = service(replicas)
     for (const [operation, result] of [[write("v1"), { _tag: "WriteOk" }], [READ, { _tag: "ReadOk", value: "v1" }]]) {
-      run.countAnew()
+      run.resetCosts()
       ask("c1", operation as typeof READ)
       expect(run.settle()).toBe(4)
       expect([answer(), run.sent, run.forced()]).toEqual([result, 2 * replicas, 0])
@@ -71,7 +71,7 @@ describe("Viewstamped Replication", () => {
     ask("c1", write("v1"))
     // The backups have the request, and the primary stops.
     for (const _ of [1, 2]) run.deliver()
-    run.countAnew()
+    run.resetCosts()
     for (const name of names("r", replicas).slice(1)) run.timeout(name, "r1")
     run.deliverAll(["r1"])
     expect(answer()).toEqual({ _tag: "WriteOk" })
@@ -88,7 +88,7 @@ describe("Viewstamped Replication", () => {
       const { ask, at, restart, run } = service(3, recovery)
       ask("c1", write("v1"))
       run.settle()
-      run.countAnew()
+      run.resetCosts()
       restart("r3")
       expect(at("r3")).toEqual([0, "Recovering", 0, 0])
       expect([run.settle(), run.sent, run.forced()]).toEqual([2, 4, 1])
@@ -177,10 +177,12 @@ describe("five replicas of Viewstamped Replication", () => {
   const backups = ["r2", "r3", "r4", "r5"]
 
   it("commit an entry once two backups acknowledge it, in any order", () => {
-    const said = [["r2", 1], ["r2", 2], ["r3", 1], ["r3", 2]] as const
-    const orders = said.flatMap((one) =>
-      said.flatMap((two) => said.flatMap((three) => said.map((four) => [one, two, three, four] as const)))
-    ).filter((order) => new Set(order).size === said.length)
+    const acknowledgements = [["r2", 1], ["r2", 2], ["r3", 1], ["r3", 2]] as const
+    const orders = acknowledgements.flatMap((one) =>
+      acknowledgements.flatMap((two) =>
+        acknowledgements.flatMap((three) => acknowledgements.map((four) => [one, two, three, four] as const))
+      )
+    ).filter((order) => new Set(order).size === acknowledgements.length)
     expect(orders).toHaveLength(24)
     for (const order of orders) {
       const { ask, at, run } = service(5)
@@ -192,7 +194,7 @@ describe("five replicas of Viewstamped Replication", () => {
       for (const [from, number] of order) {
         upTo[from] = Math.max(upTo[from], number)
         const message = { _tag: "PrepareOk", view: 1, number }
-        run.happens("r1", { _tag: "Message", message }, from)
+        run.dispatch("r1", { _tag: "Message", message }, from)
         expect(at("r1")).toEqual([1, "Normal", 2, Math.min(upTo.r2, upTo.r3)])
       }
     }
@@ -201,7 +203,7 @@ describe("five replicas of Viewstamped Replication", () => {
   it("send DoViewChange after StartViewChange from two distinct replicas", () => {
     const { run } = service(5)
     const message = { _tag: "StartViewChange", view: 2 }
-    const leaves = (from: string) => run.happens("r3", { _tag: "Message", message }, from)
+    const leaves = (from: string) => run.dispatch("r3", { _tag: "Message", message }, from)
     const given = () => run.inTransit.filter((envelope) => envelope.from === "r3" && tagOf(envelope) === "DoViewChange")
     leaves("r4")
     leaves("r4")
@@ -221,7 +223,7 @@ describe("five replicas of Viewstamped Replication", () => {
       for (const from of order as ReadonlyArray<keyof typeof logs>) {
         const given = { _tag: "DoViewChange", view: 3, committed: 0, crashes: {}, ...logs[from] }
         for (const message of [{ _tag: "StartViewChange", view: 3 }, given]) {
-          run.happens("r3", { _tag: "Message", message }, from)
+          run.dispatch("r3", { _tag: "Message", message }, from)
         }
       }
       expect(run.states.get("r3")).toMatchObject({ view: 3, status: { _tag: "Normal" }, log: logs.r5.log })
@@ -255,7 +257,7 @@ describe("a replica of Viewstamped Replication that recovers", () => {
     const made = service(3)
     made.restart("r3")
     const hears = (from: string, view: number, state: object | null) =>
-      made.run.happens("r3", {
+      made.run.dispatch("r3", {
         _tag: "Message",
         message: { _tag: "RecoveryResponse", view, nonce: 1, state, crashes: {} } as any,
       }, from)

@@ -8,22 +8,26 @@ import { pessimisticLock } from "../../../src/lock/index.ts"
 import type { RunnableSystem } from "../../../src/runtime/index.ts"
 import { callsWithDeadline, idempotencyKey } from "../../../src/service/index.ts"
 import { models } from "../../replay.ts"
-import { dice } from "../balance/dice.ts"
+import { seededRandom } from "../balance/dice.ts"
 import { pass, running, simulated } from "./simulated.ts"
 
 /** Maps the true time to a clock's reading, in milliseconds. */
-type Shows = (milliseconds: number) => number
+type ClockReading = (milliseconds: number) => number
 
 /** A day in 2026, since a real clock never reads 0. */
 const TODAY = 1.79e12
 
 /** Runs a program with a skewed clock, whose timers fire `late` milliseconds late. */
-const byClock = <A, E, R>(shows: Shows, late: number, program: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+const withClock = <A, E, R>(
+  reading: ClockReading,
+  late: number,
+  program: Effect.Effect<A, E, R>,
+): Effect.Effect<A, E, R> =>
   Effect.gen(function*() {
     const clock = yield* Clock.Clock
-    const speed = (shows(TODAY + 1_000) - shows(TODAY)) / 1_000
+    const speed = (reading(TODAY + 1_000) - reading(TODAY)) / 1_000
     const other: Clock.Clock = Object.assign(Object.create(clock), {
-      currentTimeMillisUnsafe: () => shows(clock.currentTimeMillisUnsafe()),
+      currentTimeMillisUnsafe: () => reading(clock.currentTimeMillisUnsafe()),
       sleep: (duration: Duration.Duration) => clock.sleep(Duration.millis(Duration.toMillis(duration) / speed + late)),
     })
     return yield* Effect.provideService(program, Clock.Clock, other)
@@ -46,31 +50,31 @@ const payments = (life = 30) =>
 /** The traces of half a minute of payments, in which each process has its own clock. */
 const paid = (
   seed: number,
-  clocks: { readonly [name: string]: Shows } = {},
+  clocks: { readonly [name: string]: ClockReading } = {},
   late = 0,
   system: RunnableSystem = payments(),
 ) => {
-  const roll = dice(seed)
+  const random = seededRandom(seed)
   const names = ["service", "c1", "c2"]
   return simulated(Effect.gen(function*() {
     yield* TestClock.setTime(TODAY)
-    const { run } = running(system, () => [0, 1, 1, 2][Math.floor(roll() * 4)] as number)
-    const begin = (name: string) =>
+    const { run } = running(system, () => [0, 1, 1, 2][Math.floor(random() * 4)] as number)
+    const startNode = (name: string) =>
       Effect.tap(
-        byClock(clocks[name] ?? ((now) => now), late, run(name, {}, { milliseconds: 100 })),
+        withClock(clocks[name] ?? ((now) => now), late, run(name, {}, { milliseconds: 100 })),
         (node) => node.begin(),
       )
-    const nodes = new Map<string, Effect.Success<ReturnType<typeof begin>>>()
+    const nodes = new Map<string, Effect.Success<ReturnType<typeof startNode>>>()
     for (const name of names) {
-      nodes.set(name, yield* begin(name))
+      nodes.set(name, yield* startNode(name))
       yield* pass(3)
     }
     for (let moment = 0; moment < 60; moment++) {
-      yield* pass(1 + Math.floor(roll() * 8))
-      const name = names[Math.floor(roll() * 30)]
+      yield* pass(1 + Math.floor(random() * 8))
+      const name = names[Math.floor(random() * 30)]
       if (name === undefined) continue
       yield* nodes.get(name)?.crash ?? Effect.void
-      nodes.set(name, yield* begin(name))
+      nodes.set(name, yield* startNode(name))
     }
     return yield* Effect.forEach([...nodes.values()], ({ trace }) => trace())
   }))
@@ -83,7 +87,7 @@ describe("processes with clocks", () => {
     }
   })
 
-  it.each<readonly [what: string, verdict: string, because: string, service: Shows]>([
+  it.each<readonly [what: string, verdict: string, because: string, service: ClockReading]>([
     ["goes on faster by a tenth", "consistent", "", (now) => TODAY + (now - TODAY) * 1.1],
     ["shows another day", "consistent", "", (now) => now - 1e9],
     ["goes on twice as fast", "inconsistent", "a clock advances by 9 to 10 ticks", (now) => TODAY + (now - TODAY) * 2],
@@ -96,9 +100,9 @@ describe("processes with clocks", () => {
   ])(
     "are validated against the drift bound if the service's clock %s",
     async (_, verdict, because, service) => {
-      const judged = judgeTrace(payments().model(), await paid(1, { service }))
-      expect(judged).toMatchObject({ verdict: { verdict } })
-      expect(judged.message).toContain(because)
+      const result = judgeTrace(payments().model(), await paid(1, { service }))
+      expect(result).toMatchObject({ verdict: { verdict } })
+      expect(result.message).toContain(because)
     },
   )
 
@@ -129,12 +133,12 @@ describe("processes with clocks", () => {
         yield* TestClock.setTime(TODAY)
         const { run } = running(lock(lease))
         const release = () => Effect.as(Effect.sleep(3_000), {})
-        const begin = (name: string) =>
+        const startNode = (name: string) =>
           Effect.tap(
             run(name, name === "server" ? {} : { inputs: { release } }, { milliseconds: 100 }),
             (node) => node.begin(),
           )
-        const nodes = yield* Effect.forEach(["server", "c1", "c2"], begin)
+        const nodes = yield* Effect.forEach(["server", "c1", "c2"], startNode)
         for (const client of nodes.slice(1)) {
           yield* Effect.forkChild(Effect.forever(Effect.andThen(client.choose("acquire"), Effect.sleep(370))))
         }
@@ -161,19 +165,19 @@ describe("processes with clocks", () => {
     const called = (before: number) =>
       simulated(Effect.gen(function*() {
         yield* TestClock.setTime(TODAY)
-        let isCut = false
-        const { run } = running(calls, () => isCut ? 0 : 1)
+        let isPartitioned = false
+        const { run } = running(calls, () => isPartitioned ? 0 : 1)
         const work = () => Effect.as(Effect.sleep(700), { caller: "c1" })
-        const begin = (name: string) =>
+        const startNode = (name: string) =>
           Effect.tap(
             run(name, name === "c1" ? {} : { inputs: { work } }, { milliseconds: 100 }),
             (node) => node.begin(),
           )
-        const nodes = yield* Effect.forEach(["s2", "s1", "c1"], begin)
-        isCut = before > 0
+        const nodes = yield* Effect.forEach(["s2", "s1", "c1"], startNode)
+        isPartitioned = before > 0
         yield* nodes[2]?.choose("call") ?? Effect.void
         yield* pass(before)
-        isCut = false
+        isPartitioned = false
         yield* pass(40)
         return yield* Effect.forEach(nodes, ({ trace }) => trace())
       }))

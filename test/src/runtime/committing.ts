@@ -8,7 +8,7 @@ import { run } from "../../../src/runtime/index.ts"
 import { transfer } from "./transfer.ts"
 
 const [name, directory, peers] = JSON.parse(process.argv[2] as string)
-const tell = (message: unknown): void => void process.send?.(message)
+const notifyParent = (message: unknown): void => void process.send?.(message)
 
 const node = await run(transfer, {
   name,
@@ -17,10 +17,10 @@ const node = await run(transfer, {
   trace: true,
   milliseconds: 1_000,
   inputs: name === "coordinator" ? {} : { vote: (transaction: string) => ({ yes: transaction !== "t3" }) },
-  changed: () => tell("changed"),
-  reply: (transaction, outcome) => tell({ transaction, outcome }),
+  changed: () => notifyParent("changed"),
+  reply: (transaction, outcome) => notifyParent({ transaction, outcome }),
 })
 process.on("message", (transaction) => void node.begin(String(transaction)))
 // Exit with the parent, so that no orphan is left.
 process.on("disconnect", () => process.exit())
-tell("ready")
+notifyParent("ready")

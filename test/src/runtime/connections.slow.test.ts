@@ -19,7 +19,7 @@ import {
 import { freePorts } from "./free-ports.ts"
 import { collectedLog } from "./logged.ts"
 import { notes } from "./notes.ts"
-import type { Kept } from "./simulated.ts"
+import type { StoreContents } from "./simulated.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-tls-"))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -49,9 +49,9 @@ const worldOf = async () => {
   const [portOfA, port] = await freePorts(2) as [number, number]
   const peers = { a: `127.0.0.1:${portOfA}`, b: `127.0.0.1:${port}` }
   const network = (options: Options) => tcpTransport({ system: "notes", peers, ...options })
-  const node = <N extends "a" | "b">(name: N, options: Options, kept: Kept = new Map()) =>
+  const node = <N extends "a" | "b">(name: N, options: Options, store: StoreContents = new Map()) =>
     Effect.flatMap(
-      Layer.build(Layer.mergeAll(network(options), inMemoryStore(kept), environment({}))),
+      Layer.build(Layer.mergeAll(network(options), inMemoryStore(store), environment({}))),
       (ports) => Effect.provideContext(start(notes(), { name }), ports),
     )
   /** `a` sends a number, and repeats it until it is acknowledged. */
@@ -66,8 +66,8 @@ const worldOf = async () => {
   return { log: collectedLog(), port, network, node, say, mock }
 }
 
-const until = (isSo: Effect.Effect<boolean>) =>
-  Effect.repeat(Effect.andThen(Effect.sleep(5), isSo), { until: (so) => so })
+const until = (condition: Effect.Effect<boolean>) =>
+  Effect.repeat(Effect.andThen(Effect.sleep(5), condition), { until: (holds) => holds })
 const drained = (socket: Socket): Socket => socket.on("error", () => {}).resume()
 
 describe("a message arrives", () => {
@@ -80,16 +80,16 @@ describe("a message arrives", () => {
       onLoopback(({ log, mock, node, say }) =>
         Effect.gen(function*() {
           const [behind, portOfA] = yield* Effect.promise(() => freePorts(2))
-          let overheard = ""
+          let captured = ""
           yield* mock(createServer((socket) => {
             const onwards = drained(connect(behind!, "127.0.0.1"))
-            drained(socket).on("data", (bytes) => overheard += bytes.toString("latin1")).pipe(onwards).pipe(socket)
+            drained(socket).on("data", (bytes) => captured += bytes.toString("latin1")).pipe(onwards).pipe(socket)
           }))
           const b = yield* node("b", { ...ofB, peers: { a: `127.0.0.1:${portOfA}`, b: `127.0.0.1:${behind}` } })
           yield* say(ofA)
           yield* until(Effect.map(b.state(), (state) => state?.notes.length === 1))
-          expect(overheard.length).toBeGreaterThan(200)
-          expect(overheard).not.toMatch(/Message|notes/)
+          expect(captured.length).toBeGreaterThan(200)
+          expect(captured).not.toMatch(/Message|notes/)
           expect(log.lines.filter((line) => !line.startsWith("b cannot reach a"))).toEqual([])
         })
       ),
@@ -136,21 +136,21 @@ describe("a rejected peer changes nothing, and both sides log why", () => {
       "TLS handshake",
     ],
     ["another system", { system: "other" }, {}, "is not a greeting to b of notes", "is not a greeting to b of notes"],
-  ])("%s", (_, ofA, ofB, saidByA, saidByB) =>
+  ])("%s", (_, ofA, ofB, loggedByA, loggedByB) =>
     onLoopback(({ log, node, say }) =>
       Effect.gen(function*() {
-        const kept: Kept = new Map()
-        const b = yield* node("b", ofB, kept)
-        const before = new Map(kept)
+        const store: StoreContents = new Map()
+        const b = yield* node("b", ofB, store)
+        const before = new Map(store)
         yield* say(ofA)
         const hasLogged = (start: string, text: string) =>
           log.lines.some((line) => line.startsWith(start) && line.includes(text))
         yield* until(
-          Effect.sync(() => hasLogged("a cannot reach b", saidByA) && hasLogged("b closes a connection", saidByB)),
+          Effect.sync(() => hasLogged("a cannot reach b", loggedByA) && hasLogged("b closes a connection", loggedByB)),
         )
         // The message is sent again meanwhile.
         yield* Effect.sleep(300)
-        expect([yield* b.state(), kept]).toEqual([undefined, before])
+        expect([yield* b.state(), store]).toEqual([undefined, before])
         expect(log.lines.join()).not.toContain(secret)
       })
     ))

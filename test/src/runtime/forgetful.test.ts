@@ -4,9 +4,9 @@ import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { forgetfulPresumedAbort } from "../../../src/commit/index.ts"
 import { unordered } from "../../../src/index.ts"
 import { models } from "../../replay.ts"
-import { dice } from "../balance/dice.ts"
+import { seededRandom } from "../balance/dice.ts"
 import { collectedLog } from "./logged.ts"
-import { type Kept, pass, running, simulated, until } from "./simulated.ts"
+import { pass, running, simulated, type StoreContents, until } from "./simulated.ts"
 
 const commit = forgetfulPresumedAbort({
   participants: 2,
@@ -19,17 +19,17 @@ const all = ["p1", "p2", "coordinator"]
 const forget = () => ({})
 const yes = { inputs: { forget, vote: () => ({ vote: "yes" }) } }
 /** The keys of all stores that belong to an instance. */
-const leftOver = (kept: ReadonlyMap<string, Kept>) =>
+const leftOver = (kept: ReadonlyMap<string, StoreContents>) =>
   [...kept.values()].flatMap((store) => [...store.keys()].filter((key) => /^(state|ended|trace)\//.test(key)))
 
 describe("forgetful processes", () => {
   it("agree, conform to their model and leave no state, despite loss, duplication and crashes", async () => {
     const outcomes = new Set<boolean>()
     for (let seed = 1; seed <= models(4); seed++) {
-      const roll = dice(seed)
+      const random = seededRandom(seed)
       const transactions = ["t1", "t2", "t3"]
       const applied = new Map(transactions.map((id) => [id, new Map<string, Set<boolean>>()]))
-      const { kept, run } = running(commit, () => [0, 1, 1, 1, 1, 2][Math.floor(roll() * 6)] as number)
+      const { kept, run } = running(commit, () => [0, 1, 1, 1, 1, 2][Math.floor(random() * 6)] as number)
       const traces = await simulated(Effect.gen(function*() {
         const nodes = new Map<string, Effect.Success<ReturnType<typeof run>>>()
         const restart = Effect.fnUntraced(function*(name: string) {
@@ -47,7 +47,7 @@ describe("forgetful processes", () => {
         for (let moment = 0; moment < 20; moment++) {
           const id = transactions[moment / 4]
           if (id !== undefined) yield* Effect.forEach(nodes.values(), ({ begin }) => begin(id))
-          if (roll() < 0.3) yield* restart(all[Math.floor(roll() * all.length)] as string)
+          if (random() < 0.3) yield* restart(all[Math.floor(random() * all.length)] as string)
           yield* pass()
         }
         while (leftOver(kept).some((key) => key.startsWith("state/"))) yield* pass(5)
@@ -60,7 +60,7 @@ describe("forgetful processes", () => {
         expect(judgeTrace(commit.model(), trace)).toMatchObject({ verdict: { verdict: "consistent" } })
       }
       for (const ofOne of applied.values()) {
-        const decisions = new Set([...ofOne.values()].flatMap((told) => [...told]))
+        const decisions = new Set([...ofOne.values()].flatMap((values) => [...values]))
         expect([ofOne.size, decisions.size]).toEqual([3, 1])
         outcomes.add(decisions.has(true))
       }
@@ -124,9 +124,9 @@ describe("forgetful processes", () => {
       const { run } = running(commit)
       expect((yield* Effect.flip(run("p2"))).message).toContain("p2 is forgetful; give it inputs.forget")
       const p1 = yield* run("p1", yes)
-      const asked = yield* Effect.forkChild(Effect.flip(p1.request("open", {}, "t1")))
+      const pending = yield* Effect.forkChild(Effect.flip(p1.request("open", {}, "t1")))
       yield* pass(10)
-      expect(yield* Fiber.join(asked)).toMatchObject({ _tag: "InputIgnored" })
+      expect(yield* Fiber.join(pending)).toMatchObject({ _tag: "InputIgnored" })
       expect(yield* Effect.flip(p1.begin("\ud83d"))).toMatchObject({ _tag: "InvalidDefinition" })
     }))
   })

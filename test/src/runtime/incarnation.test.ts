@@ -10,10 +10,10 @@ import {
   Transport,
 } from "../../../src/runtime/index.ts"
 import { models } from "../../replay.ts"
-import { dice } from "../balance/dice.ts"
+import { seededRandom } from "../balance/dice.ts"
 import { collectedLog } from "./logged.ts"
 import { notes } from "./notes.ts"
-import { type Kept, pass, simulated } from "./simulated.ts"
+import { pass, simulated, type StoreContents } from "./simulated.ts"
 
 type Send = Transport["Service"]["send"]
 
@@ -32,19 +32,19 @@ const worldOf = (system: RunnableSystem, via: (send: Send) => Send) =>
   Effect.gen(function*() {
     const { listen, send } = yield* Effect.provide(Transport.use(Effect.succeed), inMemoryNetwork())
     const network = Layer.succeed(Transport)({ listen, send: via(send) })
-    const run = (name: string, kept: Kept, options: { readonly acceptDataLoss?: boolean } = {}) =>
+    const run = (name: string, store: StoreContents, options: { readonly acceptDataLoss?: boolean } = {}) =>
       Effect.gen(function*() {
         const scope = yield* Scope.make()
-        const ports = Layer.mergeAll(network, inMemoryStore(kept), environment({}))
+        const ports = Layer.mergeAll(network, inMemoryStore(store), environment({}))
         const node = yield* start(system, { name, ...options }).pipe(Effect.provide(ports), Scope.provide(scope))
         return { ...node, crash: Scope.close(scope, Exit.void) }
       })
-    const keptOfB: Kept = new Map()
-    let b = yield* run("b", keptOfB)
+    const storeOfB: StoreContents = new Map()
+    let b = yield* run("b", storeOfB)
     /** Runs a sender from start to crash, and returns why it stopped. */
-    const life = (name: string, kept: Kept, numbers: ReadonlyArray<number>, options = {}) =>
+    const life = (name: string, store: StoreContents, numbers: ReadonlyArray<number>, options = {}) =>
       Effect.gen(function*() {
-        const node = yield* run(name, kept, options)
+        const node = yield* run(name, store, options)
         yield* node.begin()
         for (const n of numbers) yield* Effect.ignore(node.choose("say", { n }))
         yield* pass(3)
@@ -53,7 +53,7 @@ const worldOf = (system: RunnableSystem, via: (send: Send) => Send) =>
       })
     const restartB = Effect.gen(function*() {
       yield* b.crash
-      b = yield* run("b", keptOfB)
+      b = yield* run("b", storeOfB)
     })
     return { life, restartB, received: Effect.suspend(() => Effect.map(b.state(), (state: any) => state?.notes)) }
   })
@@ -64,7 +64,7 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
   it("a sender without state may start in a new store, and all its messages arrive", async () => {
     const { result } = await withReceiver(notes(network), ({ life, received }) =>
       Effect.gen(function*() {
-        const first: Kept = new Map()
+        const first: StoreContents = new Map()
         yield* life("a", first, [1])
         yield* life("a", first, [2, 3])
         yield* life("a", new Map(), [4, 5])
@@ -79,7 +79,7 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
       Effect.gen(function*() {
         yield* life("c", new Map(), [1, 2])
         yield* restartB
-        const empty: Kept = new Map()
+        const empty: StoreContents = new Map()
         expect(yield* life("c", empty, [3])).toContain("the store of c is not the one that b remembers")
         expect(yield* Effect.flip(life("c", empty, []))).toMatchObject({ _tag: "StoreMismatch" })
         expect(yield* life("c", empty, [4], { acceptDataLoss: true })).toBe(CLOSED)
@@ -99,14 +99,14 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
     async (idle) => {
       await withReceiver(notes(network), ({ life, received }) =>
         Effect.gen(function*() {
-          const kept: Kept = new Map()
-          yield* life("c", kept, [1])
-          const copy = new Map(kept)
-          yield* life("c", kept, [2])
+          const store: StoreContents = new Map()
+          yield* life("c", store, [1])
+          const copy = new Map(store)
+          yield* life("c", store, [2])
           // The copy's epoch catches up while it sends nothing.
           for (let times = 0; times < idle; times++) yield* life("c", copy, [])
           expect(yield* life("c", copy, [3])).toContain("the store of c is older than b remembers")
-          expect(yield* life("c", kept, [4])).toBe(CLOSED)
+          expect(yield* life("c", store, [4])).toBe(CLOSED)
           expect(yield* received).toEqual([1, 2, 4])
         }))
     },
@@ -123,25 +123,25 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
 
   it("no process is rejected for crashes alone, however late its frames arrive", async () => {
     for (let seed = 1; seed <= models(4); seed++) {
-      const roll = dice(seed)
+      const random = seededRandom(seed)
       const held: Array<Parameters<Send>> = []
       const delaying = (send: Send): Send => (...frame) =>
         Effect.suspend(() => {
           held.push(frame)
-          const again = held[Math.floor(roll() * held.length)] as Parameters<Send>
+          const again = held[Math.floor(random() * held.length)] as Parameters<Send>
           return Effect.andThen(
-            roll() < 0.3 ? Effect.void : send(...frame),
-            roll() < 0.5 ? send(...again) : Effect.void,
+            random() < 0.3 ? Effect.void : send(...frame),
+            random() < 0.5 ? send(...again) : Effect.void,
           )
         })
       const { logged, result } = await withReceiver(
         notes(network),
         ({ life, received, restartB }) =>
           Effect.gen(function*() {
-            const kept: Kept = new Map()
+            const store: StoreContents = new Map()
             for (let lives = 0; lives < 6; lives++) {
-              expect(yield* life("c", kept, [1, 2, 3].slice(Math.floor(roll() * 3)))).toBe(CLOSED)
-              if (roll() < 0.4) yield* restartB
+              expect(yield* life("c", store, [1, 2, 3].slice(Math.floor(random() * 3)))).toBe(CLOSED)
+              if (random() < 0.4) yield* restartB
             }
             return yield* received
           }),
@@ -185,7 +185,7 @@ describe("with peers of release 0.3.0, whose frames have no stamps", () => {
     const { release, via } = upgradable()
     const { logged, result } = await withReceiver(notes(), ({ life, received }) =>
       Effect.gen(function*() {
-        const [ofA, ofC]: [Kept, Kept] = [new Map(), new Map()]
+        const [ofA, ofC]: [StoreContents, StoreContents] = [new Map(), new Map()]
         for (const n of [1, 2]) yield* Effect.all([life("a", ofA, [n]), life("c", ofC, [n])])
         yield* life("c", new Map(), [9])
         release.isOld = false

@@ -18,17 +18,17 @@ import { pessimisticLock } from "../../../src/lock/index.ts"
 import { raftCluster } from "../../../src/replication/index.ts"
 import { inMemoryStore, Store, StoreFailed } from "../../../src/runtime/index.ts"
 import { models } from "../../replay.ts"
-import { dice } from "../balance/dice.ts"
+import { seededRandom } from "../balance/dice.ts"
 import { collectedLog } from "./logged.ts"
-import { type Kept, pass, running, simulated, until } from "./simulated.ts"
+import { pass, running, simulated, type StoreContents, until } from "./simulated.ts"
 import { transfer } from "./transfer.ts"
 
-const RegisterAsked = Schema.Union([Read, Schema.TaggedStruct("Write", { value: Schema.Json })])
+const RegisterRequest = Schema.Union([Read, Schema.TaggedStruct("Write", { value: Schema.Json })])
 
 const all = ["coordinator", "p1", "p2"] as const
 
 /** An in-memory store with some methods overridden. */
-const changed = (change: (store: Store["Service"]) => Partial<Store["Service"]>) => (_: string, kept: Kept) =>
+const changed = (change: (store: Store["Service"]) => Partial<Store["Service"]>) => (_: string, kept: StoreContents) =>
   Layer.provide(
     Layer.effect(Store)(Effect.map(Store, (store) => ({ ...store, ...change(store) }))),
     inMemoryStore(kept),
@@ -38,16 +38,16 @@ describe("a running process", () => {
   it("conforms to its model despite loss, duplication and crashes", async () => {
     const outcomes = new Set<unknown>()
     for (let seed = 1; seed <= Math.max(5, models(5)); seed++) {
-      const roll = dice(seed)
+      const random = seededRandom(seed)
       const transactions = ["t1", "t2", "t3"]
       const traces = await simulated(Effect.gen(function*() {
-        const { run } = running(transfer, () => [0, 1, 1, 1, 2][Math.floor(roll() * 5)] as number)
+        const { run } = running(transfer, () => [0, 1, 1, 1, 2][Math.floor(random() * 5)] as number)
         const nodes = new Map<string, Effect.Success<ReturnType<typeof run>>>()
         const begin = (name: string) =>
           Effect.map(
             run(name, {
-              inputs: name === "coordinator" ? {} : { vote: () => ({ yes: roll() < 0.9 }) },
-              reply: (_, told) => outcomes.add(told),
+              inputs: name === "coordinator" ? {} : { vote: () => ({ yes: random() < 0.9 }) },
+              reply: (_, outcome) => outcomes.add(outcome),
             }),
             (node) => nodes.set(name, node),
           )
@@ -55,8 +55,8 @@ describe("a running process", () => {
         for (let moment = 0; moment < 40; moment++) {
           const transaction = transactions[moment / 4]
           if (transaction !== undefined) yield* nodes.get("coordinator")?.begin(transaction) ?? Effect.void
-          if (roll() < 0.2) {
-            const name = all[Math.floor(roll() * all.length)] as string
+          if (random() < 0.2) {
+            const name = all[Math.floor(random() * all.length)] as string
             yield* nodes.get(name)?.crash ?? Effect.void
             yield* begin(name)
           }
@@ -150,7 +150,7 @@ describe("a running process", () => {
         isFull = outcomes.length === 0
         return { yes: true }
       }
-      const coordinator = yield* run("coordinator", { reply: (_, told) => outcomes.push(told) }, {
+      const coordinator = yield* run("coordinator", { reply: (_, outcome) => outcomes.push(outcome) }, {
         milliseconds: 100_000,
       })
       const p2 = yield* run("p2", { inputs: { vote: () => Effect.never } })
@@ -231,9 +231,9 @@ describe("with a lossless network model", () => {
     "each message arrives exactly once, despite a lossy transport and receiver crashes: $order",
     async (network) => {
       const dictation = dictationOver(network)
-      const roll = dice(7)
+      const random = seededRandom(7)
       const [heard, traces] = await simulated(Effect.gen(function*() {
-        const { run } = running(dictation, () => Math.floor(roll() * 3))
+        const { run } = running(dictation, () => Math.floor(random() * 3))
         const speaker = yield* run("speaker")
         let listener = yield* run("listener")
         yield* speaker.begin()
@@ -243,7 +243,7 @@ describe("with a lossless network model", () => {
             yield* listener.crash
             listener = yield* run("listener")
           }
-          yield* pass(roll() < 0.5 ? 0 : 2)
+          yield* pass(random() < 0.5 ? 0 : 2)
         }
         yield* pass(100)
         return [yield* listener.state(), [yield* speaker.trace(), yield* listener.trace()]]
@@ -274,18 +274,18 @@ describe("with a lossless network model", () => {
 
   it("a message unsent at a crash is lost, as in the model, and does not block later ones", async () => {
     const dictation = dictationOver(fifo())
-    let isCut = false
+    let isPartitioned = false
     const [heard, traces] = await simulated(Effect.gen(function*() {
-      const { run } = running(dictation, () => isCut ? 0 : 1)
+      const { run } = running(dictation, () => isPartitioned ? 0 : 1)
       const listener = yield* run("listener")
       const before = yield* run("speaker")
       yield* before.begin()
       yield* before.choose("speak")
       yield* pass(5)
-      isCut = true
+      isPartitioned = true
       yield* before.choose("speak")
       yield* before.crash
-      isCut = false
+      isPartitioned = false
       const speaker = yield* run("speaker")
       yield* speaker.choose("speak")
       yield* pass(5)
@@ -368,7 +368,7 @@ describe("an application", () => {
   })
 
   it("gets a specific error for each invalid call", async () => {
-    const said = await simulated(Effect.gen(function*() {
+    const results = await simulated(Effect.gen(function*() {
       const { run } = running(office)
       const { begin, choose, end, request, state } = yield* run("desk")
       const early = yield* Effect.flip(choose("ask", { request: 1 }))
@@ -385,7 +385,7 @@ describe("an application", () => {
       const undue = yield* Effect.flip(run("desk", { inputs: { ask: () => ({}) } }))
       return [early, wrong, outside, rude, twice, over, none, undue].map(({ message }) => message)
     }))
-    expect(said).toEqual([
+    expect(results).toEqual([
       "desk has no instance main; call begin first, unless it has ended",
       "desk has no input aks with {}; expected one of: ask, say",
       "desk has no input ask with {\"request\":4}; valid arguments are, for example, {\"request\":1}",
@@ -432,12 +432,12 @@ describe("an application", () => {
 
   it("may pass any value of a sampled domain", async () => {
     const clients = [{
-      operations: sampled(RegisterAsked, [{ _tag: "Write", value: 1 }]),
+      operations: sampled(RegisterRequest, [{ _tag: "Write", value: 1 }]),
       requests: "unbounded",
     }] as const
     const network = unordered({ loss: "unbounded", duplication: "unbounded" })
     const cluster = raftCluster({ object: register(0), servers: ["s1"], clients, seeking: {}, network })
-    const [traces, ...said] = await simulated(Effect.gen(function*() {
+    const [traces, ...results] = await simulated(Effect.gen(function*() {
       const { run } = running(cluster)
       const server = yield* run("s1")
       yield* server.begin()
@@ -452,7 +452,7 @@ describe("an application", () => {
       const traces = yield* Effect.forEach([server, client], ({ trace }) => trace())
       return [traces, ...yield* Fiber.join(answers), other.message] as const
     }))
-    expect(said).toEqual([
+    expect(results).toEqual([
       { _tag: "WriteOk" },
       { _tag: "ReadOk", value: "as I like" },
       "c1 has no input ask with {\"operation\":{\"_tag\":\"Increment\"}}; valid arguments are, for example, {\"operation\":{\"_tag\":\"Write\",\"value\":1}}",
@@ -476,7 +476,7 @@ describe("an application", () => {
       yield* run("coordinator")
       yield* pass()
     }))
-    expect([...kept.get("p1") as Kept].map(([key]) => key)).toEqual([
+    expect([...kept.get("p1") as StoreContents].map(([key]) => key)).toEqual([
       "node",
       "identity",
       "stamp/coordinator",
@@ -485,12 +485,12 @@ describe("an application", () => {
   })
 
   it("cannot start on the store of another process or version", async () => {
-    const said = await simulated(Effect.gen(function*() {
+    const results = await simulated(Effect.gen(function*() {
       const { kept, run } = running(transfer)
       const p1 = yield* run("p1")
       yield* p1.begin("t1")
       yield* p1.crash
-      const own = kept.get("p1") as Kept
+      const own = kept.get("p1") as StoreContents
       for (const [key, text] of own) kept.get("p2")?.set(key, text)
       const other = yield* Effect.flip(run("p2"))
       own.set("state/t1/ballot", "\"none\"")
@@ -499,8 +499,8 @@ describe("an application", () => {
       own.delete("state/t1/vote")
       return [other, more, yield* Effect.flip(run("p1"))].map(({ message }) => message)
     }))
-    expect(said[0]).toContain("\"process\":\"p1\"")
-    for (const message of said.slice(1)) {
+    expect(results[0]).toContain("\"process\":\"p1\"")
+    for (const message of results.slice(1)) {
       expect(message).toContain(
         "the store has an instance t1 that does not fit the process; was it written by another version?",
       )

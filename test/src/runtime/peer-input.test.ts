@@ -6,7 +6,7 @@ import { environment, inMemoryStore, type Receive, start, Transport } from "../.
 import { Lines } from "../../../src/runtime/tcp/lines.ts"
 import { models } from "../../replay.ts"
 import { collectedLog } from "./logged.ts"
-import { type Kept, pass, simulated } from "./simulated.ts"
+import { pass, simulated, type StoreContents } from "./simulated.ts"
 
 const Message = Schema.TaggedUnion({
   Store: { value: Schema.Json },
@@ -42,9 +42,13 @@ const echo = process({
 const networks = [fifo(), unordered({ loss: "unbounded" })] as const
 
 /** Gives texts to a node, lets its timers fire, and restarts it. Fails if it has stopped. */
-const told = (network: typeof networks[number], texts: ReadonlyArray<string>, names: ReadonlyArray<any> = []) => {
+const runWithInput = (
+  network: typeof networks[number],
+  texts: ReadonlyArray<string>,
+  names: ReadonlyArray<any> = [],
+) => {
   const echoes = system({ name: "echo", processes: [named("node", echo), named("peer", echo)], network })
-  const kept: Kept = new Map()
+  const store: StoreContents = new Map()
   const log = collectedLog()
   let receive: Receive
   const transport = Layer.succeed(Transport)({
@@ -64,7 +68,7 @@ const told = (network: typeof networks[number], texts: ReadonlyArray<string>, na
       yield* node.begin("still running")
       return { rejected, begun, state: yield* node.state("i"), logged: log.lines }
     }))
-  const ports = Layer.mergeAll(transport, inMemoryStore(kept), environment({}), log.layer)
+  const ports = Layer.mergeAll(transport, inMemoryStore(store), environment({}), log.layer)
   return simulated(Effect.provide(Effect.tap(life(texts), () => life([])), ports))
 }
 
@@ -74,12 +78,12 @@ const frame = (message: unknown, number = 1, instance = "i") =>
 describe.each(networks)("on a network with loss $loss, a node keeps running", (network) => {
   it("after a name that is cut inside a surrogate pair", async () => {
     const name = "order 😀".slice(0, 7)
-    expect(await told(network, [frame({ _tag: "Store", value: 1 }, 1, name)], [name, "order 😀", 7]))
+    expect(await runWithInput(network, [frame({ _tag: "Store", value: 1 }, 1, name)], [name, "order 😀", 7]))
       .toMatchObject({ rejected: [true], begun: ["InvalidDefinition", "begun", "InvalidDefinition"] })
   })
 
   it("after a deferred message that makes its handler throw when a timer releases it", async () => {
-    const { logged, state } = await told(
+    const { logged, state } = await runWithInput(
       network,
       [true, false].map((throws, n) => frame({ _tag: "Later", throws }, n + 1)),
     )
@@ -91,7 +95,7 @@ describe.each(networks)("on a network with loss $loss, a node keeps running", (n
     const nested = (depth: number, n: number) =>
       frame({ _tag: "Store", value: "?" }, n + 1).replace("\"?\"", "[".repeat(depth) + "]".repeat(depth))
     const texts = [...[998, 999, 3_000, 100_000].map(nested), frame({ _tag: "Picky", word: "" })]
-    const { logged, rejected, state } = await told(network, texts)
+    const { logged, rejected, state } = await runWithInput(network, texts)
     expect([rejected, logged]).toEqual([[false, true, true, true, true], []])
     expect(JSON.stringify(state?.value)).toHaveLength(2 * 998)
   })
@@ -139,7 +143,7 @@ describe.each(networks)("on a network with loss $loss, a node keeps running", (n
     const seen = new Set<boolean>()
     await fc.assert(
       fc.asyncProperty(texts, fc.array(name, { maxLength: 4 }), async (texts, names) => {
-        const { begun, rejected } = await told(network, texts, names)
+        const { begun, rejected } = await runWithInput(network, texts, names)
         expect(begun).not.toContain("NodeStopped")
         for (const one of rejected) seen.add(one)
       }),

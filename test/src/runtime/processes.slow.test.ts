@@ -9,7 +9,7 @@ import { afterEach, expect, it } from "vitest"
 import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { recordedTrace, sqliteStore } from "../../../src/runtime/index.ts"
 import { models } from "../../replay.ts"
-import { dice } from "../balance/dice.ts"
+import { seededRandom } from "../balance/dice.ts"
 import { freePorts } from "./free-ports.ts"
 import { transfer } from "./transfer.ts"
 
@@ -35,42 +35,42 @@ it("three OS processes run two-phase commit, and conform to the model despite ra
   const ports = await freePorts(names.length)
   const peers = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]))
   const outcomes = new Map<string, Set<string>>()
-  const begun: Array<string> = []
+  const started: Array<string> = []
   const ready = new Map<string, Promise<unknown>>()
   const over = Promise.withResolvers<void>()
 
-  const begin = (name: string): void => {
+  const spawn = (name: string): void => {
     const child = fork(join(import.meta.dirname, "committing.ts"), [JSON.stringify([name, directory, peers])])
     children.set(name, child)
     ready.set(name, once(child, "message"))
-    child.on("message", (said: "ready" | "changed" | { readonly transaction: string; readonly outcome: string }) => {
-      if (said === "changed") changes++
-      else if (said !== "ready") {
-        outcomes.set(said.transaction, (outcomes.get(said.transaction) ?? new Set()).add(said.outcome))
+    child.on("message", (message: "ready" | "changed" | { readonly transaction: string; readonly outcome: string }) => {
+      if (message === "changed") changes++
+      else if (message !== "ready") {
+        outcomes.set(message.transaction, (outcomes.get(message.transaction) ?? new Set()).add(message.outcome))
         if (outcomes.size === transactions.length) over.resolve()
       } else if (name === "coordinator") {
         // The coordinator may have been killed before it started these. Starting one twice has no effect.
-        for (const transaction of begun) child.send(transaction)
+        for (const transaction of started) child.send(transaction)
       }
     })
   }
   /** The number of state changes reported during the current transaction. */
   let changes = 0
-  names.forEach(begin)
+  names.forEach(spawn)
 
-  const roll = dice(42)
+  const random = seededRandom(42)
   for (const transaction of transactions) {
     await Promise.all(ready.values())
-    begun.push(transaction)
+    started.push(transaction)
     children.get("coordinator")?.send(transaction)
     changes = 0
     // A transaction without faults has eight changes. One that lost a message may have fewer, so the wait is bounded.
-    const most = Math.floor(roll() * 8)
-    const isMoment = () => changes >= most
-    for (let waited = 0; waited < 500 && !isMoment(); waited++) await pause(1)
-    const name = names[Math.floor(roll() * names.length)] as string
+    const killAfter = Math.floor(random() * 8)
+    const isKillDue = () => changes >= killAfter
+    for (let waited = 0; waited < 500 && !isKillDue(); waited++) await pause(1)
+    const name = names[Math.floor(random() * names.length)] as string
     await end(name)
-    begin(name)
+    spawn(name)
   }
   await over.promise
   await Promise.all(names.map(end))

@@ -16,20 +16,20 @@ const peers = { coordinator: `127.0.0.1:${other}`, p1: `127.0.0.1:${one}`, p2: `
 const options = { name: "p1", directory: join(folder, "data"), peers, milliseconds: 1_000 } as const
 
 it("a process that cannot start reports why, and releases its port and log", async () => {
-  const refusal = (changed: Partial<RunOptions<"p1" | "p2">>) =>
+  const startError = (changed: Partial<RunOptions<"p1" | "p2">>) =>
     run(transfer, { ...options, ...changed }).then(() => "it runs", ({ message }: Error) => message)
   const p1 = await run(transfer, options)
-  expect(await refusal({})).toContain("is used by another process")
-  expect(await refusal({ directory: join(folder, "other") })).toContain(`cannot listen on 127.0.0.1:${one}: `)
+  expect(await startError({})).toContain("is used by another process")
+  expect(await startError({ directory: join(folder, "other") })).toContain(`cannot listen on 127.0.0.1:${one}: `)
   writeFileSync(join(folder, "file"), "")
-  expect(await refusal({ directory: join(folder, "file") })).toContain("the store failed to open: ")
-  expect(await refusal({ name: "p2", peers: { ...peers, p2: "nowhere" } })).toBe(
+  expect(await startError({ directory: join(folder, "file") })).toContain("the store failed to open: ")
+  expect(await startError({ name: "p2", peers: { ...peers, p2: "nowhere" } })).toBe(
     "the address of p2 is \"nowhere\"; give host:port",
   )
-  expect(await refusal({ name: "p2", milliseconds: { coordinater: 1 } })).toBe(
+  expect(await startError({ name: "p2", milliseconds: { coordinater: 1 } })).toBe(
     "unknown key coordinater in milliseconds of p2; expected one of: coordinator",
   )
-  expect(await refusal({ name: "p2", millisecond: 1 } as object)).toContain(
+  expect(await startError({ name: "p2", millisecond: 1 } as object)).toContain(
     "unknown key millisecond in the options of p2; expected one of: name, ",
   )
   await p1.close()
@@ -96,7 +96,7 @@ it("processes that restart together lose no message, and check each other's logs
       directory: join(folder, directory),
       milliseconds: 600_000,
       inputs: name === "coordinator" ? {} : { vote: () => ({ yes: true }) },
-      reply: (id, told) => id === transaction && outcome.resolve(told),
+      reply: (id, result) => id === transaction && outcome.resolve(result),
     })
   // From the second time on, the coordinator sends its earlier decisions as soon as it starts.
   for (const transaction of ["t1", "t2", "t3"]) {

@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const using = <A>(file: string, use: (store: Store["Service"]) => Effect.Effect<A, StoreFailed>): A =>
   Effect.runSync(Effect.provide(Store.use(use), sqliteStore(file)))
 
-const refusal = (file: string): string =>
+const openError = (file: string): string =>
   Effect.runSync(Effect.flip(Effect.provide(Store.use(({ read }) => read("")), sqliteStore(file)))).message
 
 describe("a store in SQLite", () => {
@@ -43,7 +43,7 @@ describe("a store in SQLite", () => {
 
   it("is opened by one process at a time", () => {
     const file = join(folder, "used.sqlite")
-    expect(using(file, () => Effect.sync(() => refusal(file)))).toBe(
+    expect(using(file, () => Effect.sync(() => openError(file)))).toBe(
       `the store failed to open: ${file} is used by another process`,
     )
   })
@@ -55,15 +55,15 @@ describe("a store in SQLite", () => {
       string,
     ]
     writeFileSync(text, "This is no database, but a text that somebody has written.".repeat(20))
-    expect(refusal(text)).toContain(`the store failed to open: ${text} is damaged: file is not a database`)
+    expect(openError(text)).toContain(`the store failed to open: ${text} is damaged: file is not a database`)
     const other = new DatabaseSync(foreign)
     other.exec("CREATE TABLE users (name TEXT)")
     other.close()
-    expect(refusal(foreign)).toBe(`the store failed to open: ${foreign} belongs to another program`)
+    expect(openError(foreign)).toBe(`the store failed to open: ${foreign} belongs to another program`)
     using(later, ({ write }) => write(new Map([["a", "1"]]), true))
     const next = new DatabaseSync(later)
     next.exec("PRAGMA user_version = 2")
     next.close()
-    expect(refusal(later)).toBe(`the store failed to open: ${later} has version 2, and this program reads version 1`)
+    expect(openError(later)).toBe(`the store failed to open: ${later} has version 2, and this program reads version 1`)
   })
 })

@@ -8,14 +8,14 @@ import { transfer } from "./transfer.ts"
 
 const greeting = (from: string, system = "two-phase commit") =>
   `${JSON.stringify({ touchstone: 1, system, from, to: "p1" })}\n`
-const message = (said: object) =>
-  `${JSON.stringify({ _tag: "Message", instance: "t1", epoch: 1, number: 1, since: 1, message: said })}\n`
+const message = (payload: object) =>
+  `${JSON.stringify({ _tag: "Message", instance: "t1", epoch: 1, number: 1, since: 1, message: payload })}\n`
 
 /** Sends data, and waits until the other end closes the connection. */
-const sayAndBeLeft = (port: number, ...said: ReadonlyArray<string | Buffer>): Effect.Effect<void> =>
+const sendUntilClosed = (port: number, ...payload: ReadonlyArray<string | Buffer>): Effect.Effect<void> =>
   Effect.promise(async () => {
     const socket = connect(port, "127.0.0.1").on("error", () => {}).resume()
-    for (const one of said) socket.write(one)
+    for (const one of payload) socket.write(one)
     await once(socket, "close")
   })
 
@@ -32,14 +32,14 @@ it("a process survives malformed input, and still handles valid messages", async
     const vote = (instance: string) => Effect.as(Deferred.succeed(asked, instance), { yes: true })
     const program = Effect.gen(function*() {
       yield* start(transfer, { name: "p1", milliseconds: 100_000 })
-      yield* sayAndBeLeft(port, "GET / HTTP/1.1\r\nhost: p1\r\n\r\n")
-      yield* sayAndBeLeft(port, greeting("somebody"))
-      yield* sayAndBeLeft(port, greeting("coordinator", "another system"))
-      yield* sayAndBeLeft(port, greeting("coordinator"), "no message\n")
-      yield* sayAndBeLeft(port, greeting("coordinator"), message({ _tag: "Prepair" }))
-      yield* sayAndBeLeft(port, greeting("coordinator"), message({ _tag: "Yes" }))
-      yield* sayAndBeLeft(port, greeting("coordinator"), "x".repeat(2_000))
-      yield* sayAndBeLeft(port, greeting("coordinator"), Buffer.from([0xff, 0xfe, 10]))
+      yield* sendUntilClosed(port, "GET / HTTP/1.1\r\nhost: p1\r\n\r\n")
+      yield* sendUntilClosed(port, greeting("somebody"))
+      yield* sendUntilClosed(port, greeting("coordinator", "another system"))
+      yield* sendUntilClosed(port, greeting("coordinator"), "no message\n")
+      yield* sendUntilClosed(port, greeting("coordinator"), message({ _tag: "Prepair" }))
+      yield* sendUntilClosed(port, greeting("coordinator"), message({ _tag: "Yes" }))
+      yield* sendUntilClosed(port, greeting("coordinator"), "x".repeat(2_000))
+      yield* sendUntilClosed(port, greeting("coordinator"), Buffer.from([0xff, 0xfe, 10]))
       const { send } = yield* Transport
       yield* send("coordinator", "p1", message({ _tag: "Prepare" }).trimEnd())
       return yield* Deferred.await(asked)
@@ -58,7 +58,7 @@ it("a process survives malformed input, and still handles valid messages", async
 it("drops messages while the peer is not listening, and delivers later ones", async () => {
   const [one, other] = await freePorts(2)
   const peers = { a: `127.0.0.1:${one}`, b: `127.0.0.1:${other}` }
-  const heard = await Effect.runPromise(Effect.provide(
+  const received = await Effect.runPromise(Effect.provide(
     Effect.scoped(Effect.gen(function*() {
       const { listen, send } = yield* Transport
       const inbox = yield* Queue.unbounded<string>()
@@ -71,5 +71,5 @@ it("drops messages while the peer is not listening, and delivers later ones", as
     })),
     tcpTransport({ system: "test", peers }),
   ))
-  expect(heard).toBe("a: late")
+  expect(received).toBe("a: late")
 })

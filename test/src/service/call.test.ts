@@ -23,7 +23,7 @@ const orders = () => {
 it("a fallible service respects its outage budget, and keeps its state across a crash", () => {
   const run = new HandDriven({ processes: [named("service", fallibleService({ outages: 2 }))] })
   const happens = (...inputs: ReadonlyArray<string>) =>
-    inputs.map((input) => run.happens("service", { _tag: "Input", input, args: {} }))
+    inputs.map((input) => run.dispatch("service", { _tag: "Input", input, args: {} }))
   expect(happens("recover", "fail", "fail")).toEqual([false, true, false])
   run.crash("service")
   expect(run.states.get("service")).toEqual({ isWell: false, outages: 1 })
@@ -45,11 +45,11 @@ describe("a caller", () => {
       ],
     })
     const order = (price: number) => {
-      run.happens("o1", { _tag: "Input", input: "orders.order", args: { price } })
+      run.dispatch("o1", { _tag: "Input", input: "orders.order", args: { price } })
       run.settle()
     }
     order(5)
-    run.happens("payment", { _tag: "Input", input: "fail", args: {} })
+    run.dispatch("payment", { _tag: "Input", input: "fail", args: {} })
     order(7)
     expect(run.states.get("o1")["orders.told"]).toEqual(["paid 5", "Failed"])
     expect(run.answers).toEqual([])

@@ -16,7 +16,7 @@ const shop = (services: { readonly [service: string]: number }) => {
     choreographedSaga({ sagas: { order1: steps }, services, network: unordered() }).definition,
   )
   const kept = () => Object.keys(services).map((service) => run.states.get(service).kept)
-  run.happens("payment", { _tag: "Input", input: "begin", args: { saga: "order1" } })
+  run.dispatch("payment", { _tag: "Input", input: "begin", args: { saga: "order1" } })
   return { run, kept }
 }
 
@@ -47,16 +47,16 @@ describe("a saga without an orchestrator", () => {
 
   it("rejects an event for an unknown saga or step", () => {
     const payment = choreographedParticipant({ self: "payment", keeps: 1, sagas: { order1: steps } })
-    const hear = (saga: string, step: string) => () => {
+    const receive = (saga: string, step: string) => () => {
       const message = { _tag: "StepUndone", saga, step }
       return react("payment", payment, payment.start.state, { _tag: "Message", message }, { now: 0, from: "stock" })
     }
-    expect(hear("order2", "take")).toThrow("payment does not know the saga order2; expected one of: order1")
+    expect(receive("order2", "take")).toThrow("payment does not know the saga order2; expected one of: order1")
     const idle = choreographedParticipant({ self: "payment", keeps: 1, sagas: {} })
     const message = { _tag: "StepDone", saga: "order1", step: "take" }
     expect(() => react("payment", idle, idle.start.state, { _tag: "Message", message }, { now: 0, from: "stock" }))
       .toThrow("payment does not know the saga order1; expected one of: none")
-    expect(hear("order1", "wrap")).toThrow("order1 has no step wrap; expected one of: charge, take, send")
+    expect(receive("order1", "wrap")).toThrow("order1 has no step wrap; expected one of: charge, take, send")
   })
 
   it("rejects invalid steps, and steps of an unknown service", () => {

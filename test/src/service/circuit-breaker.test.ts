@@ -20,7 +20,7 @@ const breaking = (callers: number, failures: number) =>
   )
 
 const call = (run: HandDriven, ...callers: ReadonlyArray<string>): void => {
-  for (const caller of callers) run.happens(caller, { _tag: "Input", input: "call", args: { request: null } })
+  for (const caller of callers) run.dispatch(caller, { _tag: "Input", input: "call", args: { request: null } })
 }
 
 const circuitOf = (run: HandDriven): string => run.states.get("breaker").circuit
@@ -28,9 +28,9 @@ const circuitOf = (run: HandDriven): string => run.states.get("breaker").circuit
 describe("a circuit breaker", () => {
   it("opens at the failure threshold, rejects calls, and closes after a successful probe", () => {
     const run = breaking(1, 2)
-    const outage = (input: "fail" | "recover") => run.happens("service", { _tag: "Input", input, args: {} })
+    const outage = (input: "fail" | "recover") => run.dispatch("service", { _tag: "Input", input, args: {} })
     const calls = () => {
-      run.countAnew()
+      run.resetCosts()
       call(run, "c1")
       run.settle()
       return [run.sent, circuitOf(run)]
@@ -90,14 +90,14 @@ describe("a circuit breaker", () => {
     const run = new HandDriven({
       processes: [named("breaker", circuitBreaker({ callers: ["c1"], service: "service" }))],
     })
-    const hear = (message: { readonly _tag: string }, from: string) =>
-      run.happens("breaker", { _tag: "Message", message }, from)
+    const receive = (message: { readonly _tag: string }, from: string) =>
+      run.dispatch("breaker", { _tag: "Message", message }, from)
     const message = (_tag: string, id: number) => ({ _tag, caller: "c1", id, request: null, result: null })
-    hear(message("Call", 1), "c1")
-    hear(message("Call", 2), "proxy")
-    expect(hear(message("Failed", 1), "service")).toBe(false)
+    receive(message("Call", 1), "c1")
+    receive(message("Call", 2), "proxy")
+    expect(receive(message("Failed", 1), "service")).toBe(false)
     run.inTransit = []
-    hear(message("Answer", 2), "service")
+    receive(message("Answer", 2), "service")
     expect(run.inTransit).toMatchObject([{ to: "proxy", message: { _tag: "Answer", id: 2 } }])
   })
 

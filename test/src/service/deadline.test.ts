@@ -11,10 +11,10 @@ const work = { _tag: "Input", input: "work", args: { caller: "c1" } } as const
 describe("a call with a deadline", () => {
   it("has less time left at each hop", () => {
     const run = new HandDriven(chain(20, 15, 6))
-    run.happens("c1", { _tag: "Input", input: "call", args: {} })
+    run.dispatch("c1", { _tag: "Input", input: "call", args: {} })
     const left = ["s1", "s2", "s3"].map((service) => {
       run.deliver()
-      run.happens(service, work)
+      run.dispatch(service, work)
       return run.after.get(`${service}: call-c1`)
     })
     expect(left).toEqual([18, 15, 6])
@@ -25,21 +25,21 @@ describe("a call with a deadline", () => {
   })
 
   it("ends with its first outcome, and ignores later ones", () => {
-    const heard = (...events: ReadonlyArray<"Answer" | "Failed" | "timeout">) => {
+    const outcomeAfter = (...events: ReadonlyArray<"Answer" | "Failed" | "timeout">) => {
       const caller = impatientCaller({ self: "c1", to: "s1", timeout: 5, allowance: 2 })
       const run = new HandDriven({ processes: [named("c1", caller)] })
-      run.happens("c1", { _tag: "Input", input: "call", args: {} })
+      run.dispatch("c1", { _tag: "Input", input: "call", args: {} })
       const took = events.map((event) => {
         const message = { _tag: event, caller: "c1", id: 1, result: null }
         return event === "timeout"
           ? run.timeout("c1", "timeout")
-          : run.happens("c1", { _tag: "Message", message }, "s1")
+          : run.dispatch("c1", { _tag: "Message", message }, "s1")
       })
       return [took, run.states.get("c1").outcome]
     }
-    expect(heard("Failed", "Answer")).toEqual([[true, false], "failed"])
-    expect(heard("timeout", "Answer")).toEqual([[true, false], "gone"])
-    expect(heard("Answer", "Failed")).toEqual([[true, false], "answered"])
+    expect(outcomeAfter("Failed", "Answer")).toEqual([[true, false], "failed"])
+    expect(outcomeAfter("timeout", "Answer")).toEqual([[true, false], "gone"])
+    expect(outcomeAfter("Answer", "Failed")).toEqual([[true, false], "answered"])
   })
 
   it("is independent of other callers' calls", () => {
@@ -47,9 +47,9 @@ describe("a call with a deadline", () => {
     const run = new HandDriven({ processes: [named("s1", service)] })
     for (const caller of ["c1", "c2"]) {
       const message = { _tag: "TimedCall", caller, id: 1, request: null, left: 5 }
-      run.happens("s1", { _tag: "Message", message }, caller)
+      run.dispatch("s1", { _tag: "Message", message }, caller)
     }
-    run.happens("s1", work)
+    run.dispatch("s1", work)
     expect(run.states.get("s1").underWay).toMatchObject({ c1: { isPassedOn: true }, c2: { isPassedOn: false } })
   })
 
@@ -69,15 +69,15 @@ describe("a call with a deadline", () => {
     const run = new HandDriven({
       processes: [named("s1", timedService({ callers: ["c1"], next: "s2", allowance: 1 }))],
     })
-    const hear = (message: { readonly _tag: string }, from: string) =>
-      run.happens("s1", { _tag: "Message", message }, from)
+    const receive = (message: { readonly _tag: string }, from: string) =>
+      run.dispatch("s1", { _tag: "Message", message }, from)
     const message = (_tag: string, id: number) => ({ _tag, caller: "c1", id, request: null, result: null, left: 5 })
-    hear(message("TimedCall", 1), "c1")
-    hear(message("TimedCall", 2), "proxy")
-    expect([hear(message("Answer", 1), "s2"), hear(message("Answer", 3), "s2")]).toEqual([false, false])
+    receive(message("TimedCall", 1), "c1")
+    receive(message("TimedCall", 2), "proxy")
+    expect([receive(message("Answer", 1), "s2"), receive(message("Answer", 3), "s2")]).toEqual([false, false])
     run.timeout("s1", "call-c1")
     expect(run.inTransit).toMatchObject([{ to: "proxy", message: { _tag: "Failed", id: 2 } }])
-    expect(run.happens("s1", work)).toBe(false)
+    expect(run.dispatch("s1", work)).toBe(false)
   })
 
   it("is rejected if the next service's timeout exceeds the remaining time", () => {

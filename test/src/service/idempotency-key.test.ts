@@ -1,7 +1,13 @@
 import { describe, expect, it } from "vitest"
 import { appendLog } from "../../../src/history/objects/log.ts"
 import { InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
-import { idempotencyKey, keyedClient, keyedService, KeyLifeTooShort, leastKeyLife } from "../../../src/service/index.ts"
+import {
+  idempotencyKey,
+  keyedClient,
+  keyedService,
+  KeyLifeTooShort,
+  minKeyLifetime,
+} from "../../../src/service/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const order = (key: string, value: string) => ({ key, request: { _tag: "Append", value } })
@@ -91,9 +97,11 @@ describe("the lifetime of a key", () => {
 
   it("covers the time from the first attempt to the last, allowing for clock drift", () => {
     const attempts = { attempts: 3, backOff: { min: 2, max: 60 } }
-    expect(leastKeyLife(attempts, {}, { min: 1, max: 3 })).toBe(2 + 4 + (3 - 1) + 1)
-    expect(leastKeyLife(attempts, { rate: { min: 1, max: 2 }, late: 1 }, { min: 1, max: 3 })).toBe(2 * (3 + 5 + 2) + 1)
-    expect(leastKeyLife({ attempts: 1 }, {}, { min: 0, max: 0 })).toBe(1)
+    expect(minKeyLifetime(attempts, {}, { min: 1, max: 3 })).toBe(2 + 4 + (3 - 1) + 1)
+    expect(minKeyLifetime(attempts, { rate: { min: 1, max: 2 }, late: 1 }, { min: 1, max: 3 })).toBe(
+      2 * (3 + 5 + 2) + 1,
+    )
+    expect(minKeyLifetime({ attempts: 1 }, {}, { min: 0, max: 0 })).toBe(1)
   })
 
   it("is rejected with a remedy if it is too short", () => {

@@ -10,7 +10,7 @@ const shopOf = (...steps: ReadonlyArray<typeof take | typeof charge>) =>
 it("an event starts its order's saga once, atomically with its acknowledgement", () => {
   const orders = shopOf(take, charge).processes.find(({ name }) => name === "orders")!.process as any
   const event = { _tag: "Message", message: { _tag: "KeyedRequest", key: "service 1", request: "order" } } as const
-  const hear = (state: unknown) => {
+  const receive = (state: unknown) => {
     const reaction = react("orders", orders, state, event, { now: 0, from: "outbox.service" })
     if (reaction._tag !== "Next") throw new Error(`the event is ${reaction._tag}`)
     return reaction
@@ -20,14 +20,14 @@ it("an event starts its order's saga once, atomically with its acknowledgement",
     to: "outbox.service",
     message: { _tag: "Completed", key: "service 1", result: null },
   }
-  const begun = hear(orders.start.state)
-  expect(begun.state).toEqual({ "saga.phase": "doing", "saga.at": 0 })
-  expect(begun.commands).toEqual([
+  const started = receive(orders.start.state)
+  expect(started.state).toEqual({ "saga.phase": "doing", "saga.at": 0 })
+  expect(started.commands).toEqual([
     { _tag: "Send", to: "saga.stock", message: { _tag: "DoStep", saga: "order", step: "take" } },
     { _tag: "SetTimer", timer: "saga.retry", after: 1 },
     confirmed,
   ])
-  expect(hear(begun.state)).toEqual({ _tag: "Next", state: begun.state, commands: [confirmed] })
+  expect(receive(started.state)).toEqual({ _tag: "Next", state: started.state, commands: [confirmed] })
 })
 
 it("rejects a step without a compensation before one that can fail, and an unknown service", () => {

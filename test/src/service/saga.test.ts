@@ -26,7 +26,7 @@ const shop = (
 ) => {
   const run = new HandDriven(saga({ sagas: { order1: steps }, services, network: unordered(), deadline: 5 }).definition)
   const kept = () => Object.keys(services).map((service) => run.states.get(service).kept)
-  return { run, kept, begin: () => run.happens("order1", { _tag: "Input", input: "begin", args: {} }) }
+  return { run, kept, begin: () => run.dispatch("order1", { _tag: "Input", input: "begin", args: {} }) }
 }
 
 describe("a saga", () => {
@@ -142,7 +142,7 @@ describe("a saga rejects", () => {
         named("stock", stock),
       ],
     })
-    run.happens("order1", { _tag: "Input", input: "begin", args: {} })
+    run.dispatch("order1", { _tag: "Input", input: "begin", args: {} })
     expect(() => run.settle()).toThrow("stock has no step hide; expected one of: take")
   })
 

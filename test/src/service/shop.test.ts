@@ -26,11 +26,11 @@ const stores = (stock: number, money: number) => {
     inventory: objects.inventory.initial,
     payment: objects.payment.initial,
   }
-  const take = (self: string, most = 100, how: Partial<Parameters<typeof orderTaking>[1]> = {}) => {
+  const take = (self: string, maxOperations = 100, how: Partial<Parameters<typeof orderTaking>[1]> = {}) => {
     const service = orderTaking(self, { transactionOf: "order", goods: "version", commitment: "twoPhase", ...how })
     const asked: Array<string> = []
     let reaction = react(self, service, service.start.state, order("k"), { now: 0, from: "balancer" })
-    while (reaction._tag === "Next" && asked.length < most) {
+    while (reaction._tag === "Next" && asked.length < maxOperations) {
       const [command] = reaction.commands as ReadonlyArray<any>
       if (command._tag === "Send") return { asked, told: command.message.result }
       const { operation, store } = command.value as { store: "inventory" | "payment"; operation: Reservation }
@@ -72,9 +72,9 @@ describe("an order service", () => {
   })
 
   it("finishes an order that another service abandoned at any step, with the same decision", () => {
-    for (const most of [0, 1, 2, 3, 4, 5]) {
+    for (const maxOperations of [0, 1, 2, 3, 4, 5]) {
       const { left, stateOf, take } = stores(1, 1)
-      take("o1", most)
+      take("o1", maxOperations)
       expect(take("o2").told).toBe("ordered")
       expect(take("o1").told).toBe("ordered")
       expect([left(), stateOf()]).toEqual([[0, 0], ["committed", "committed"]])

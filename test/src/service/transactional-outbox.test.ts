@@ -10,7 +10,8 @@ const shop = (...orders: ReadonlyArray<string>) => {
   const run = new HandDriven(
     transactionalOutbox({ orders, eventOf, object: appendLog(), network: unordered() }).definition,
   )
-  const chosen = (input: string) => (order: string) => run.happens("service", { _tag: "Input", input, args: { order } })
+  const chosen = (input: string) => (order: string) =>
+    run.dispatch("service", { _tag: "Input", input, args: { order } })
   return { run, begin: chosen("begin"), commit: chosen("commit"), shipped: () => run.states.get("consumer").object }
 }
 
@@ -18,7 +19,7 @@ describe("a transactional outbox", () => {
   it("costs 2 messages for an event, and one forced write more than the order", () => {
     const { begin, commit, run, shipped } = shop("tea")
     begin("tea")
-    run.countAnew()
+    run.resetCosts()
     commit("tea")
     expect(run.costs("service").forced).toBe(1)
     run.timeout("service", "relay")
@@ -70,8 +71,8 @@ describe("a transactional outbox", () => {
       receive: { Take: ({ taken }, { order }) => next({ taken: taken + 1 }, reply(order)) },
     })
     const outbox = outboxService({ self: "shop", consumer: "shipping", orders: ["tea"] })
-    const told = { taking: (order: string) => ({ order }) }
-    const shop = composedProcess({ taking, outbox }, { "outbox.begin": told, "outbox.commit": told })
+    const wiring = { taking: (order: string) => ({ order }) }
+    const shop = composedProcess({ taking, outbox }, { "outbox.begin": wiring, "outbox.commit": wiring })
     const take = { _tag: "Message", message: { _tag: "Take", order: "tea" } } as const
     expect(react("shop", shop, shop.start.state, take, { now: 0, from: "ann" })).toMatchObject({
       state: { "taking.taken": 1, "outbox.outbox": [{ id: 1, event: "tea", isSent: false }] },

@@ -31,28 +31,31 @@ const of = (member: typeof idle | typeof busy) => (faults: Faults): Model<any> =
 const three = of(idle)
 
 /** The sets of processes that are not up, over all reachable states. */
-const away = (model: Model<any>): ReadonlyArray<string> =>
+const failedSets = (model: Model<any>): ReadonlyArray<string> =>
   seen(model, ({ status }) => Object.keys(status).filter((name) => status[name] !== "up").join(""))
 
 describe("atOnce", () => {
-  it.each(["crashRecovery", "replacement", "pause", "crashStop"] as const)("limits the processes concurrently affected by %s", (fault) => {
-    const model = (atOnce: number) => three({ [fault]: { total: "unbounded", atOnce } })
-    expect(away(model(0))).toEqual([""])
-    expect(away(model(1))).toEqual(["", "a", "b", "c"])
-    expect(away(model(2))).toEqual(["", "a", "ab", "ac", "b", "bc", "c"])
-    expect(away(model(3))).toEqual(away(three({ [fault]: "unbounded" })))
-    // The number of subsets of up to 0, 1, 2 and 3 processes: 1, 1 + 3, 1 + 3 + 3, 8.
-    expect([0, 1, 2, 3].map((atOnce) => distinct(model(atOnce)))).toEqual([1, 4, 7, 8])
-  })
+  it.each(["crashRecovery", "replacement", "pause", "crashStop"] as const)(
+    "limits the processes concurrently affected by %s",
+    (fault) => {
+      const model = (atOnce: number) => three({ [fault]: { total: "unbounded", atOnce } })
+      expect(failedSets(model(0))).toEqual([""])
+      expect(failedSets(model(1))).toEqual(["", "a", "b", "c"])
+      expect(failedSets(model(2))).toEqual(["", "a", "ab", "ac", "b", "bc", "c"])
+      expect(failedSets(model(3))).toEqual(failedSets(three({ [fault]: "unbounded" })))
+      // The number of subsets of up to 0, 1, 2 and 3 processes: 1, 1 + 3, 1 + 3 + 3, 8.
+      expect([0, 1, 2, 3].map((atOnce) => distinct(model(atOnce)))).toEqual([1, 4, 7, 8])
+    },
+  )
 
   it("also limits mid-step crashes", () => {
     const model = of(busy)({ crashRecovery: { total: "unbounded", atOnce: 1 } })
     expect(steps(model)).toContain("a.askAndCrash")
-    expect(away(model)).toEqual(["", "a", "b", "c"])
+    expect(failedSets(model)).toEqual(["", "a", "b", "c"])
   })
 
   it("applies to the processes listed in `of`", () => {
-    expect(away(three({ pause: { total: "unbounded", of: ["a", "b"], atOnce: 1 } }))).toEqual(["", "a", "b"])
+    expect(failedSets(three({ pause: { total: "unbounded", of: ["a", "b"], atOnce: 1 } }))).toEqual(["", "a", "b"])
   })
 
   it("counts each fault separately", () => {
@@ -60,20 +63,26 @@ describe("atOnce", () => {
       crashRecovery: { total: "unbounded", of: ["a", "b"], atOnce: 1 },
       pause: { total: "unbounded", of: ["c"], atOnce: 1 },
     })
-    expect(away(model)).toEqual(["", "a", "ac", "b", "bc", "c"])
+    expect(failedSets(model)).toEqual(["", "a", "ac", "b", "bc", "c"])
   })
 
   it("counts a process in each of its groups, and does not limit one without a group", () => {
     const model = (...groups: ReadonlyArray<{ of: ReadonlyArray<string>; atOnce: number }>) =>
       three({ crashRecovery: { total: "unbounded", groups } })
-    expect(away(model({ of: ["a", "b"], atOnce: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
-    expect(away(model({ of: ["a", "b"], atOnce: 1 }, { of: ["b", "c"], atOnce: 1 }))).toEqual(["", "a", "ac", "b", "c"])
-    expect(away(model({ of: ["a", "b"], atOnce: 0 }))).toEqual(["", "c"])
+    expect(failedSets(model({ of: ["a", "b"], atOnce: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
+    expect(failedSets(model({ of: ["a", "b"], atOnce: 1 }, { of: ["b", "c"], atOnce: 1 }))).toEqual([
+      "",
+      "a",
+      "ac",
+      "b",
+      "c",
+    ])
+    expect(failedSets(model({ of: ["a", "b"], atOnce: 0 }))).toEqual(["", "c"])
   })
 
   it("combines system-wide and group limits", () => {
     const groups = [{ of: ["a", "b"], atOnce: 1 }]
-    expect(away(three({ crashRecovery: { total: "unbounded", atOnce: 2, groups } }))).toEqual([
+    expect(failedSets(three({ crashRecovery: { total: "unbounded", atOnce: 2, groups } }))).toEqual([
       "",
       "a",
       "ac",
@@ -81,7 +90,7 @@ describe("atOnce", () => {
       "bc",
       "c",
     ])
-    expect(away(three({ crashRecovery: { total: 1, groups } }))).toEqual(["", "a", "b", "c"])
+    expect(failedSets(three({ crashRecovery: { total: 1, groups } }))).toEqual(["", "a", "b", "c"])
   })
 })
 

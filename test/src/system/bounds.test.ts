@@ -6,7 +6,9 @@ import { type Clock, ignore, machine, type Model, named, system, unordered } fro
 const Message = Schema.TaggedUnion({ Ask: {}, Answer: {} })
 
 /** A server, and a client that sends it up to `most` requests. */
-const asking = ({ isTold = true, most = Infinity }: { readonly isTold?: boolean; readonly most?: number } = {}) => {
+const clientAndServer = (
+  { isTold = true, most = Infinity }: { readonly isTold?: boolean; readonly most?: number } = {},
+) => {
   const { next, process, send, setTimer } = machine({
     volatile: { asked: Schema.Literals([1, 2]), answered: Schema.Boolean },
     messages: Message,
@@ -34,11 +36,11 @@ const asking = ({ isTold = true, most = Infinity }: { readonly isTold?: boolean;
   return [named("client", client), named("server", server)] as const
 }
 
-const found = (model: Model<any>) => {
-  const { properties: [promise], remarks } = Effect.runSync(check(model))
-  return [promise?.verdict, ...remarks ?? []]
+const outcomeOf = (model: Model<any>) => {
+  const { properties: [result], remarks } = Effect.runSync(check(model))
+  return [result?.verdict, ...remarks ?? []]
 }
-const leftOpen = (bound: string) => [
+const undecided = (bound: string) => [
   "incomplete",
   `answered is undecided: ${bound} cuts off a behaviour that could still satisfy it`,
 ]
@@ -48,17 +50,21 @@ describe("a behaviour cut off by a bound", () => {
 
   it("leaves liveness undecided if a process reports that its budget is exhausted", () => {
     const limited = (isTold: boolean) => {
-      const { eventually, model } = system({ name: "asking", processes: asking({ isTold, most: 2 }), network: lossy })
-      return found(model({ answered: eventually((s) => s.answered.client) }))
+      const { eventually, model } = system({
+        name: "asking",
+        processes: clientAndServer({ isTold, most: 2 }),
+        network: lossy,
+      })
+      return outcomeOf(model({ answered: eventually((s) => s.answered.client) }))
     }
-    expect(limited(true)).toEqual(leftOpen("the budget of client"))
+    expect(limited(true)).toEqual(undecided("the budget of client"))
     // Without `exhausted`, giving up violates the property.
     expect(limited(false)).toEqual(["violated"])
   })
 
   it("is still a deadlock if the bound is a process's budget", () => {
-    const { deadlockFree, model } = system({ name: "asking", processes: asking({ most: 2 }), network: lossy })
-    expect(found(model({ answered: deadlockFree((s) => s.answered.client) }))).toEqual(["violated"])
+    const { deadlockFree, model } = system({ name: "asking", processes: clientAndServer({ most: 2 }), network: lossy })
+    expect(outcomeOf(model({ answered: deadlockFree((s) => s.answered.client) }))).toEqual(["violated"])
   })
 
   it("leaves liveness undecided at the clock's horizon, even while messages circulate", () => {
@@ -86,17 +92,17 @@ describe("a behaviour cut off by a bound", () => {
         network: unordered(),
         clock,
       })
-      return found(model({ answered: eventually((s) => s.answered.client) }))
+      return outcomeOf(model({ answered: eventually((s) => s.answered.client) }))
     }
     expect(timed({}, true)).toEqual(["holds"])
     expect(timed({ horizon: 3 }, true)).toEqual(["holds"])
-    expect(timed({ horizon: 2 }, false)).toEqual(leftOpen("the horizon of the clock"))
-    expect(timed({ horizon: 2 }, true)).toEqual(leftOpen("the horizon of the clock"))
+    expect(timed({ horizon: 2 }, false)).toEqual(undecided("the horizon of the clock"))
+    expect(timed({ horizon: 2 }, true)).toEqual(undecided("the horizon of the clock"))
   })
 
   it("leaves liveness undecided at the state constraint", () => {
-    const { eventually, model } = system({ name: "asking", processes: asking(), network: unordered() })
+    const { eventually, model } = system({ name: "asking", processes: clientAndServer(), network: unordered() })
     const few = model({ answered: eventually((s) => s.answered.client) }, (s) => s.network.size < 2)
-    expect(found(few)).toEqual(leftOpen("the constraint"))
+    expect(outcomeOf(few)).toEqual(undecided("the constraint"))
   })
 })

@@ -27,7 +27,7 @@ const sleeping = (clock: Clock, faults: Faults = {}) =>
   system({ name: "sleeping", processes: [named("p", sleeper)], network: unordered(), faults, clock }).model()
 
 /** The global time, and when the sleeper woke. */
-const look = (s: any): string => `${s.clock}: ${s.state.p.woke ?? "asleep"}`
+const summary = (s: any): string => `${s.clock}: ${s.state.p.woke ?? "asleep"}`
 
 describe("a clock", () => {
   it("ticks to its horizon", () => {
@@ -43,7 +43,7 @@ describe("a clock", () => {
   })
 
   it("fires a timer exactly when it is due", () => {
-    expect(seen(sleeping({ horizon: 4 }), look)).toEqual([
+    expect(seen(sleeping({ horizon: 4 }), summary)).toEqual([
       "0: asleep",
       "1: asleep",
       "2: 2",
@@ -54,7 +54,7 @@ describe("a clock", () => {
   })
 
   it("advances while a process is paused, so its timer fires late", () => {
-    expect(seen(sleeping({ horizon: 4 }, { pause: 1 }), look)).toEqual([
+    expect(seen(sleeping({ horizon: 4 }, { pause: 1 }), summary)).toEqual([
       "0: asleep",
       "1: asleep",
       "2: 2",
@@ -70,7 +70,7 @@ describe("a clock", () => {
   })
 
   it("does not wait for the timers of a crashed process", () => {
-    const times = (faults: Faults) => seen(sleeping({ horizon: 4 }, faults), look)
+    const times = (faults: Faults) => seen(sleeping({ horizon: 4 }, faults), summary)
     expect(times({ crashStop: 1 })).toContain("4: asleep")
     expect(times({ crashRecovery: 1 })).toContain("4: asleep")
   })
@@ -83,7 +83,7 @@ describe("a clock", () => {
       "drift(process: p, by: 1)",
     ])
     // On the process's clock it is woken neither early nor late; on the global one it wakes at 1, 2 or 3.
-    expect(seen(skewed, look)).toEqual([
+    expect(seen(skewed, summary)).toEqual([
       "0: asleep",
       "1: 2",
       "1: asleep",
@@ -95,18 +95,18 @@ describe("a clock", () => {
   })
 
   it("drifts past the moment when a timer is due only while the process is paused", () => {
-    expect(seen(sleeping({ horizon: 3, skew: 1 }, { pause: 1 }), look)).toContain("2: 3")
+    expect(seen(sleeping({ horizon: 3, skew: 1 }, { pause: 1 }), summary)).toContain("2: 3")
   })
 
   it("jumps past the moment when a timer is due", () => {
-    expect(seen(sleeping({ horizon: 2, skew: 1, jumps: { total: 1, by: [1] } }), look)).toContain("2: 3")
+    expect(seen(sleeping({ horizon: 2, skew: 1, jumps: { total: 1, by: [1] } }), summary)).toContain("2: 3")
   })
 
   it("jumps by the given amounts, within its budget", () => {
     const jumping = sleeping({ horizon: 2, jumps: { total: 1, by: [5, -3] } })
     expect(seen(jumping, (s) => `${s.offset.p} ${s.left.jumps}`)).toEqual(["-3 0", "0 1", "5 0"])
     // After a forward jump the timer fires immediately; after a backward one, not before the horizon.
-    expect(seen(jumping, look)).toEqual([
+    expect(seen(jumping, summary)).toEqual([
       "0: 5",
       "0: asleep",
       "1: 5",
@@ -189,7 +189,7 @@ describe("isDue", () => {
   })
 
   it("is always false without a clock", () => {
-    expect([...looks()].filter((look) => look.startsWith("due"))).toEqual([])
+    expect([...looks()].filter((summary) => summary.startsWith("due"))).toEqual([])
   })
 })
 
@@ -226,11 +226,11 @@ describe("a rate", () => {
   it("gives tick no parameter if min equals max", () => {
     const model = running({ horizon: 3, rate: { min: 2, max: 2 } })
     expect(steps(model).filter((step) => step.startsWith("tick"))).toEqual(["tick"])
-    expect(seen(model, look)).toEqual(["0: asleep", "1: asleep", "2: 4", "2: asleep", "3: 4"])
+    expect(seen(model, summary)).toEqual(["0: asleep", "1: asleep", "2: 4", "2: asleep", "3: 4"])
   })
 
   it("lets a timer be due between two ticks, and fire at the second", () => {
-    expect(seen(running({ horizon: 2, rate: { min: 3, max: 3 } }), look)).toEqual([
+    expect(seen(running({ horizon: 2, rate: { min: 3, max: 3 } }), summary)).toEqual([
       "0: asleep",
       "1: asleep",
       "2: 6",
@@ -241,7 +241,7 @@ describe("a rate", () => {
 
 describe("a timer that may be late", () => {
   it("fires at most `late` ticks after its deadline", () => {
-    expect(seen(sleeping({ horizon: 5, late: 2 }), look)).toEqual([
+    expect(seen(sleeping({ horizon: 5, late: 2 }), summary)).toEqual([
       "0: asleep",
       "1: asleep",
       "2: 2",
@@ -260,7 +260,7 @@ describe("a timer that may be late", () => {
   })
 
   it("measures its lateness in local ticks", () => {
-    const woken = seen(sleeping({ horizon: 3, late: 2, rate: { min: 2, max: 2 } }), look)
+    const woken = seen(sleeping({ horizon: 3, late: 2, rate: { min: 2, max: 2 } }), summary)
     expect(woken).toEqual(["0: asleep", "1: 2", "1: asleep", "2: 2", "2: 4", "2: asleep", "3: 2", "3: 4"])
   })
 })

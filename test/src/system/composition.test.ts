@@ -28,12 +28,12 @@ import { models, replay } from "../../replay.ts"
 import { capturedWarnings } from "../../warnings.ts"
 
 /** Larger systems take too long to check. */
-const MOST_STATES = 500
+const MAX_STATES = 500
 
 type Behaviour = SystemDescription["behaviours"][number]
 
 /** Maps the commands of a behaviour, and drops those that map to undefined. */
-const commanding = (behaviour: Behaviour, change: (command: any) => object | undefined): Behaviour =>
+const mapCommands = (behaviour: Behaviour, change: (command: any) => object | undefined): Behaviour =>
   JSON.parse(
     JSON.stringify(behaviour, (key, value) =>
       key === "commands"
@@ -45,7 +45,7 @@ const commanding = (behaviour: Behaviour, change: (command: any) => object | und
 const toOthers = (description: SystemDescription): SystemDescription => ({
   ...description,
   behaviours: description.behaviours.map((behaviour, self, { length }) =>
-    commanding(behaviour, (command) => {
+    mapCommands(behaviour, (command) => {
       if (command.kind !== "send") return command
       const to = command.to === "back" ? 0 : command.to % length
       if (to !== self) return command
@@ -59,8 +59,8 @@ describe("a system that is the only subsystem of another", () => {
     fc.assert(
       fc.property(systemDescription, (description) => {
         const { definition } = systemOf(description)
-        const alone = checked(randomSystem(description), MOST_STATES)
-        fc.pre(alone.distinct < MOST_STATES)
+        const alone = checked(randomSystem(description), MAX_STATES)
+        fc.pre(alone.distinct < MAX_STATES)
         const { clock, network } = definition
         const whole = composedSystem({
           name: "whole",
@@ -79,8 +79,8 @@ describe("a system that is the only subsystem of another", () => {
       fc.property(systemDescription, (described) => {
         const description = { ...described, recorded: null, ghosts: {} }
         const { definition } = systemOf(description)
-        const { properties: _, ...alone } = checked(systemOf(description).model(), MOST_STATES)
-        fc.pre(alone.distinct < MOST_STATES)
+        const { properties: _, ...alone } = checked(systemOf(description).model(), MAX_STATES)
+        fc.pre(alone.distinct < MAX_STATES)
         const { clock, network } = definition
         const players = Object.fromEntries(namesOf(description).map((name) => [name, `${name}'s player`]))
         const part = subsystem("part", definition, players)
@@ -109,7 +109,7 @@ describe("two independent subsystems", () => {
     ...toOthers({
       ...description,
       behaviours: pairOf(description).map((behaviour) =>
-        commanding(behaviour, (command) => ["reply", "now"].includes(command.kind) ? undefined : command)
+        mapCommands(behaviour, (command) => ["reply", "now"].includes(command.kind) ? undefined : command)
       ),
     }),
     network: { ...description.network, order: "fifo", loss: 0, duplication: 0, partitions: 0, links: 0 },
@@ -119,8 +119,8 @@ describe("two independent subsystems", () => {
     ghosts: {},
   }))
   const sizeOf = (model: Parameters<typeof checked>[0]) => {
-    const { depth, distinct } = checked(model, MOST_STATES)
-    fc.pre(distinct < MOST_STATES)
+    const { depth, distinct } = checked(model, MAX_STATES)
+    fc.pre(distinct < MAX_STATES)
     return { depth, distinct }
   }
 
@@ -128,7 +128,7 @@ describe("two independent subsystems", () => {
     fc.assert(
       fc.property(independent, independent, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
-        fc.pre(first!.distinct * second!.distinct < 4 * MOST_STATES)
+        fc.pre(first!.distinct * second!.distinct < 4 * MAX_STATES)
         const whole = composedSystem({
           name: "whole",
           subsystems: [subsystem("one", systemOf(one).definition), subsystem("other", systemOf(other).definition)],
@@ -152,7 +152,7 @@ describe("two independent subsystems", () => {
     fc.assert(
       fc.property(spared, spared, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
-        fc.pre(first!.distinct * second!.distinct < 4 * MOST_STATES)
+        fc.pre(first!.distinct * second!.distinct < 4 * MAX_STATES)
         const [a, b] = [
           subsystem("a", systemOf(one).definition, { p: "both" }),
           subsystem("b", systemOf(other).definition, { p: "both" }),
@@ -183,8 +183,8 @@ describe("a process whose roles have wires between them", () => {
       const commands: Array<Command> = []
       let now = { ...state, [role]: reaction.state }
       for (const command of reaction.commands) {
-        const isTold = command._tag === "SendReply" && (role === "a") === (command.value === "done")
-        if (isTold) {
+        const isWired = command._tag === "SendReply" && (role === "a") === (command.value === "done")
+        if (isWired) {
           const [input, args] = role === "a" ? ["go", {}] : ["put", { n: command.value, by: "a" }]
           const then = step(now, other, roles[other].inputs[input]!.on(now[other], args, { now: 0 }))
           if (then._tag !== "Next") continue
@@ -197,7 +197,7 @@ describe("a process whose roles have wires between them", () => {
     const { a, b } = roles
     const both = (of: (role: Role, process: AnyProcess) => ReadonlyArray<readonly [string, any]>) =>
       Object.fromEntries([...of("a", a), ...of("b", b)])
-    const hear = (state: any, message: any, context: MessageContext) => {
+    const onMessage = (state: any, message: any, context: MessageContext) => {
       const role = context.from.startsWith("a") ? "a" : "b"
       return step(state, role, roles[role].receive[message._tag]!(state[role], message, context))
     }
@@ -214,7 +214,7 @@ describe("a process whose roles have wires between them", () => {
         state: { a: a.start.state, b: b.start.state },
         commands: starts.flatMap(({ commands }) => commands),
       },
-      receive: Object.fromEntries(Object.keys(a.receive).map((tag) => [tag, hear])),
+      receive: Object.fromEntries(Object.keys(a.receive).map((tag) => [tag, onMessage])),
       timers: both((role, { timers }) =>
         Object.entries(timers).map(([timer, on]) => [
           `${role} ${timer}`,
@@ -264,14 +264,14 @@ describe("a process whose roles have wires between them", () => {
           composedSystem({ name: "whole", subsystems: [a, b], processes: [named("both", both)], network: fifo() })
             .model()
         const roles = { a: a.roles.p, b: b.roles.p }
-        const hand = checked(whole(byHand(roles)), MOST_STATES)
-        fc.pre(hand.distinct < MOST_STATES)
+        const hand = checked(whole(byHand(roles)), MAX_STATES)
+        fc.pre(hand.distinct < MAX_STATES)
         const wires = {
           "b.go": { a: (reply: unknown) => reply === "done" ? {} : undefined },
           "a.put": { b: (reply: unknown) => reply === "done" ? undefined : { n: reply, by: "a" } },
         }
         expect(checked(whole(composedProcess(roles, wires)))).toEqual(hand)
-        if (hand.distinct !== checked(whole(composedProcess(roles)), MOST_STATES).distinct) wired++
+        if (hand.distinct !== checked(whole(composedProcess(roles)), MAX_STATES).distinct) wired++
       }),
       { numRuns: models(20), ...replay },
     )
@@ -280,10 +280,10 @@ describe("a process whose roles have wires between them", () => {
 })
 
 describe("a process that plays several roles", () => {
-  const Told = Schema.TaggedUnion({ Order: { price: Schema.Int }, Paid: {} })
+  const Message = Schema.TaggedUnion({ Order: { price: Schema.Int }, Paid: {} })
   const taking = machine({
     volatile: { taken: Schema.Int },
-    messages: Told,
+    messages: Message,
     timers: ["bank"],
     replies: Schema.Struct({ price: Schema.Int }),
   })
@@ -295,7 +295,7 @@ describe("a process that plays several roles", () => {
   })
   const paying = machine({
     durable: { charged: Schema.Int },
-    messages: Told,
+    messages: Message,
     replies: Schema.Literals(["paid", "again"]),
     peers: ["bank"],
   })
@@ -315,11 +315,11 @@ describe("a process that plays several roles", () => {
   const clerk = composedProcess({ taker, payer }, {
     "payer.charge": { taker: ({ price }) => price > 0 ? { price } : undefined },
   })
-  const told = (message: typeof Told.Type, from = "ann", state = clerk.start.state) =>
+  const deliver = (message: typeof Message.Type, from = "ann", state = clerk.start.state) =>
     react("clerk", clerk, state, { _tag: "Message", message }, { now: 0, from })
 
   it("runs the inputs that a reply triggers in the same step", () => {
-    expect(told({ _tag: "Order", price: 2 })).toEqual({
+    expect(deliver({ _tag: "Order", price: 2 })).toEqual({
       _tag: "Next",
       state: { "taker.taken": 1, "payer.charged": 2 },
       commands: [
@@ -331,12 +331,14 @@ describe("a process that plays several roles", () => {
 
   it("drops a reply whose wired input is ignored, and passes an unwired reply to the environment", () => {
     const spent = { "taker.taken": 0, "payer.charged": 3 }
-    expect(told({ _tag: "Order", price: 2 }, "ann", spent)).toEqual({
+    expect(deliver({ _tag: "Order", price: 2 }, "ann", spent)).toEqual({
       _tag: "Next",
       state: { "taker.taken": 1, "payer.charged": 3 },
       commands: [],
     })
-    expect(told({ _tag: "Order", price: 0 })).toMatchObject({ commands: [{ _tag: "SendReply", value: { price: 0 } }] })
+    expect(deliver({ _tag: "Order", price: 0 })).toMatchObject({
+      commands: [{ _tag: "SendReply", value: { price: 0 } }],
+    })
   })
 
   it("prefixes fields, timers and inputs with the role name, and exposes only unwired inputs", () => {
@@ -358,8 +360,8 @@ describe("a process that plays several roles", () => {
   })
 
   it("routes a message to the role that has the sender as a peer", () => {
-    expect(told({ _tag: "Paid" }, "bank")).toMatchObject({ commands: [{ _tag: "SendReply", value: "paid" }] })
-    expect(() => told({ _tag: "Paid" }, "ann")).toThrow(
+    expect(deliver({ _tag: "Paid" }, "bank")).toMatchObject({ commands: [{ _tag: "SendReply", value: "paid" }] })
+    expect(() => deliver({ _tag: "Paid" }, "ann")).toThrow(
       "the process ann sends Paid to a process in which only the role payer handles it, and only from other peers",
     )
     expect(() => composedProcess({ one: taker, other: taker })).toThrow(SharedMessage)
@@ -463,9 +465,9 @@ describe("a subsystem", () => {
   })
 
   it("is limited by its own fault budgets and by those of the composed system", () => {
-    const frail = system({ ...given, faults: { crashStop: 1 } }).definition
-    const subsystems = [subsystem("x", frail), subsystem("y", frail)]
-    const most = (faults: object) => {
+    const crashing = system({ ...given, faults: { crashStop: 1 } }).definition
+    const subsystems = [subsystem("x", crashing), subsystem("y", crashing)]
+    const holdingProperties = (faults: object) => {
       const { always, model } = composedSystem({ name: "whole", subsystems, network: unordered(), faults })
       const stopped = (s: any) => ["x.a", "x.b", "y.a", "y.b"].filter((name) => s.status[name] === "stopped")
       const { properties } = checked(model({
@@ -475,7 +477,7 @@ describe("a subsystem", () => {
       }))
       return Object.entries(properties).filter(([, { verdict }]) => verdict === "holds").map(([name]) => name)
     }
-    expect(most({})).toEqual(["three", "apart"])
-    expect(most({ crashStop: 1 })).toEqual(["two", "three", "apart"])
+    expect(holdingProperties({})).toEqual(["three", "apart"])
+    expect(holdingProperties({ crashStop: 1 })).toEqual(["two", "three", "apart"])
   })
 })

@@ -35,7 +35,7 @@ const receiver = (behaviour: Partial<Behaviour> = {}) =>
     receive: { Item: ({ got }, { n }) => got.length < 3 ? next({ got: `${got}${n}` }) : ignore },
     ...behaviour,
   })
-const asks = (...items: ReadonlyArray<number>): Partial<Behaviour> => ({
+const sendsOnInput = (...items: ReadonlyArray<number>): Partial<Behaviour> => ({
   inputs: { ask: input(({ got }) => got === "asked" ? ignore : next({ got: "asked" }, items.map(item))) },
 })
 const notices: Partial<Behaviour> = { closed: (state, { from }) => next({ got: `${state.got}-${from}` }) }
@@ -60,14 +60,17 @@ describe("a connection", () => {
     expect(steps(two(connections(), {}, sender([1, 2])))).toEqual(["deliver(a → b)"])
   })
 
-  it.each(["crashStop", "crashRecovery", "replacement"] as const)("drops its messages when an end crashes: %s", (fault) => {
-    for (const faults of [a(fault), b(fault)]) {
-      const model = two(connections(), faults, sender([1, 2]))
-      const isGone = ({ status }: any) => status.a !== "up" || status.b !== "up"
-      expect(seen(model, (s) => isGone(s) ? `gone ${toB(s)}` : "")).toEqual(["", "gone "])
-      expect(Object.keys(model.actions)).not.toContain("loseUnsent")
-    }
-  })
+  it.each(["crashStop", "crashRecovery", "replacement"] as const)(
+    "drops its messages when an end crashes: %s",
+    (fault) => {
+      for (const faults of [a(fault), b(fault)]) {
+        const model = two(connections(), faults, sender([1, 2]))
+        const hasFailed = ({ status }: any) => status.a !== "up" || status.b !== "up"
+        expect(seen(model, (s) => hasFailed(s) ? `gone ${toB(s)}` : "")).toEqual(["", "gone "])
+        expect(Object.keys(model.actions)).not.toContain("loseUnsent")
+      }
+    },
+  )
 
   it("stays open while an end is paused", () => {
     const model = two(connections(), b("pause"), sender([1, 2]))
@@ -99,14 +102,14 @@ describe("a connection", () => {
 
 describe("the surviving end of a broken connection", () => {
   it("loses the messages that it sends until it notices the break", () => {
-    const model = two(connections({ disconnects: 1 }), {}, sender([], asks(1)))
+    const model = two(connections({ disconnects: 1 }), {}, sender([], sendsOnInput(1)))
     const sent = (s: any) =>
       s.left.disconnects === 0 && s.state.a.got === "asked" && s.state.b.got === "" && open(s) === ""
     expect(seen(model, (s) => sent(s) ? toB(s) : "none")).toEqual(["", "1", "none"])
   })
 
   it("notices the break before it receives over the next connection", () => {
-    const model = two(connections({ disconnects: 1 }), {}, sender([], asks(1)))
+    const model = two(connections({ disconnects: 1 }), {}, sender([], sendsOnInput(1)))
     const waits = (s: any) => toB(s) === "1" && open(s) === "ba"
     expect(enabledWhere(model, waits)).toEqual(["closed"])
   })
@@ -227,7 +230,7 @@ describe("log shipping to a backup that crashes", () => {
 })
 
 it("does not run `closed` if the other end is not a declared peer", () => {
-  const hearing = (peers: ReadonlyArray<string>) => {
+  const notifications = (peers: ReadonlyArray<string>) => {
     const { next, process } = machine({ volatile: { heard: Schema.Boolean }, messages: Schema.Never, peers })
     const model = system({
       name: "hearing",
@@ -239,8 +242,8 @@ it("does not run `closed` if the other end is not a declared peer", () => {
     }).model()
     return seen(model, (s) => `${s.state.a.heard}`)
   }
-  expect(hearing(["b"])).toEqual(["false", "true"])
-  expect(hearing(["c"])).toEqual(["false"])
+  expect(notifications(["b"])).toEqual(["false", "true"])
+  expect(notifications(["c"])).toEqual(["false"])
 })
 
 describe("validation rejects", () => {

@@ -49,9 +49,9 @@ const sent = (network: AnyNetwork, { faults = {}, receiver: to = takes }: {
   }).model()
 
 /** The sender's tick counts at which the message can be in flight. */
-const onItsWayAt = (model: Model<any>): ReadonlyArray<string> => {
-  const isOnItsWay = (s: any) => s.network === undefined ? s.channels["a → b"].length > 0 : s.network.length > 0
-  return seen(model, (s) => isOnItsWay(s) ? s.state.a.time : "").filter((time) => time !== "")
+const inFlightAt = (model: Model<any>): ReadonlyArray<string> => {
+  const isInFlight = (s: any) => s.network === undefined ? s.channels["a → b"].length > 0 : s.network.length > 0
+  return seen(model, (s) => isInFlight(s) ? s.state.a.time : "").filter((time) => time !== "")
 }
 /** The sender's tick counts at which the message can be delivered. */
 const arrivesAt = (model: Model<any>): ReadonlyArray<number> =>
@@ -73,7 +73,7 @@ describe.each(
     const model = sent(network(upToTwo))
     expect(arrivesAt(model)).toEqual([0, 1, 2])
     // The sender's count lags by one between a tick and its timeout, so delivery is possible at count 0.
-    expect(onItsWayAt(model)).toEqual(["0", "1", "2"])
+    expect(inFlightAt(model)).toEqual(["0", "1", "2"])
     expect(enabledWhere(model, (s) => s.state.a.time === 0 && s.timers[0]?.at === 1)).toEqual(["tick"])
   })
 
@@ -88,7 +88,7 @@ describe.each(
       const late = fault === "crashStop" || (fault !== "pause" && network(upToTwo).order === "connections")
         ? ["0", "1", "2"]
         : ["0", "1", "2", "3", "4"]
-      expect(onItsWayAt(model)).toEqual(late)
+      expect(inFlightAt(model)).toEqual(late)
     }
   })
 
@@ -103,27 +103,27 @@ describe.each(
   })
 
   it("does not block the clock while its link is cut", () => {
-    expect(onItsWayAt(sent({ ...network(upToTwo), links: 1 }))).toEqual(["0", "1", "2", "3", "4"])
-    expect(onItsWayAt(sent({ ...network(upToTwo), partitions: 1 }))).toEqual(["0", "1", "2", "3", "4"])
+    expect(inFlightAt(sent({ ...network(upToTwo), links: 1 }))).toEqual(["0", "1", "2", "3", "4"])
+    expect(inFlightAt(sent({ ...network(upToTwo), partitions: 1 }))).toEqual(["0", "1", "2", "3", "4"])
   })
 
   it("does not block the clock while its receiver defers it", () => {
-    expect(onItsWayAt(sent(network(upToTwo), { receiver: receiver(() => defer) }))).toEqual(["0", "1", "2", "3", "4"])
+    expect(inFlightAt(sent(network(upToTwo), { receiver: receiver(() => defer) }))).toEqual(["0", "1", "2", "3", "4"])
   })
 
   it("meets the maximum delay even if it is ignored and dropped", () => {
-    expect(onItsWayAt(sent(network(upToTwo), { receiver: receiver(() => ignore) }))).toEqual(["0", "1", "2"])
+    expect(inFlightAt(sent(network(upToTwo), { receiver: receiver(() => ignore) }))).toEqual(["0", "1", "2"])
   })
 })
 
 describe("a message", () => {
   it("does not block the clock if it is ignored and kept", () => {
     const model = sent(unordered({ ...upToTwo, ignored: "kept" }), { receiver: receiver(() => ignore) })
-    expect(onItsWayAt(model)).toEqual(["0", "1", "2", "3", "4"])
+    expect(inFlightAt(model)).toEqual(["0", "1", "2", "3", "4"])
   })
 
   it("meets the maximum delay with its duplicates too", () => {
-    expect(onItsWayAt(sent(unordered({ ...upToTwo, duplication: 2 })))).toEqual([
+    expect(inFlightAt(sent(unordered({ ...upToTwo, duplication: 2 })))).toEqual([
       "0",
       "1",
       "2",
@@ -147,9 +147,9 @@ describe("a message", () => {
       network: connections({ ...upToTwo, disconnects: 1 }),
       clock: {},
     }).model()
-    expect(onItsWayAt(model)).toEqual(["0", "1", "2", "3", "4"])
-    const isHeard = (s: any) => s.channels["a → b"].length > 0 && s.broken.length === 0
-    const enabled = enabledWhere(model, (s) => isHeard(s) && s.channels["a → b"][0].age === 2)
+    expect(inFlightAt(model)).toEqual(["0", "1", "2", "3", "4"])
+    const isDeliverable = (s: any) => s.channels["a → b"].length > 0 && s.broken.length === 0
+    const enabled = enabledWhere(model, (s) => isDeliverable(s) && s.channels["a → b"][0].age === 2)
     expect(enabled).toContain("deliver")
     expect(enabled).not.toContain("tick")
   })

@@ -63,8 +63,8 @@ const pair = (
 
 const wrongly = (n: number): Detector => ({ kind: "eventuallyPerfect", wrongSuspicions: n })
 /** The projections of the states in which the backup leads. */
-const leadsWhen = (model: Model<any>, look: (s: any) => string): ReadonlyArray<string> =>
-  seen(model, (s) => s.state.b.leads ? look(s) : "-").filter((text) => text !== "-")
+const leadsWhen = (model: Model<any>, project: (s: any) => string): ReadonlyArray<string> =>
+  seen(model, (s) => s.state.b.leads ? project(s) : "-").filter((text) => text !== "-")
 const status = (s: any): string => s.status.a
 
 /** Whether the backup's plain timer has fired, so that only the one monitoring the primary can remain. */
@@ -96,23 +96,26 @@ describe("a timer that is named after a process", () => {
     expect(enabledWhere(pair("perfect", { faults }), others)).not.toContain("timeout")
   })
 
-  it.each([unordered(), fifo()])("fires under failStop only if no message from that process is in flight: %j", (network) => {
-    const flying = (s: any) => s.state.a.sent && !s.state.b.got && (s.network ?? s.channels["a → b"]).length > 0
-    const look = (s: any) => flying(s) ? "flying" : "nothing"
-    expect(leadsWhen(pair("perfect", { network }), look)).toEqual(["flying", "nothing"])
-    expect(leadsWhen(pair("failStop", { network }), look)).toEqual(["nothing"])
-  })
+  it.each([unordered(), fifo()])(
+    "fires under failStop only if no message from that process is in flight: %j",
+    (network) => {
+      const isInFlight = (s: any) => s.state.a.sent && !s.state.b.got && (s.network ?? s.channels["a → b"]).length > 0
+      const project = (s: any) => isInFlight(s) ? "flying" : "nothing"
+      expect(leadsWhen(pair("perfect", { network }), project)).toEqual(["flying", "nothing"])
+      expect(leadsWhen(pair("failStop", { network }), project)).toEqual(["nothing"])
+    },
+  )
 
   it("fires over connections once the peer has stopped, since its messages are dropped", () => {
     const network = connections()
-    const look = (s: any) => `${s.status.a} ${s.channels["a → b"].length}`
-    expect(leadsWhen(pair("perfect", { network }), look)).toEqual(["stopped 0"])
-    expect(leadsWhen(pair("failStop", { network }), look)).toEqual(["stopped 0"])
+    const project = (s: any) => `${s.status.a} ${s.channels["a → b"].length}`
+    expect(leadsWhen(pair("perfect", { network }), project)).toEqual(["stopped 0"])
+    expect(leadsWhen(pair("failStop", { network }), project)).toEqual(["stopped 0"])
   })
 
   it("spends the budget only on wrong suspicions, and never exceeds it", () => {
-    const look = (s: any) => `${s.status.a} ${s.left.wrongSuspicions}`
-    expect(leadsWhen(pair(wrongly(1)), look)).toEqual(["stopped 0", "stopped 1", "up 0"])
+    const project = (s: any) => `${s.status.a} ${s.left.wrongSuspicions}`
+    expect(leadsWhen(pair(wrongly(1)), project)).toEqual(["stopped 0", "stopped 1", "up 0"])
     const other = backups.process({
       receive: { Item: (state) => backups.next(state) },
       initial: { leads: false, got: false },
@@ -133,9 +136,9 @@ describe("a timer that is named after a process", () => {
   })
 
   it("fires if that process is up but unreachable", () => {
-    const look = (s: any) => `${s.status.a} ${JSON.stringify(s.cut)} ${s.cutLinks}`
+    const project = (s: any) => `${s.status.a} ${JSON.stringify(s.cut)} ${s.cutLinks}`
     const faults = {}
-    expect(leadsWhen(pair("perfect", { faults, network: unordered({ partitions: 1 }) }), look)).toEqual([
+    expect(leadsWhen(pair("perfect", { faults, network: unordered({ partitions: 1 }) }), project)).toEqual([
       `up ["b"] `,
       "up null ",
     ])

@@ -39,7 +39,7 @@ const member = (behaviour: Partial<Behaviour> = {}) =>
   })
 
 /** A one-shot input that issues these commands. */
-const asked = (...commands: ReadonlyArray<Parameters<typeof next>[1]>) => ({
+const oneShot = (...commands: ReadonlyArray<Parameters<typeof next>[1]>) => ({
   ask: input((state) => state.kept === 0 ? next({ kept: 1, lost: 1 }, ...commands as []) : ignore),
 })
 
@@ -74,18 +74,18 @@ const after = (
 const sends = (...ns: ReadonlyArray<number>): Partial<Behaviour> => ({
   start: (state) => next(state, ns.map((n) => send("q", note(n)))),
 })
-const flying = (s: any): ReadonlyArray<number> => s.network.map(({ message }: any) => message.n)
+const inFlight = (s: any): ReadonlyArray<number> => s.network.map(({ message }: any) => message.n)
 const channel = (s: any): ReadonlyArray<number> => s.channels["p → q"].map(({ n }: any) => n)
 
 const of = (event: string, n = 1) => `${event}(p → q: Note{n: ${n}})`
 const inOrder = (event: string) => `${event}(p → q)`
 
-const everything = {
+const recordAll = {
   invocation: (seen: Observation) => ({ client: "c", operation: seen._tag }),
   response: () => undefined,
 }
 /** The observations that the history has recorded, in order. */
-const noted = (s: any): ReadonlyArray<string> => {
+const recordedTags = (s: any): ReadonlyArray<string> => {
   const { abandoned = [], pending } = s.history.c ?? { pending: null }
   return [...abandoned, ...(pending === null ? [] : [pending])].map(({ operation }: any) => operation)
 }
@@ -93,23 +93,23 @@ const noted = (s: any): ReadonlyArray<string> => {
 describe("a reaction", () => {
   it("of `next` consumes the message and is recorded, even if the state is unchanged", () => {
     for (const network of [unordered(), fifo()]) {
-      const model = modelOf({ network, recording: everything }, sends(1), { receive: { Note: (state) => next(state) } })
+      const model = modelOf({ network, recording: recordAll }, sends(1), { receive: { Note: (state) => next(state) } })
       const { can, s } = after(model, network.order === "fifo" ? inOrder("deliver") : of("deliver"))
-      expect([can, noted(s)]).toEqual([[], ["Sent", "Delivered"]])
+      expect([can, recordedTags(s)]).toEqual([[], ["Sent", "Delivered"]])
     }
   })
 
   it("is recorded as its event, followed by its commands in order", () => {
-    const ask = asked(reply(1), send("q", note(1)), reply(2))
-    expect(noted(after(modelOf({ recording: everything }, { inputs: ask }), "p.ask").s))
+    const ask = oneShot(reply(1), send("q", note(1)), reply(2))
+    expect(recordedTags(after(modelOf({ recording: recordAll }, { inputs: ask }), "p.ask").s))
       .toEqual(["Chosen", "Replied", "Sent", "Replied"])
   })
 
   it("of `ignore` drops the message without recording it", () => {
     for (const network of [unordered(), fifo()]) {
-      const model = modelOf({ network, recording: everything }, sends(1), { receive: { Note: () => ignore } })
+      const model = modelOf({ network, recording: recordAll }, sends(1), { receive: { Note: () => ignore } })
       const { can, s } = after(model, network.order === "fifo" ? inOrder("deliver") : of("deliver"))
-      expect([can, noted(s), s.state.q]).toEqual([[], ["Sent"], initial])
+      expect([can, recordedTags(s), s.state.q]).toEqual([[], ["Sent"], initial])
     }
   })
 
@@ -168,7 +168,7 @@ describe("a message", () => {
 
   it("stays in flight under unbounded duplication, and has no delivery step if it is ignored", () => {
     const network = unordered({ duplication: "unbounded" })
-    expect(flying(after(modelOf({ network }, sends(1)), of("deliver"), of("deliver")).s)).toEqual([1])
+    expect(inFlight(after(modelOf({ network }, sends(1)), of("deliver"), of("deliver")).s)).toEqual([1])
     expect(after(modelOf({ network }, sends(1), { receive: { Note: () => ignore } })).can).toEqual([])
   })
 
@@ -210,11 +210,11 @@ describe("a message", () => {
     const end = modelOf({ faults, network: fifo() }, restarted)
     expect(channel(after(end, "crash(process: p)", inOrder("loseUnsent")).s)).toEqual([1])
     expect(after(end, "crash(process: p)", "restart(process: p)").can).toEqual([inOrder("deliver")])
-    const lasting = [
+    const subsuming = [
       unordered({ loss: "unbounded" }),
       unordered({ duplication: "unbounded" }),
     ]
-    for (const network of lasting) {
+    for (const network of subsuming) {
       expect(Object.keys(modelOf({ faults, network }, restarted).actions)).not.toContain("loseUnsent")
     }
   })
@@ -230,7 +230,11 @@ describe("a process", () => {
 
   it("keeps its durable fields in a crash, resets its volatile ones, and loses its timers", () => {
     const faults = { crashRecovery: { total: 2, each: 1 } }
-    const model = modelOf({ faults }, { ...starts, inputs: asked(reply(1)), restart: (state) => next(state, reply(8)) })
+    const model = modelOf({ faults }, {
+      ...starts,
+      inputs: oneShot(reply(1)),
+      restart: (state) => next(state, reply(8)),
+    })
     const { can, s } = after(model, "p.ask", "crash(process: p)")
     expect(s).toMatchObject({
       state: { p: { kept: 1, lost: 5 } },
@@ -248,8 +252,8 @@ describe("a process", () => {
   })
 
   it("may crash mid-step, after writing its state and before executing any command", () => {
-    const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } }, recording: everything }, {
-      inputs: asked(send("q", note(1)), setTimer("t"), reply(1)),
+    const model = modelOf({ faults: { crashRecovery: { total: 1, of: ["p"] } }, recording: recordAll }, {
+      inputs: oneShot(send("q", note(1)), setTimer("t"), reply(1)),
     })
     expect(after(model).can).toEqual(["crash(process: p)", "p.ask", "p.askAndCrash"])
     const { s } = after(model, "p.askAndCrash")
@@ -261,8 +265,8 @@ describe("a process", () => {
       replies: [],
       left: { crashRecovery: 0 },
     })
-    expect(noted(s)).toEqual(["Chosen"])
-    expect(after(modelOf({ faults: { crashRecovery: 1 } }, { inputs: asked() })).can).not.toContain("p.askAndCrash")
+    expect(recordedTags(s)).toEqual(["Chosen"])
+    expect(after(modelOf({ faults: { crashRecovery: 1 } }, { inputs: oneShot() })).can).not.toContain("p.askAndCrash")
   })
 
   it("may crash in the middle of a timeout or a redelivery", () => {
@@ -281,14 +285,14 @@ describe("a process", () => {
       replies: [],
       left: { duplication: 0, crashRecovery: 0 },
     })
-    expect(flying(twice.s)).toEqual([1])
-    expect(flying(after(model, of("deliverAndCrash")).s)).toEqual([])
+    expect(inFlight(twice.s)).toEqual([1])
+    expect(inFlight(after(model, of("deliverAndCrash")).s)).toEqual([])
   })
 
   it("may stop mid-step only if that differs from stopping afterwards", () => {
     const faults = { crashStop: { total: 1, of: ["p"] } }
-    const inputs = asked(send("q", note(1)), setTimer("t"), reply(1))
-    const model = modelOf({ faults, recording: everything }, { inputs })
+    const inputs = oneShot(send("q", note(1)), setTimer("t"), reply(1))
+    const model = modelOf({ faults, recording: recordAll }, { inputs })
     expect(after(model).can).toEqual(["p.ask", "p.askAndStop", "stop(process: p)"])
     const { s } = after(model, "p.askAndStop")
     expect(s).toMatchObject({
@@ -299,17 +303,17 @@ describe("a process", () => {
       replies: [],
       left: { crashStop: 0 },
     })
-    expect(noted(s)).toEqual(["Chosen"])
+    expect(recordedTags(s)).toEqual(["Chosen"])
     // `loseUnsent` covers a send, unless a history records it.
-    const sending = (more: object) => after(modelOf({ faults, ...more }, { inputs: asked(send("q", note(1))) })).can
-    expect(sending({ recording: everything })).toContain("p.askAndStop")
+    const sending = (more: object) => after(modelOf({ faults, ...more }, { inputs: oneShot(send("q", note(1))) })).can
+    expect(sending({ recording: recordAll })).toContain("p.askAndStop")
     expect(sending({})).not.toContain("p.askAndStop")
   })
 
   it("has its in-flight and future messages dropped once it has stopped", () => {
     const faults = { crashStop: { total: 1, of: ["q"] } }
-    const inputs = asked(send("q", note(3)))
-    const sent = ({ s }: { readonly s: any }) => s.network === undefined ? channel(s) : flying(s)
+    const inputs = oneShot(send("q", note(3)))
+    const sent = ({ s }: { readonly s: any }) => s.network === undefined ? channel(s) : inFlight(s)
     for (const network of [unordered(), unordered({ duplication: "unbounded" }), fifo()]) {
       const model = modelOf({ faults, network }, { ...sends(1, 2), inputs })
       expect(sent(after(model))).toEqual([1, 2])
@@ -321,14 +325,14 @@ describe("a process", () => {
   it("keeps its incoming messages in flight while it is down or wiped", () => {
     for (const [fault, event] of [["crashRecovery", "crash"], ["replacement", "wipe"]] as const) {
       const model = modelOf({ faults: { [fault]: { total: 1, of: ["q"] } } }, sends(1))
-      expect(flying(after(model, `${event}(process: q)`).s)).toEqual([1])
+      expect(inFlight(after(model, `${event}(process: q)`).s)).toEqual([1])
     }
   })
 
   it("stops permanently with its whole state intact, and cannot stop while it is down", () => {
     const model = modelOf({ faults: { crashStop: { total: 2, of: ["p"] }, crashRecovery: { total: 1, of: ["p"] } } }, {
       ...starts,
-      inputs: asked(),
+      inputs: oneShot(),
     })
     const { can, s } = after(model, "p.ask", "stop(process: p)")
     expect([s.state.p, s.lost.p, s.timers, can]).toEqual([{ kept: 1, lost: 1 }, 1, [], []])
@@ -339,7 +343,7 @@ describe("a process", () => {
     const once = { total: 1, of: ["p"] }
     const model = modelOf({ faults: { pause: once, crashStop: once, crashRecovery: once } }, {
       ...starts,
-      inputs: asked(),
+      inputs: oneShot(),
     })
     const { can, s } = after(model, "pause(process: p)")
     expect([can, s.timers.length, s.state.p]).toEqual([["resume(process: p)"], 1, { kept: 0, lost: 5 }])
@@ -467,7 +471,7 @@ describe("the variables", () => {
     const always = ["cut", "cutLinks", "kept", "left", "leftOf", "lost", "replies", "state", "status", "timers"]
     expect(Object.keys(modelOf({}).variables).toSorted()).toEqual([...always, "network"].toSorted())
     expect(Object.keys(modelOf({ network: fifo() }).variables).toSorted()).toEqual([...always, "channels"].toSorted())
-    expect(Object.keys(modelOf({ clock: { horizon: 1 }, recording: everything }).variables).toSorted())
+    expect(Object.keys(modelOf({ clock: { horizon: 1 }, recording: recordAll }).variables).toSorted())
       .toEqual([...always, "network", "clock", "offset", "history"].toSorted())
   })
 
@@ -502,8 +506,12 @@ describe("the variables", () => {
   })
 
   it("hold a repeated reply once in `replies`, but twice in the history", () => {
-    const twice = modelOf({ recording: everything }, { inputs: asked(reply(1), reply(1)) })
+    const twice = modelOf({ recording: recordAll }, { inputs: oneShot(reply(1), reply(1)) })
     const { s } = after(twice, "p.ask")
-    expect([s.replies, noted(s)]).toEqual([[{ _tag: "Reply", from: "p", value: 1 }], ["Chosen", "Replied", "Replied"]])
+    expect([s.replies, recordedTags(s)]).toEqual([[{ _tag: "Reply", from: "p", value: 1 }], [
+      "Chosen",
+      "Replied",
+      "Replied",
+    ]])
   })
 })

@@ -39,11 +39,11 @@ const withoutLoseUnsent = (model: Model<any>): Model<any> =>
   variant(model, `${model.name}, all sent`, ({ action }) => ({ actions: { loseUnsent: action(() => false) } }))
 
 /** The status, the durable count and the volatile count. */
-const look = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.remembered}`
+const summary = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.remembered}`
 
 describe("a process that crashes", () => {
   it("takes no further step after a crash-stop", () => {
-    expect(seen(counting({ crashStop: 1 }), look)).toEqual([
+    expect(seen(counting({ crashStop: 1 }), summary)).toEqual([
       "stopped 00",
       "stopped 11",
       "stopped 22",
@@ -55,7 +55,7 @@ describe("a process that crashes", () => {
   })
 
   it("recovers its durable state, and loses its volatile state", () => {
-    expect(seen(counting({ crashRecovery: 1 }), look)).toEqual([
+    expect(seen(counting({ crashRecovery: 1 }), summary)).toEqual([
       "down 00",
       "down 10",
       "down 20",
@@ -150,11 +150,11 @@ describe("a process without a `restart` handler", () => {
   const remarks = (model: Model<any>) => Effect.runSync(check(model)).remarks
 
   it("reruns `start` on its persisted fields and its initial volatile fields", () => {
-    const look = ({ state: { p }, status, timers }: any) =>
+    const summary = ({ state: { p }, status, timers }: any) =>
       `${status.p} ${p.starts} ${p.noted} ${p.here}${
         timers.some(({ process }: any) => process === "p") ? ", waits" : ""
       }`
-    expect(seen(starting(), look).filter((state) => state.startsWith("up"))).toEqual([
+    expect(seen(starting(), summary).filter((state) => state.startsWith("up"))).toEqual([
       "up 1 1 1",
       "up 1 1 1, waits",
       "up 2 2 1",
@@ -275,7 +275,10 @@ describe("a crash in the middle of sending", () => {
   const recovers: Faults = { crashRecovery: { total: 1, of: ["a"] } }
 
   /** The items that the receivers have in the terminal states. */
-  const inTheEnd = (model: Model<any>, mayBeLast: (state: any) => boolean = () => true): ReadonlyArray<string> => {
+  const finalDeliveries = (
+    model: Model<any>,
+    mayBeLast: (state: any) => boolean = () => true,
+  ): ReadonlyArray<string> => {
     const { edges, states } = explore(model, 10_000)
     const left = new Set(edges.map(({ from }) => from))
     const last = states.filter((state, index) => !left.has(index) && mayBeLast(state)) as ReadonlyArray<any>
@@ -286,19 +289,19 @@ describe("a crash in the middle of sending", () => {
     steps(model).filter((step) => step.startsWith("loseUnsent"))
 
   it.each([unordered(), fifo()])("lets a broadcast reach any subset: %j", (network) => {
-    expect(inTheEnd(sending(network, stops, toAll))).toEqual(["", "1", "12", "123", "13", "2", "23", "3"])
-    expect(inTheEnd(sending(network, {}, toAll))).toEqual(["123"])
+    expect(finalDeliveries(sending(network, stops, toAll))).toEqual(["", "1", "12", "123", "13", "2", "23", "3"])
+    expect(finalDeliveries(sending(network, {}, toAll))).toEqual(["123"])
   })
 
   it("loses a suffix of an ordered channel", () => {
-    expect(inTheEnd(sending(fifo(), stops, thrice))).toEqual(["", "1", "12", "123"])
+    expect(finalDeliveries(sending(fifo(), stops, thrice))).toEqual(["", "1", "12", "123"])
     // An unordered network delivers any subset in any order: 1 + 3 + 3 · 2 + 3 · 2 · 1.
-    expect(inTheEnd(sending(unordered(), stops, thrice))).toHaveLength(16)
+    expect(finalDeliveries(sending(unordered(), stops, thrice))).toHaveLength(16)
   })
 
   it("does not spend the loss budget", () => {
     const model = sending(unordered({ loss: 1 }), stops, toAll)
-    expect(inTheEnd(model, ({ left }) => left.loss === 1)).toContain("")
+    expect(finalDeliveries(model, ({ left }) => left.loss === 1)).toContain("")
   })
 
   it.each([unordered(), fifo()])("loses no message after the restart: %j", (network) => {
@@ -309,8 +312,8 @@ describe("a crash in the middle of sending", () => {
 
   it("also affects messages sent on restart", () => {
     const model = sending(fifo(), { crashRecovery: { total: 2, of: ["a"] } }, sender([], [["b", 1], ["b", 2]]))
-    const isOver = ({ channels, status }: any) => status.a === "down" && channels["a → b"].length === 0
-    expect(seen(model, (s) => isOver(s) ? s.state.b.got.join("") : "")).toEqual(["", "1", "12"])
+    const isDrained = ({ channels, status }: any) => status.a === "down" && channels["a → b"].length === 0
+    expect(seen(model, (s) => isDrained(s) ? s.state.b.got.join("") : "")).toEqual(["", "1", "12"])
   })
 
   it("affects only senders that can crash", () => {
@@ -353,12 +356,12 @@ describe("a crash in the middle of sending", () => {
 })
 
 describe("reliable broadcast", () => {
-  const everybody = ["a", "b", "c"] as const
+  const members = ["a", "b", "c"] as const
   /** One process broadcasts on start. In an eager broadcast, each process relays the message on first receipt. */
   const broadcasting = (isEager: boolean, crashStop: number) => {
     const { broadcast, next, process } = machine({ volatile: { delivered: Schema.Boolean }, messages: Note })
     const member = (self: string) => {
-      const others = everybody.filter((name) => name !== self)
+      const others = members.filter((name) => name !== self)
       return process({
         initial: { delivered: self === "a" },
         start: (state) => next(state, self === "a" ? broadcast(others, Note.make({})) : []),
@@ -371,13 +374,13 @@ describe("reliable broadcast", () => {
     }
     const { deadlockFree, model } = system({
       name: "broadcasting",
-      processes: everybody.map((name) => named(name, member(name))),
+      processes: members.map((name) => named(name, member(name))),
       network: fifo(),
       faults: { crashStop },
     })
     return model({
       agreement: deadlockFree(({ delivered, status }) => {
-        const correct = everybody.filter((name) => status[name] === "up")
+        const correct = members.filter((name) => status[name] === "up")
         return correct.every((name) => delivered[name]) || !correct.some((name) => delivered[name])
       }),
     })
@@ -400,7 +403,7 @@ describe("reliable broadcast", () => {
 
 describe("a process that pauses", () => {
   it("resumes with its state unchanged", () => {
-    expect(seen(counting({ pause: 1 }), look)).toEqual([
+    expect(seen(counting({ pause: 1 }), summary)).toEqual([
       "paused 00",
       "paused 11",
       "paused 22",

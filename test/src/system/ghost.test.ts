@@ -50,7 +50,7 @@ const highest = ghost({
   next: (highest, { reaction }: GhostStep<State>) => Math.max(highest, reaction.state.count),
 })
 
-const look = (s: any): string => `${s.state.p.count} of ${s.highest.p}, ${s.status.p}`
+const summary = (s: any): string => `${s.state.p.count} of ${s.highest.p}, ${s.status.p}`
 
 describe("a ghost", () => {
   it("is a separate variable, with one value per listed process", () => {
@@ -69,7 +69,7 @@ describe("a ghost", () => {
   })
 
   it("outlives a crash, between steps and in the middle of one", () => {
-    expect(seen(counted({ highest }, { crashRecovery: { total: 1, of: ["p"] } }).model(), look)).toEqual([
+    expect(seen(counted({ highest }, { crashRecovery: { total: 1, of: ["p"] } }).model(), summary)).toEqual([
       "0 of 0, down",
       "0 of 0, up",
       "0 of 1, down",
@@ -136,7 +136,7 @@ describe("a ghost is rejected", () => {
   const changed = (change: Partial<Ghost<State, any>>): Ghosts => ({
     highest: { ...highest, ...change } as Ghost<State, any>,
   })
-  const refusal = (run: () => unknown): string => {
+  const errorOf = (run: () => unknown): string => {
     try {
       run()
     } catch (error) {
@@ -147,29 +147,29 @@ describe("a ghost is rejected", () => {
   }
 
   it.each(["written", "count"])("with the name of a field: %s", (name) => {
-    expect(refusal(() => counted({ [name]: highest }))).toBe(
+    expect(errorOf(() => counted({ [name]: highest }))).toBe(
       `the ghost ${name} has the same name as a field of the process p; rename it`,
     )
   })
 
   it.each(["state", "history", "replies"])("with the name of a built-in variable: %s", (name) => {
-    expect(refusal(() => counted({ [name]: highest }))).toBe(
+    expect(errorOf(() => counted({ [name]: highest }))).toBe(
       `the ghost ${name} has the name of a built-in variable of systems; rename it`,
     )
   })
 
   it("with no process, an unknown process or a duplicate one", () => {
-    expect(refusal(() => counted(changed({ of: [] })))).toBe(
+    expect(errorOf(() => counted(changed({ of: [] })))).toBe(
       "the ghost highest belongs to no process; list its processes in `of`",
     )
-    expect(refusal(() => counted(changed({ of: ["p", "r"] })))).toBe(
+    expect(errorOf(() => counted(changed({ of: ["p", "r"] })))).toBe(
       "the ghost highest belongs to r, which does not exist; expected one of: p, q",
     )
-    expect(refusal(() => counted(changed({ of: ["p", "p"] })))).toMatch(/p/)
+    expect(errorOf(() => counted(changed({ of: ["p", "p"] })))).toMatch(/p/)
   })
 
   it("with an unknown key", () => {
-    expect(refusal(() => ghost({ ...highest, start: 0 } as never))).toBe(
+    expect(errorOf(() => ghost({ ...highest, start: 0 } as never))).toBe(
       "unknown key start in a ghost; expected one of: of, schema, initial, next",
     )
   })

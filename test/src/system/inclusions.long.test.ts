@@ -6,11 +6,11 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { beginningAgain, type SystemDescription, systemDescription, systemOf } from "../../random-system.ts"
+import { restartDefaults, type SystemDescription, systemDescription, systemOf } from "../../random-system.ts"
 import { models, replay } from "../../replay.ts"
 import { type Core, reach, simulator, text } from "../../system-simulator.ts"
 
-const MOST_STATES = 300
+const MAX_STATES = 300
 
 /** Whether every message in flight in one state is also in flight in the other. */
 const isWithin = (one: Core, other: Core): boolean =>
@@ -30,15 +30,15 @@ interface Pair {
  * more messages in flight and more loss budget; neither disables any step. Otherwise it must step to the same state
  * without spending the added budget.
  */
-const unfollowed = ({ added = "", larger, smaller }: Pair): ReadonlyArray<string> | undefined => {
+const unmatchedSteps = ({ added = "", larger, smaller }: Pair): ReadonlyArray<string> | undefined => {
   const { definition } = systemOf(larger)
-  const { initial, steps, variables } = simulator(definition, beginningAgain(larger))
+  const { initial, steps, variables } = simulator(definition, restartDefaults(larger))
   const keepsCopies = definition.network.order === "unordered" && definition.network.duplication === "unbounded"
-  const graph = reach(simulator(systemOf(smaller).definition, beginningAgain(smaller)), MOST_STATES)
+  const graph = reach(simulator(systemOf(smaller).definition, restartDefaults(smaller)), MAX_STATES)
   if (graph === undefined) return undefined
   const isAdded = Object.hasOwn(initial.left, added)
   const isOfProcesses = Object.hasOwn(initial.leftOf, added)
-  const seen = (state: Core): Core => ({
+  const lifted = (state: Core): Core => ({
     ...state,
     ...(isAdded && { left: { ...state.left, [added]: initial.left[added] ?? 0 } }),
     ...(isOfProcesses && { leftOf: { ...state.leftOf, [added]: initial.leftOf[added] ?? {} } }),
@@ -54,15 +54,15 @@ const unfollowed = ({ added = "", larger, smaller }: Pair): ReadonlyArray<string
       ...(added === "crashRecovery" && { unforced: {} }),
     }))
   return graph.states.flatMap((state, index) => {
-    const from = seen(state)
+    const from = lifted(state)
     const following = [...(keepsCopies ? [from] : []), ...steps(from).map(({ to }) => to)]
       .map((to) => [named(to), to] as const)
     return (graph.steps[index] ?? []).flatMap(({ args, event, to }) => {
-      const after = seen(graph.states[to] as Core)
-      const isFollowed = following.some(([name, others]) =>
+      const after = lifted(graph.states[to] as Core)
+      const isMatched = following.some(([name, others]) =>
         name === named(after) && (!keepsCopies || isWithin(after, others))
       )
-      return isFollowed ? [] : [`${event}${text(args)} in ${graph.texts[index]}`]
+      return isMatched ? [] : [`${event}${text(args)} in ${graph.texts[index]}`]
     })
   })
 }
@@ -223,7 +223,7 @@ describe("every behaviour", () => {
   ])("%s", (_, pairs) => {
     fc.assert(
       fc.property(pairs, (pair) => {
-        const steps = unfollowed(pair)
+        const steps = unmatchedSteps(pair)
         fc.pre(steps !== undefined)
         expect(steps).toEqual([])
       }),

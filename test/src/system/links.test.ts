@@ -53,26 +53,29 @@ describe("a link", () => {
     expect(distinct(three(unordered({ links: "unbounded" })))).toBe(2 ** 6)
   })
 
-  it.each([unordered({ links: 1 }), fifo({ links: 1 })])("blocks only its own messages while it is cut: %j", (network) => {
-    const model = three(network, ["b", "c"], ["a"])
-    const got = seen(
-      model,
-      ({ cutLinks, left, state }) =>
-        `${cutLinks}|${
-          left.links === 0 && cutLinks.length === 0 ? "healed" : ""
-        }|${state.a.got}${state.b.got}${state.c.got}`,
-    )
-    expect(got).toContain("a → b||101")
-    expect(got).toContain("|healed|111")
-    const arrived = enabledWhere(model, (s) => s.cutLinks.includes("a → b") && s.state.a.got + s.state.c.got === 2)
-    expect(arrived).toContain("healLink")
-    expect(
-      enabledWhere(
+  it.each([unordered({ links: 1 }), fifo({ links: 1 })])(
+    "blocks only its own messages while it is cut: %j",
+    (network) => {
+      const model = three(network, ["b", "c"], ["a"])
+      const got = seen(
         model,
-        (s) => s.cutLinks.includes("a → b") && s.state.a.got + s.state.c.got === 2 && s.state.b.got === 0,
-      ),
-    ).toEqual(["healLink"])
-  })
+        ({ cutLinks, left, state }) =>
+          `${cutLinks}|${
+            left.links === 0 && cutLinks.length === 0 ? "healed" : ""
+          }|${state.a.got}${state.b.got}${state.c.got}`,
+      )
+      expect(got).toContain("a → b||101")
+      expect(got).toContain("|healed|111")
+      const arrived = enabledWhere(model, (s) => s.cutLinks.includes("a → b") && s.state.a.got + s.state.c.got === 2)
+      expect(arrived).toContain("healLink")
+      expect(
+        enabledWhere(
+          model,
+          (s) => s.cutLinks.includes("a → b") && s.state.a.got + s.state.c.got === 2 && s.state.b.got === 0,
+        ),
+      ).toEqual(["healLink"])
+    },
+  )
 
   it("is never cut from a process to itself, and can lose messages while cut", () => {
     const model = three(unordered({ links: 1, loss: 1 }), ["a", "b"])

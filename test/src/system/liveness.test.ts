@@ -19,7 +19,7 @@ const answering = machine({ messages: Message })
 const ask = asking.send("server", { _tag: "Ask" })
 
 /** Checks whether a client eventually gets a response. */
-const isAnswered = (
+const checkResponse = (
   { clock, faults = {}, network = unordered({ duplication: "unbounded" }), retries = true }: {
     readonly clock?: Clock
     readonly faults?: Faults
@@ -46,40 +46,40 @@ const isAnswered = (
     faults,
     ...(clock !== undefined && { clock }),
   })
-  const asked = model({ answered: eventually((s) => s.answered.client) })
-  const { properties: [answered] } = Effect.runSync(check(asked))
+  const checked = model({ answered: eventually((s) => s.answered.client) })
+  const { properties: [answered] } = Effect.runSync(check(checked))
   const trace = answered?.trace
   return {
     verdict: answered?.verdict,
     steps: trace?.steps.slice(1).map(({ action }) => action),
     // An independent replay must confirm that the lasso is a fair behaviour that violates the property.
-    again: trace && replay(asked, trace).violation?.property,
+    again: trace && replay(checked, trace).violation?.property,
   }
 }
 
-const broken = (...steps: ReadonlyArray<string>) => ({ verdict: "violated", steps, again: "answered" })
+const violated = (...steps: ReadonlyArray<string>) => ({ verdict: "violated", steps, again: "answered" })
 const server = (total: number | "unbounded") => ({ total, of: ["server"] })
 
 describe("the fairness of a system", () => {
   it("delivers messages, even over a lossy network if they are resent forever", () => {
     const lossy = unordered({ loss: "unbounded", duplication: "unbounded" })
-    expect(isAnswered({ retries: false })).toMatchObject({ verdict: "holds" })
-    expect(isAnswered({ retries: false, network: lossy })).toEqual(broken("lose"))
-    expect(isAnswered({ network: lossy })).toMatchObject({ verdict: "holds" })
+    expect(checkResponse({ retries: false })).toMatchObject({ verdict: "holds" })
+    expect(checkResponse({ retries: false, network: lossy })).toEqual(violated("lose"))
+    expect(checkResponse({ network: lossy })).toMatchObject({ verdict: "holds" })
   })
 
   it("brings back crashed and paused processes any number of times, but not stopped ones", () => {
-    expect(isAnswered({ faults: { crashRecovery: server("unbounded") } })).toMatchObject({ verdict: "holds" })
-    expect(isAnswered({ faults: { pause: server("unbounded") } })).toMatchObject({ verdict: "holds" })
-    expect(isAnswered({ faults: { replacement: server(1) } })).toMatchObject({ verdict: "holds" })
-    const { again, steps, verdict } = isAnswered({ faults: { crashStop: server(1) } })
+    expect(checkResponse({ faults: { crashRecovery: server("unbounded") } })).toMatchObject({ verdict: "holds" })
+    expect(checkResponse({ faults: { pause: server("unbounded") } })).toMatchObject({ verdict: "holds" })
+    expect(checkResponse({ faults: { replacement: server(1) } })).toMatchObject({ verdict: "holds" })
+    const { again, steps, verdict } = checkResponse({ faults: { crashStop: server(1) } })
     expect([verdict, again, steps?.includes("stop")]).toEqual(["violated", "answered", true])
   })
 
   it("advances time, and leaves events after the horizon undecided", () => {
     const network = unordered({ delay: { min: 1, max: 1 } })
-    expect(isAnswered({ clock: {}, network, retries: false })).toMatchObject({ verdict: "holds" })
-    expect(isAnswered({ clock: { horizon: 1 }, network, retries: false })).toMatchObject({ verdict: "incomplete" })
+    expect(checkResponse({ clock: {}, network, retries: false })).toMatchObject({ verdict: "holds" })
+    expect(checkResponse({ clock: { horizon: 1 }, network, retries: false })).toMatchObject({ verdict: "incomplete" })
   })
 
   it("forces an input only if it is due", () => {

@@ -17,10 +17,10 @@ import {
 import { models, replay } from "../../replay.ts"
 
 /** A larger system is left `incomplete`, which contradicts nothing. */
-const MOST_STATES = 200
+const MAX_STATES = 200
 
 const resultsOf = (model: Model<any>) => {
-  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MOST_STATES })
+  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES })
   while (!search.run(Infinity));
   const { outside = 0, properties, stopped } = search.report()
   return {

@@ -102,9 +102,9 @@ describe("a network is quiet", () => {
         processes: [named("a", sender(1, 2)), named("b", receiver(9))],
         network,
       })
-      const onTheirWay = (s: any) => (s.network ?? Object.values(s.channels).flat()).length
-      const look = (s: any) => `${isQuiet(s)} ${onTheirWay(s)} ${s.broken?.length ?? 0}`
-      const all = seen(model({}) as Model<any>, look)
+      const inFlight = (s: any) => (s.network ?? Object.values(s.channels).flat()).length
+      const summary = (s: any) => `${isQuiet(s)} ${inFlight(s)} ${s.broken?.length ?? 0}`
+      const all = seen(model({}) as Model<any>, summary)
       expect(all.filter((state) => state.startsWith("true"))).toEqual(["true 0 0"])
       expect(all).not.toContain("false 0 0")
       expect(Effect.runSync(check(model({ quiet: reachable(isQuiet) }))).properties[0]).toMatchObject({
@@ -151,35 +151,35 @@ describe("a message that is ignored", () => {
 
 describe("a message that is handled without a state change", () => {
   /** Handles every message without changing its state. */
-  const calm = receives.process({ initial: { got: [] }, receive: { Item: (state) => receives.next(state) } })
-  const calming = (network: Network) =>
-    system({ name: "calming", processes: [named("a", sender(1, 2)), named("b", calm)], network }).model()
+  const sink = receives.process({ initial: { got: [] }, receive: { Item: (state) => receives.next(state) } })
+  const withSink = (network: Network) =>
+    system({ name: "calming", processes: [named("a", sender(1, 2)), named("b", sink)], network }).model()
 
   it("is delivered, on any network", () => {
-    expect(distinct(calming(unordered()))).toBe(4)
-    expect(distinct(calming(unordered({ ignored: "kept" })))).toBe(4)
-    expect(distinct(calming(fifo()))).toBe(3)
+    expect(distinct(withSink(unordered()))).toBe(4)
+    expect(distinct(withSink(unordered({ ignored: "kept" })))).toBe(4)
+    expect(distinct(withSink(fifo()))).toBe(3)
   })
 
   it("is delivered as a stuttering step if it stays in flight", () => {
-    const { edges, states } = explore(calming(unordered({ duplication: "unbounded" })), 10)
+    const { edges, states } = explore(withSink(unordered({ duplication: "unbounded" })), 10)
     expect(states).toHaveLength(1)
     expect(edges.map(({ action, from, to }) => ({ action, from, to }))).toEqual([
       { action: "deliver", from: 0, to: 0 },
       { action: "deliver", from: 0, to: 0 },
     ])
-    expect(steps(calming(fifo({ duplication: 1 })))).toEqual(["deliver(a → b)", "redeliver(a → b)"])
+    expect(steps(withSink(fifo({ duplication: 1 })))).toEqual(["deliver(a → b)", "redeliver(a → b)"])
   })
 })
 
 describe("a message that is deferred", () => {
   /** Defers all other items until it has received 1. */
-  const patient = receives.process({
+  const deferring = receives.process({
     initial: { got: [] },
     receive: { Item: ({ got }, { n }) => n === 1 || got.includes(1) ? receives.next({ got: [...got, n] }) : defer },
   })
   const waiting = (network: Network, ...items: ReadonlyArray<number>) =>
-    system({ name: "waiting", processes: [named("a", sender(...items)), named("b", patient)], network }).model()
+    system({ name: "waiting", processes: [named("a", sender(...items)), named("b", deferring)], network }).model()
   const inOrder = (network: Network, ...items: ReadonlyArray<number>) =>
     seen(waiting(network, ...items), (s) => s.state.b.got.join("")).join(" ").trim()
 
@@ -220,14 +220,14 @@ describe("the same message sent twice", () => {
 
 describe("a partition", () => {
   const idle = sender()
-  const parted = system({
+  const partitioned = system({
     name: "parted",
     processes: [named("a", sender(1)), named("b", receiver(9)), named("c", idle)],
     network: unordered({ partitions: 1 }),
   }).model()
 
   it("has exactly one action for each bipartition", () => {
-    expect(steps(parted).filter((step) => step.startsWith("cut"))).toEqual([
+    expect(steps(partitioned).filter((step) => step.startsWith("cut"))).toEqual([
       "cut(side: [b, c])",
       "cut(side: [b])",
       "cut(side: [c])",
@@ -235,7 +235,7 @@ describe("a partition", () => {
   })
 
   it("does not block messages within one side", () => {
-    const { edges, states } = explore(parted, 100)
+    const { edges, states } = explore(partitioned, 100)
     const cuts = edges.filter(({ action }) => action === "deliver").map(({ from }) =>
       JSON.stringify(states[from]?.["cut"])
     )

@@ -39,7 +39,7 @@ const adder = process({
 })
 
 const context = { now: 7, from: "q" }
-const asked = (event: Parameters<typeof react>[3]) => react("p", adder, { sum: 1, last: null }, event, context)
+const reactTo = (event: Parameters<typeof react>[3]) => react("p", adder, { sum: 1, last: null }, event, context)
 
 describe("a process", () => {
   it("runs its `start` handler on the initial state", () => {
@@ -47,22 +47,22 @@ describe("a process", () => {
   })
 
   it("handles a message, with its sender", () => {
-    expect(asked({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual(
+    expect(reactTo({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual(
       next({ sum: 3, last: "q" }, send("q", Add.make({ n: 2 }))),
     )
-    expect(asked({ _tag: "Message", message: Add.make({ n: 0 }) })).toEqual(ignore)
+    expect(reactTo({ _tag: "Message", message: Add.make({ n: 0 }) })).toEqual(ignore)
   })
 
   it("handles a timer, with the local time", () => {
-    expect(asked({ _tag: "Timer", timer: "tired" })).toEqual(next({ sum: 7, last: null }))
+    expect(reactTo({ _tag: "Timer", timer: "tired" })).toEqual(next({ sum: 7, last: null }))
   })
 
   it("reacts to an input with its arguments", () => {
-    expect(asked({ _tag: "Input", input: "set", args: { to: 2 } })).toEqual(next({ sum: 2, last: null }, reply(2)))
+    expect(reactTo({ _tag: "Input", input: "set", args: { to: 2 } })).toEqual(next({ sum: 2, last: null }, reply(2)))
   })
 
   it("reruns `start` on restart by default", () => {
-    expect(asked({ _tag: "Restart" })).toEqual(next({ sum: 1, last: null }, setTimer("tired", 3)))
+    expect(reactTo({ _tag: "Restart" })).toEqual(next({ sum: 1, last: null }, setTimer("tired", 3)))
     const idle = process({ initial: { sum: 0, last: null }, timers: { tired: () => ignore } })
     expect(react("p", idle, { sum: 1, last: null }, { _tag: "Restart" }, context)).toEqual(next({ sum: 1, last: null }))
   })
@@ -118,11 +118,11 @@ describe("a process that is not total", () => {
       { _tag: "Input", input: "unset", args: {} },
     ] as const
     for (const event of cases) {
-      expect(() => asked(event)).toThrow(
+      expect(() => reactTo(event)).toThrow(
         new NotTotal({ process: "p", state, event, reason: "it has no handler" }),
       )
     }
-    expect(() => asked({ _tag: "Message", message: Stop.make({}) })).toThrow(
+    expect(() => reactTo({ _tag: "Message", message: Stop.make({}) })).toThrow(
       /^the process p is not total: in the state \{.*"sum": ?1.*\}, on the event \{.*"Stop".*\}, it has no handler/,
     )
   })
@@ -143,10 +143,10 @@ describe("a process that defers", () => {
     inputs: { set: input(() => defer) },
     restart: () => defer,
   })
-  const asked = (event: Parameters<typeof react>[3]) => react("p", deferring, { sum: 0, last: null }, event, context)
+  const reactTo = (event: Parameters<typeof react>[3]) => react("p", deferring, { sum: 0, last: null }, event, context)
 
   it("may defer a message", () => {
-    expect(asked({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual({ _tag: "Deferred" })
+    expect(reactTo({ _tag: "Message", message: Add.make({ n: 2 }) })).toEqual({ _tag: "Deferred" })
   })
 
   it.each(
@@ -157,7 +157,7 @@ describe("a process that defers", () => {
     ] as const,
   )("fails on any other event: $_tag", (event) => {
     const reason = "it defers, but only messages can be deferred"
-    expect(() => asked(event)).toThrow(
+    expect(() => reactTo(event)).toThrow(
       new NotTotal({ process: "p", state: { sum: 0, last: null }, event, reason }),
     )
   })

@@ -13,10 +13,10 @@ import {
 import { agree, choices } from "../../agreement.ts"
 import { explore } from "../../explore.ts"
 import {
-  beginningAgain,
   checked,
   namesOf,
   randomSystem,
+  restartDefaults,
   type SystemDescription,
   systemDescription,
   systemOf,
@@ -25,7 +25,7 @@ import { models, replay } from "../../replay.ts"
 import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../system-simulator.ts"
 
 /** The simulator and the twin are slow. */
-const MOST_STATES = 400
+const MAX_STATES = 400
 
 /** The text of a state of a model as the simulator writes it. */
 const textOf = (state: any): string =>
@@ -41,7 +41,7 @@ const textOf = (state: any): string =>
 
 /** All steps of a model, by the state in which they can be taken. */
 const stepsOf = (model: Model<any>): ReadonlyMap<string, ReadonlySet<string>> => {
-  const { edges, states } = explore(model, 2 * MOST_STATES)
+  const { edges, states } = explore(model, 2 * MAX_STATES)
   const texts = states.map(textOf)
   const steps = new Map(texts.map((state) => [state, new Set<string>()]))
   for (const { action, from, parameters, to } of edges) {
@@ -57,7 +57,7 @@ const shortest = (depths: ReadonlyArray<number>): number | undefined =>
 /** The expected verdicts for the properties of random-system.ts, computed from the simulator's state graph. */
 const verdictsOf = (description: SystemDescription, { depths, states, steps, texts }: SystemGraph) => {
   const { forbidden, network, recorded } = description
-  const { goesOn, variables } = simulator(systemOf(description).definition, beginningAgain(description), true)
+  const { goesOn, variables } = simulator(systemOf(description).definition, restartDefaults(description), true)
   const names = namesOf(description)
   const depthsWhere = (holds: (s: Core, index: number) => boolean) =>
     depths.filter((_, index) => holds(states[index] as Core, index))
@@ -67,8 +67,8 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   const found = (lengths: ReadonlyArray<number>) =>
     lengths.length === 0 ? { verdict: "violated" } : { verdict: "holds", steps: shortest(lengths) }
   /** Whether a state is terminal, disregarding the steps that satisfy the predicate. */
-  const isLast = (s: Core, index: number, isNone: (step: SystemGraph["steps"][number][number]) => boolean) =>
-    !goesOn(s) && (steps[index] ?? []).every(isNone)
+  const isTerminal = (s: Core, index: number, isIgnored: (step: SystemGraph["steps"][number][number]) => boolean) =>
+    !goesOn(s) && (steps[index] ?? []).every(isIgnored)
   const changes = (index: number) => (steps[index] ?? []).filter(({ to }) => texts[to] !== texts[index])
   return {
     agree: violated(
@@ -113,15 +113,16 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
     }),
     ends: violated(
       depthsWhere((s, index) =>
-        isLast(s, index, ({ isFault, to }) => isFault || texts[to] === texts[index]) && kept(s, "p") !== forbidden.kept
+        isTerminal(s, index, ({ isFault, to }) => isFault || texts[to] === texts[index]) &&
+        kept(s, "p") !== forbidden.kept
       ),
     ),
     halts: violated(
-      depthsWhere((s, index) => isLast(s, index, ({ isFault }) => isFault) && s.status["p"] === "up"),
+      depthsWhere((s, index) => isTerminal(s, index, ({ isFault }) => isFault) && s.status["p"] === "up"),
     ),
     spent: violated(
       depthsWhere((s, index) =>
-        isLast(s, index, ({ to }) => texts[to] === texts[index]) && kept(s, "p") !== forbidden.kept
+        isTerminal(s, index, ({ to }) => texts[to] === texts[index]) && kept(s, "p") !== forbidden.kept
       ),
     ),
   }
@@ -131,7 +132,7 @@ it("compiled systems have the same states, steps and verdicts as the reference s
   const sizes: Array<number> = []
   fc.assert(
     fc.property(systemDescription, (description) => {
-      const graph = reach(simulator(systemOf(description).definition, beginningAgain(description), true), MOST_STATES)
+      const graph = reach(simulator(systemOf(description).definition, restartDefaults(description), true), MAX_STATES)
       fc.pre(graph !== undefined)
       const { depths, states, steps, texts } = graph
       const model = randomSystem(description)
@@ -144,12 +145,12 @@ it("compiled systems have the same states, steps and verdicts as the reference s
         )
       }
       expect(compiled.size).toBe(states.length)
-      const isStill = (index: number) => steps[index]?.every(({ to }) => to === index)
+      const onlyStutters = (index: number) => steps[index]?.every(({ to }) => to === index)
       expect(checked(model)).toEqual({
         distinct: states.length,
         generated: 1 + steps.flat().length,
         depth: 1 + Math.max(...depths),
-        stuttering: steps.filter((some, index) => some.length > 0 && isStill(index)).length,
+        stuttering: steps.filter((some, index) => some.length > 0 && onlyStutters(index)).length,
         properties: verdictsOf(description, graph),
       })
       sizes.push(states.length)
@@ -181,8 +182,10 @@ it("adding faults never hides a deadlock", () => {
   let found = 0
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
     const model = randomSystem(description)
-    const { [property]: asked } = model.properties
-    const search = new ExplicitSearch(model.withProperties?.({ [property]: asked as Property }) ?? model, { maxStates })
+    const { [property]: selected } = model.properties
+    const search = new ExplicitSearch(model.withProperties?.({ [property]: selected as Property }) ?? model, {
+      maxStates,
+    })
     while (!search.run(60_000));
     return search.report().verdict
   }
@@ -203,7 +206,7 @@ it("adding faults never hides a deadlock", () => {
 it("the engine agrees with the naive twin on random systems", () => {
   fc.assert(
     fc.property(systemDescription, choices, (description, given) => {
-      const states = agree(randomSystem(description), given, MOST_STATES)
+      const states = agree(randomSystem(description), given, MAX_STATES)
       fc.pre(states !== undefined)
       expect(states).toBeGreaterThan(0)
     }),
@@ -212,9 +215,9 @@ it("the engine agrees with the naive twin on random systems", () => {
 }, 600_000)
 
 /** The states of a small model, without the replies and the history, which no process can observe. */
-const noticed = (model: Model<any>): ReadonlySet<string> | undefined => {
+const observableStates = (model: Model<any>): ReadonlySet<string> | undefined => {
   try {
-    const { states } = explore(model, MOST_STATES)
+    const { states } = explore(model, MAX_STATES)
     return new Set(states.map((state) => textOf({ ...state, history: null, replies: [] })))
   } catch (error) {
     if (error instanceof TooLarge) return undefined
@@ -229,7 +232,7 @@ it(
       fc.property(systemDescription, (description) => {
         const model = randomSystem(description)
         fc.pre("loseUnsent" in model.actions || "broken" in model.variables)
-        const all = noticed(model)
+        const all = observableStates(model)
         fc.pre(all !== undefined)
         const later = variant(model, "crashes come afterwards", ({ action }) => ({
           actions: Object.fromEntries(
@@ -237,7 +240,7 @@ it(
               .map((name) => [name, action(() => false)]),
           ),
         }))
-        expect(noticed(later)).toEqual(all)
+        expect(observableStates(later)).toEqual(all)
       }),
       { numRuns: models(6), ...replay },
     )

@@ -58,9 +58,9 @@ const once: Faults = { replacement: { total: 1, of: ["p"] } }
 
 describe("a process that is wiped", () => {
   it("loses all its state, and its replacement starts from scratch", () => {
-    const look = ({ kept, state, status, timers }: any) =>
+    const summary = ({ kept, state, status, timers }: any) =>
       `${status.p} ${state.p.kept}${state.p.lost} ${kept.p} ${timers.length}`
-    const states = seen(counting(once), look)
+    const states = seen(counting(once), summary)
     expect(states.filter((state) => state.startsWith("wiped"))).toEqual(["wiped 11 1 0"])
     // The `restart` handler never runs.
     expect(states.filter((state) => state.includes("7"))).toEqual([])
@@ -105,13 +105,13 @@ describe("a process that is wiped", () => {
         response: () => undefined,
       },
     }).model() as Model<any>
-    const noted = ({ history, left, state, status }: any) => {
+    const recordedTags = ({ history, left, state, status }: any) => {
       const { abandoned = [], pending } = history.c
       const all = [...abandoned, pending].map(({ operation }: any) => operation).filter((tag) => tag !== "Delivered")
         .join()
       return left.replacement === 0 && status.p === "up" && state.p.kept === 1 && state.p.lost === 1 ? all : "-"
     }
-    const all = seen(members, noted).filter((one) => one !== "-")
+    const all = seen(members, recordedTags).filter((one) => one !== "-")
     expect(all).toContain("Sent,Sent")
     expect(all.filter((one) => !/^Sent(,Chosen)*,Sent$/.test(one))).toEqual([])
   })
@@ -150,7 +150,7 @@ describe("an acceptor of Paxos", () => {
       agreement: always((s) => s.decided.p1 === null || s.decided.p2 === null || s.decided.p1 === s.decided.p2),
     })
   }
-  const found = (faults: Faults) => {
+  const outcomeOf = (faults: Faults) => {
     const search = new ExplicitSearch(paxos(faults))
     while (!search.run(60_000));
     const [agreement] = search.report().properties
@@ -158,12 +158,12 @@ describe("an acceptor of Paxos", () => {
   }
 
   long("may crash, since its promise is durable", () => {
-    expect(found({ crashRecovery: { total: 2, of: ["a1"] } })).toEqual(["holds", undefined])
+    expect(outcomeOf({ crashRecovery: { total: 2, of: ["a1"] } })).toEqual(["holds", undefined])
   })
 
   it("violates agreement if it is replaced, since it forgets its promise", () => {
     // A decision takes a quorum of two through both phases, each with a response: 8 steps. The second one takes 8 more,
     // with the acceptor that the quorums share wiped and replaced in between.
-    expect(found({ replacement: { total: 1, of: ["a1"] } })).toEqual(["violated", 18])
+    expect(outcomeOf({ replacement: { total: 1, of: ["a1"] } })).toEqual(["violated", 18])
   })
 })

@@ -31,13 +31,13 @@ const replica: MachineRole<typeof server> = {
   restart: (state) => next(state, reply(`${state.log.length} entries`)),
 }
 const both = process({ initial, ...roles(follower, replica) })
-const told = (message: typeof Message.Type, state = both.start.state) =>
+const deliver = (message: typeof Message.Type, state = both.start.state) =>
   react("s", both, state, { _tag: "Message", message }, { now: 0, from: "leader" })
 const election = { _tag: "SetTimer", timer: "election", after: 0 } as const
 
 describe("a process in several roles", () => {
   it("runs each role's handler on the state that the previous one left", () => {
-    expect(told({ _tag: "Append", entry: "x" })).toEqual({
+    expect(deliver({ _tag: "Append", entry: "x" })).toEqual({
       _tag: "Next",
       state: { log: ["x"], heard: 1 },
       commands: [election, { _tag: "SendReply", value: "heard 1" }],
@@ -45,7 +45,7 @@ describe("a process in several roles", () => {
   })
 
   it("takes a step if any role does", () => {
-    expect(told({ _tag: "Append", entry: "" })).toEqual(next({ log: [], heard: 1 }, election))
+    expect(deliver({ _tag: "Append", entry: "" })).toEqual(next({ log: [], heard: 1 }, election))
     const other = process({ initial, ...roles(replica, follower) })
     const append = { _tag: "Message", message: { _tag: "Append", entry: "" } } as const
     expect(react("s", other, initial, append, { now: 0, from: "leader" })).toEqual(
@@ -54,8 +54,8 @@ describe("a process in several roles", () => {
   })
 
   it("defers a message if any role defers it", () => {
-    expect(told({ _tag: "Ask" })).toBe(defer)
-    expect(told({ _tag: "Ask" }, { log: ["x"], heard: 0 })).toEqual(next({ log: ["x"], heard: 1 }))
+    expect(deliver({ _tag: "Ask" })).toBe(defer)
+    expect(deliver({ _tag: "Ask" }, { log: ["x"], heard: 0 })).toEqual(next({ log: ["x"], heard: 1 }))
   })
 
   it("combines the timers and `start` handlers of all roles", () => {

@@ -7,7 +7,7 @@ import { composedProcess, composedSystem, fifo, machine, named, register, subsys
 import { primaryBackup } from "../../../src/replication/index.ts"
 
 /** The error, if any, for a suite in which a user's process is the client of a shipped store. */
-const complaintOf = (define: typeof suite, hasIdleHandler: boolean): string | undefined => {
+const errorOf = (define: typeof suite, hasIdleHandler: boolean): string | undefined => {
   const { definition } = primaryBackup({
     object: register(0),
     servers: ["s1", "s2"],
@@ -26,13 +26,13 @@ const complaintOf = (define: typeof suite, hasIdleHandler: boolean): string | un
 }
 
 it("a user's suite need not exercise an embedded shipped protocol", () => {
-  expect(complaintOf(suite, false)).toBeUndefined()
+  expect(errorOf(suite, false)).toBeUndefined()
 })
 
 it("a user's suite must exercise the user's own roles", () => {
-  expect(complaintOf(suite, true)?.match(/.+(?= is not exercised)/g)).toEqual(["shop: Cancel is sent"])
+  expect(errorOf(suite, true)?.match(/.+(?= is not exercised)/g)).toEqual(["shop: Cancel is sent"])
 })
 
 it("a shipped suite must exercise everything", () => {
-  expect(complaintOf(shippedSuite, false)).toContain("HasState is sent is not exercised")
+  expect(errorOf(shippedSuite, false)).toContain("HasState is sent is not exercised")
 })

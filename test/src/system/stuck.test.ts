@@ -19,7 +19,7 @@ import {
 } from "../../../src/index.ts"
 
 /** A model's verdict, the actions in the trace of its first property, and its vacuity warnings. */
-const said = (model: Model<any>) => {
+const outcomeOf = (model: Model<any>) => {
   const search = new ExplicitSearch(model)
   while (!search.run(1_000));
   const { properties: [first], vacuous = [], verdict } = search.report()
@@ -39,17 +39,16 @@ const serving = machine({ durable: { asked: Schema.Int }, messages })
 const { next: served, send: serve } = serving
 
 /** A client that sends a request, and retries on a timeout never, once or forever. */
-const client = (patience: "none" | "once more" | "forever") =>
+const client = (retries: "none" | "once more" | "forever") =>
   asking.process({
     initial: { answered: false, asked: 1 },
-    start: (s) =>
-      asking.next(s, asking.send("server", ask), ...(patience === "none" ? [] : [asking.setTimer("retry")])),
+    start: (s) => asking.next(s, asking.send("server", ask), ...(retries === "none" ? [] : [asking.setTimer("retry")])),
     receive: { Answer: (s) => s.answered ? ignore : asking.next({ ...s, answered: true }) },
     timers: {
       retry: (s) =>
         s.answered
           ? ignore
-          : patience === "forever"
+          : retries === "forever"
           ? asking.next(s, asking.send("server", ask), asking.setTimer("retry"))
           : asking.next({ ...s, asked: 2 }, asking.send("server", ask)),
     },
@@ -67,7 +66,7 @@ const server = (from: number) =>
   })
 
 const isAnswered = (
-  patience: Parameters<typeof client>[0],
+  retries: Parameters<typeof client>[0],
   from: number,
   network: ReturnType<typeof unordered> | ReturnType<typeof fifo> = unordered(),
   faults: Faults = {},
@@ -75,7 +74,7 @@ const isAnswered = (
 ) => {
   const { deadlockFree, model } = system({
     name: "an answer",
-    processes: [named("client", client(patience)), named("server", server(from))],
+    processes: [named("client", client(retries)), named("server", server(from))],
     network,
     faults,
   })
@@ -97,23 +96,23 @@ describe("deadlock detection", () => {
       ["a message that arrives twice", { duplication: 3 }, {}],
     ] as const,
   )("reports a stuck state despite this possible fault: %s", (_, network, faults) => {
-    expect(said(isAnswered("none", 2, unordered(network), faults))).toEqual(violated("deliver"))
+    expect(outcomeOf(isAnswered("none", 2, unordered(network), faults))).toEqual(violated("deliver"))
   })
 
   it("reports a stuck state despite unbounded duplication over fifo", () => {
-    expect(said(isAnswered("none", 2, fifo({ duplication: "unbounded" })))).toEqual(violated("deliver"))
+    expect(outcomeOf(isAnswered("none", 2, fifo({ duplication: "unbounded" })))).toEqual(violated("deliver"))
   })
 
   it("counts a fault as progress if the property allows faults", () => {
     const crashing = isAnswered("none", 2, unordered(), { crashRecovery: ofServer }, { faults: "allowed" })
-    expect(said(crashing)).toEqual({ ...holds, untested: ["no behaviour terminates"] })
+    expect(outcomeOf(crashing)).toEqual({ ...holds, untested: ["no behaviour terminates"] })
     const { deadlockFree } = variables({})
     expect(() => deadlockFree(() => true, { faults: "none" as "stuck" })).toThrow(`faults is "none"; expected`)
   })
 
   it("counts restart, resume and heal as progress", () => {
     const ends = unordered({ duplication: "unbounded", links: 1, partitions: 1 })
-    expect(said(isAnswered("forever", 1, ends, { crashRecovery: 1, pause: 1 })).verdict).toBe("holds")
+    expect(outcomeOf(isAnswered("forever", 1, ends, { crashRecovery: 1, pause: 1 })).verdict).toBe("holds")
   })
 })
 
@@ -121,9 +120,9 @@ describe("under unbounded duplication", () => {
   const repeating = unordered({ duplication: "unbounded" })
 
   it("the first delivery of a message counts as progress", () => {
-    expect(said(isAnswered("none", 1, repeating))).toEqual(holds)
-    expect(said(isAnswered("once more", 1, repeating))).toEqual(holds)
-    expect(said(isAnswered("forever", 2, repeating))).toEqual(holds)
+    expect(outcomeOf(isAnswered("none", 1, repeating))).toEqual(holds)
+    expect(outcomeOf(isAnswered("once more", 1, repeating))).toEqual(holds)
+    expect(outcomeOf(isAnswered("forever", 2, repeating))).toEqual(holds)
   })
 
   it("a message from a crashed sender need not be delivered", () => {
@@ -134,7 +133,7 @@ describe("under unbounded duplication", () => {
       network: repeating,
       faults: crashes,
     })
-    expect(said(model({ isAsked: deadlockFree((s) => s.state.server.asked > 0) }))).toEqual(violated("stop"))
+    expect(outcomeOf(model({ isAsked: deadlockFree((s) => s.state.server.asked > 0) }))).toEqual(violated("stop"))
   })
 
   it("a client that retries forever without a response is deadlocked", () => {
@@ -146,14 +145,14 @@ describe("under unbounded duplication", () => {
       receive: { Ask: () => ignore },
       timers: { retry: (s) => asking.next(s, asking.send("server", ask), asking.setTimer("retry")) },
     })
-    for (const [who, by] of [[client("forever"), deaf], [polling, useless]] as const) {
+    for (const [sender, receiver] of [[client("forever"), deaf], [polling, useless]] as const) {
       const { deadlockFree, model } = system({
         name: "a poll",
-        processes: [named("client", who), named("server", by)],
+        processes: [named("client", sender), named("server", receiver)],
         network: repeating,
       })
       const waits = model({ isAnswered: deadlockFree((s) => (s.state.client as { answered: boolean }).answered) })
-      expect(said(waits).verdict).toBe("violated")
+      expect(outcomeOf(waits).verdict).toBe("violated")
     }
   })
 
@@ -165,15 +164,15 @@ describe("under unbounded duplication", () => {
     const safe = isAnswered("none", 2, repeating).withProperties?.({}) as Model<any>
     expect(named(safe)).toBe(false)
     // A variant that adds deadlock freedom turns the tracking on.
-    const asksMore = variant(safe, "and it ends", ({ deadlockFree }) => ({
+    const withDeadlockCheck = variant(safe, "and it ends", ({ deadlockFree }) => ({
       properties: { isAnswered: deadlockFree((s: any) => s.state.client.answered) },
     }))
-    expect(said(asksMore)).toEqual(violated("deliver"))
+    expect(outcomeOf(withDeadlockCheck)).toEqual(violated("deliver"))
   })
 })
 
 describe("the fault flag of a step", () => {
-  const told = (model: Model<any>) => {
+  const faultFlags = (model: Model<any>) => {
     const steps = new Set<string>()
     const follows: GraphProperty = {
       kind: "follows",
@@ -188,12 +187,12 @@ describe("the fault flag of a step", () => {
       }),
     }
     const { withProperties } = model
-    said(withProperties?.({ follows }) ?? { ...model, properties: { follows } })
+    outcomeOf(withProperties?.({ follows }) ?? { ...model, properties: { follows } })
     return [...steps].toSorted()
   }
 
   it("is passed to graph observers", () => {
-    expect(told(isAnswered("none", 2, unordered({ duplication: "unbounded" })))).toEqual([
+    expect(faultFlags(isAnswered("none", 2, unordered({ duplication: "unbounded" })))).toEqual([
       "deliver false",
       "deliver true",
     ])
@@ -203,7 +202,7 @@ describe("the fault flag of a step", () => {
       initial: { n: 0 },
       actions: { rise: action((s) => s.n < 2 && { n: 2 }), fall: fault(action(() => ({ n: 0 }))) },
     })
-    expect(told(falling)).toEqual(["fall true", "rise false"])
+    expect(faultFlags(falling)).toEqual(["fall true", "rise false"])
   })
 
   it("is preserved when a variant replaces a fault", () => {
@@ -212,7 +211,7 @@ describe("the fault flag of a step", () => {
     const stumbling = variant(falling, "stumbling", ({ action }) => ({
       actions: { fall: action(({ n }) => n > 0 && { n: n - 1 }) },
     }))
-    expect(told(stumbling)).toEqual(["fall true"])
+    expect(faultFlags(stumbling)).toEqual(["fall true"])
   })
 
   it("is set for a wrong suspicion, but not for a correct one", () => {
@@ -233,12 +232,12 @@ describe("the fault flag of a step", () => {
       })
       return model({ givesUp: deadlockFree((s) => s.state.watcher.gaveUp || s.status.other === "up") })
     }
-    expect(told(watching(1, { crashStop: { total: 1, of: ["other"] } }))).toEqual([
+    expect(faultFlags(watching(1, { crashStop: { total: 1, of: ["other"] } }))).toEqual([
       "stop true",
       "timeout false",
       "timeout true",
     ])
-    expect(said(watching(1, { crashStop: { total: 1, of: ["other"] } }))).toEqual(holds)
+    expect(outcomeOf(watching(1, { crashStop: { total: 1, of: ["other"] } }))).toEqual(holds)
   })
 })
 
@@ -260,10 +259,10 @@ describe("at the horizon of a clock", () => {
   }
 
   it("waiting for a later timer is not a deadlock", () => {
-    expect(said(sleeping(2, { horizon: 3 }))).toEqual(holds)
+    expect(outcomeOf(sleeping(2, { horizon: 3 }))).toEqual(holds)
     const untested = ["no behaviour terminates"]
-    expect(said(sleeping(5, { horizon: 3 }))).toEqual({ ...holds, untested })
-    expect(said(sleeping(4, { horizon: 3, skew: 1 })).verdict).toBe("holds")
+    expect(outcomeOf(sleeping(5, { horizon: 3 }))).toEqual({ ...holds, untested })
+    expect(outcomeOf(sleeping(4, { horizon: 3, skew: 1 })).verdict).toBe("holds")
   })
 
   it("waiting for a message's minimum delay is not a deadlock", () => {
@@ -280,6 +279,6 @@ describe("at the horizon of a clock", () => {
       network: unordered({ delay: { min: 3, max: 4 } }),
       clock: { horizon: 2 },
     })
-    expect(said(model({ wakesUp: deadlockFree((s) => s.state.other.awake) })).verdict).toBe("holds")
+    expect(outcomeOf(model({ wakesUp: deadlockFree((s) => s.state.other.awake) })).verdict).toBe("holds")
   })
 })

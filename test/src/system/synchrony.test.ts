@@ -17,10 +17,10 @@ import {
 } from "../../../src/index.ts"
 
 const verdictOf = (model: Model<any>) => {
-  const { properties: [promise], assumptions } = Effect.runSync(check(model))
+  const { properties: [result], assumptions } = Effect.runSync(check(model))
   return {
-    verdict: promise?.verdict,
-    again: promise?.trace && replay(model, promise.trace).violation?.property,
+    verdict: result?.verdict,
+    again: result?.trace && replay(model, result.trace).violation?.property,
     assumptions,
   }
 }
@@ -66,11 +66,11 @@ describe("eventual synchrony", () => {
       network: unordered({ loss: "unbounded", duplication: "unbounded" }),
       faults: { crashRecovery: { total: "unbounded", of: ["server"] } },
     })
-    const asked = model({ answered: eventually((s) => s.answered.client) })
-    expect(verdictOf(asked)).toMatchObject({ verdict: "violated", again: "answered" })
+    const responds = model({ answered: eventually((s) => s.answered.client) })
+    expect(verdictOf(responds)).toMatchObject({ verdict: "violated", again: "answered" })
     // Even without faults, every response may arrive after the timeout.
-    expect(verdictOf(faultsEnd(asked))).toMatchObject({ verdict: "violated", again: "answered" })
-    const { assumptions, verdict } = verdictOf(eventuallySynchronous(asked))
+    expect(verdictOf(faultsEnd(responds))).toMatchObject({ verdict: "violated", again: "answered" })
+    const { assumptions, verdict } = verdictOf(eventuallySynchronous(responds))
     expect(verdict).toBe("holds")
     expect(assumptions).toContainEqual({
       kind: "fairness",
@@ -110,9 +110,9 @@ describe("eventual synchrony", () => {
       ...impatient(),
       network: unordered({ duplication: "unbounded" }),
     })
-    const asked = eventuallySynchronous(model({ answered: eventually((s) => s.answered.client) }))
-    expect(verdictOf(variant(asked, "the same", () => ({}))).verdict).toBe("holds")
-    const other = asked.withProperties?.({ answered: eventually((s) => s.answered.client) }) as Model<any>
+    const responds = eventuallySynchronous(model({ answered: eventually((s) => s.answered.client) }))
+    expect(verdictOf(variant(responds, "the same", () => ({}))).verdict).toBe("holds")
+    const other = responds.withProperties?.({ answered: eventually((s) => s.answered.client) }) as Model<any>
     expect(verdictOf(other).verdict).toBe("holds")
   })
 

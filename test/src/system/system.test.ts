@@ -31,14 +31,14 @@ import { distinct, seen, steps } from "../explored.ts"
 
 const Ask = Schema.TaggedStruct("Ask", { n: Schema.Int })
 const Answer = Schema.TaggedStruct("Answer", { n: Schema.Int })
-const Talk = Schema.Union([Ask, Answer])
+const Message = Schema.Union([Ask, Answer])
 
 /** A machine without state, timers or replies. */
-const { input, next, process, send } = machine({ messages: Talk })
+const { input, next, process, send } = machine({ messages: Message })
 const idle = process({ initial: {} })
 
 /** Sends one request on start. */
-const asker = (to: string, n = 1) =>
+const requester = (to: string, n = 1) =>
   process({ initial: {}, start: (state) => next(state, send(to, Ask.make({ n }))), receive: { Answer: () => ignore } })
 
 describe("a system", () => {
@@ -138,7 +138,7 @@ describe("a system", () => {
   it("lets properties observe fields of the local states", () => {
     const { input, next, process } = machine({
       volatile: { count: Schema.Int, hidden: Schema.Int },
-      messages: Talk,
+      messages: Message,
     })
     const counting = process({
       initial: { count: 0, hidden: 0 },
@@ -154,7 +154,7 @@ describe("a system", () => {
   it("enables every input that is not ignored", () => {
     const { input, next, process, reply } = machine({
       volatile: { voted: Schema.Boolean },
-      messages: Talk,
+      messages: Message,
       replies: Schema.Boolean,
     })
     const voting = process({
@@ -173,7 +173,7 @@ describe("a system", () => {
     const networks = [unordered(), unordered({ ignored: "kept" }), fifo()]
     const { input, next, process, setTimer } = machine({
       volatile: { ears: Schema.Int },
-      messages: Talk,
+      messages: Message,
       timers: ["nap"],
     })
     /** Never changes its state or responds. */
@@ -190,7 +190,7 @@ describe("a system", () => {
     const recorded = (reaction: Parameters<typeof deaf>[0], network: Network) =>
       system({
         name: "deaf",
-        processes: [named("a", asker("b")), named("b", deaf(reaction))],
+        processes: [named("a", requester("b")), named("b", deaf(reaction))],
         network,
         recording: {
           invocation: (seen) => seen._tag === "Delivered" ? { client: seen.from, operation: seen.message } : undefined,
@@ -221,8 +221,8 @@ describe("a system", () => {
     it("consumes a handled message on every network", () => {
       for (const network of networks) {
         const model = recorded("goes on as before", network)
-        const onTheirWay = seen(model, (s) => network.order === "fifo" ? s.channels["a → b"].length : s.network.length)
-        expect(onTheirWay).toEqual(["0", "1"])
+        const inFlight = seen(model, (s) => network.order === "fifo" ? s.channels["a → b"].length : s.network.length)
+        expect(inFlight).toEqual(["0", "1"])
       }
     })
 
@@ -234,7 +234,7 @@ describe("a system", () => {
       })
       const model = system({
         name: "heard",
-        processes: [named("a", asker("b")), named("b", answering)],
+        processes: [named("a", requester("b")), named("b", answering)],
         network,
         recording: {
           invocation: (seen) => seen._tag === "Delivered" ? { client: seen.from, operation: seen.message } : undefined,
@@ -249,7 +249,7 @@ describe("a system", () => {
     const answers = [1, 0]
     const { next, process, reply, send } = machine({
       volatile: { read: Schema.Int },
-      messages: Talk,
+      messages: Message,
       replies: Schema.Int,
     })
     const client = process({
@@ -304,7 +304,7 @@ describe("a system", () => {
     })
 
     it("with a message to an unknown process, at the start", () => {
-      expect(() => pair(asker("c", 3), idle).model()).toThrow(
+      expect(() => pair(requester("c", 3), idle).model()).toThrow(
         new UnknownProcess({ from: "a", to: "c", sent: Ask.make({ n: 3 }), known: ["a", "b"] }),
       )
     })
@@ -330,7 +330,7 @@ describe("a system", () => {
     describe("if a reaction has", () => {
       const { cancelTimer, input, next, process, reply, send, setTimer } = machine({
         volatile: { x: Schema.Literals([0, 1]) },
-        messages: Talk,
+        messages: Message,
         timers: ["retry", "rest"],
         replies: Schema.Literals(["yes", "no"]),
       })
@@ -341,26 +341,26 @@ describe("a system", () => {
           timers,
           inputs: { go: input(() => next(state as { readonly x: 0 | 1 }, ...commands)) },
         })
-      const went = /^the process a, on the event .*"go".*, (returns|sets) /
+      const errorPrefix = /^the process a, on the event .*"go".*, (returns|sets) /
 
       it("an undeclared field", () => {
         const run = () => pair(giving({ x: 1, y: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
-        expect(run).toThrow(went)
+        expect(run).toThrow(errorPrefix)
         expect(run).toThrow(/returns the undeclared field y; expected one of: x$/)
       })
 
       it("a missing field", () => {
         const run = () => pair(giving({}), idle)
         expect(run).toThrow(InvalidReaction)
-        expect(run).toThrow(went)
+        expect(run).toThrow(errorPrefix)
         expect(run).toThrow(/returns a state without the field x$/)
       })
 
       it("a value outside its field's Schema", () => {
         const run = () => pair(giving({ x: 2 }), idle)
         expect(run).toThrow(InvalidReaction)
-        expect(run).toThrow(went)
+        expect(run).toThrow(errorPrefix)
         expect(run).toThrow(/sets the field x to a value outside its Schema: Expected 0 \| 1$/)
       })
 
@@ -393,13 +393,19 @@ describe("a system", () => {
       })
 
       it("a message to a process that does not list the sender as a peer", () => {
-        const shy = machine({ messages: Talk, peers: ["b"] }).process({ initial: {}, receive: { Ask: () => ignore } })
-        expect(() => pair(asker("b"), shy)).toThrow(InvalidReaction)
-        expect(() => pair(asker("b"), shy)).toThrow(
+        const shy = machine({ messages: Message, peers: ["b"] }).process({
+          initial: {},
+          receive: { Ask: () => ignore },
+        })
+        expect(() => pair(requester("b"), shy)).toThrow(InvalidReaction)
+        expect(() => pair(requester("b"), shy)).toThrow(
           /^the process a sends .* to b, which does not accept it: its declared peers are: b$/,
         )
-        const open = machine({ messages: Talk, peers: ["a"] }).process({ initial: {}, receive: { Ask: () => ignore } })
-        expect(() => pair(asker("b"), open)).not.toThrow()
+        const open = machine({ messages: Message, peers: ["a"] }).process({
+          initial: {},
+          receive: { Ask: () => ignore },
+        })
+        expect(() => pair(requester("b"), open)).not.toThrow()
       })
 
       it("an invalid reply", () => {
@@ -410,10 +416,10 @@ describe("a system", () => {
       })
 
       it("a reply although the process declares none", () => {
-        const { next, process, reply } = machine({ messages: Talk })
-        const telling = process({ initial: {}, start: (state) => next(state, reply("yes" as never)) })
-        expect(() => pair(telling, idle).model()).toThrow(InvalidReaction)
-        expect(() => pair(telling, idle).model()).toThrow(
+        const { next, process, reply } = machine({ messages: Message })
+        const replying = process({ initial: {}, start: (state) => next(state, reply("yes" as never)) })
+        expect(() => pair(replying, idle).model()).toThrow(InvalidReaction)
+        expect(() => pair(replying, idle).model()).toThrow(
           `the process a replies "yes", which is not a declared reply: it declares none`,
         )
       })
@@ -427,7 +433,7 @@ describe("a system", () => {
       })
 
       it("read the time without a clock", () => {
-        const { input, next, process } = machine({ volatile: { at: Schema.Int }, messages: Talk })
+        const { input, next, process } = machine({ volatile: { at: Schema.Int }, messages: Message })
         const looking = process({ initial: { at: 0 }, inputs: { go: input((_, __, { now }) => next({ at: now })) } })
         const run = () => pair(looking, idle)
         expect(run).toThrow(InvalidReaction)
@@ -453,7 +459,7 @@ describe("a system", () => {
     it("with a process that is not total on an event possible in the start state", () => {
       const { input, next, process, setTimer } = machine({
         volatile: { votes: Schema.Int },
-        messages: Talk,
+        messages: Message,
         timers: ["t"],
       })
       const timers = { t: () => ignore }
@@ -479,7 +485,7 @@ describe("a system", () => {
     it("only during the search if the faulty handler cannot run in the start state", () => {
       const { next, process, send, setTimer } = machine({
         volatile: { leader: Schema.NullOr(Schema.String) },
-        messages: Talk,
+        messages: Message,
         timers: ["beat"],
       })
       const following = (leader: (known: string | null) => string) =>
@@ -488,10 +494,12 @@ describe("a system", () => {
           receive: { Ask: (_, __, { from }) => next({ leader: from }, setTimer("beat")), Answer: () => ignore },
           timers: { beat: (state) => next(state, send(leader(state.leader), Answer.make({ n: 1 }))) },
         })
-      const hears = (follower: AnyProcess) => () => explore(pair(asker("b"), follower).model(), 100).states
-      expect(hears(following((known) => known ?? "nobody"))().map(({ state }: any) => state.b.leader)).toContain("a")
+      const statesWith = (follower: AnyProcess) => () => explore(pair(requester("b"), follower).model(), 100).states
+      expect(statesWith(following((known) => known ?? "nobody"))().map(({ state }: any) => state.b.leader)).toContain(
+        "a",
+      )
       // The search reports the mistake when it reaches that handler.
-      expect(hears(following(() => "nobody"))).toThrow(/the process b sends .* to nobody, which does not exist/)
+      expect(statesWith(following(() => "nobody"))).toThrow(/the process b sends .* to nobody, which does not exist/)
     })
 
     it("with a negative or fractional budget", () => {
@@ -550,7 +558,7 @@ describe("a system", () => {
         "timer",
         "the declaration of a machine",
         "durable, unforced, volatile, messages, timers, replies, peers",
-        () => machine({ messages: Talk, ...{ timer: ["retry"] } }),
+        () => machine({ messages: Message, ...{ timer: ["retry"] } }),
       ],
     ])("with the unknown key %s in %s", (unknown, of, known, define) => {
       expect(define).toThrow(
@@ -559,7 +567,7 @@ describe("a system", () => {
     })
 
     describe("with a name collision", () => {
-      const { input, next, process, reply } = machine({ messages: Talk, replies: Schema.String })
+      const { input, next, process, reply } = machine({ messages: Message, replies: Schema.String })
       const choosing = (...inputs: ReadonlyArray<string>) =>
         process({
           initial: {},
@@ -602,7 +610,7 @@ describe("a system", () => {
     })
 
     it("with an observed field named like a built-in variable", () => {
-      const { process } = machine({ volatile: { replies: Schema.Int }, messages: Talk })
+      const { process } = machine({ volatile: { replies: Schema.Int }, messages: Message })
       const observing = process({ initial: { replies: 0 }, observed: ["replies"] })
       expect(() => pair(observing, idle)).toThrow(InvalidDefinition)
     })
@@ -625,15 +633,15 @@ describe("a system", () => {
         initial: {},
         receive: { Ask: (state, { n }) => next(state, send("c", Answer.make({ n }))) },
       })
-      const { asked, cause, message } = caught(exploring(asker("b"), misled))
+      const { asked, cause, message } = caught(exploring(requester("b"), misled))
       expect(asked).toMatchObject({ kind: "action", name: "deliver" })
       expect(cause).toBeInstanceOf(UnknownProcess)
       expect(message).toMatch(/the process b sends .* to c, which does not exist; expected one of: a, b/)
     })
 
     it("with an unhandled message, naming the state and the event", () => {
-      const mute = machine({ volatile: { x: Schema.Int }, messages: Talk }).process({ initial: { x: 4 } })
-      const { cause, message } = caught(exploring(asker("b", 5), mute))
+      const mute = machine({ volatile: { x: Schema.Int }, messages: Message }).process({ initial: { x: 4 } })
+      const { cause, message } = caught(exploring(requester("b", 5), mute))
       expect(cause).toEqual(
         new NotTotal({
           process: "b",
@@ -646,12 +654,12 @@ describe("a system", () => {
     })
 
     it("with a state outside its Schema", () => {
-      const { next, process } = machine({ volatile: { last: Schema.Literals([0, 1]) }, messages: Talk })
+      const { next, process } = machine({ volatile: { last: Schema.Literals([0, 1]) }, messages: Message })
       const vague = process({
         initial: { last: 0 },
         receive: { Ask: (_, { n }) => next({ last: n as 1 }) },
       })
-      const { asked, cause } = caught(exploring(asker("b", 7), vague))
+      const { asked, cause } = caught(exploring(requester("b", 7), vague))
       expect(asked).toMatchObject({ kind: "action", name: "deliver" })
       expect(cause).toEqual(
         new InvalidReaction({
@@ -664,7 +672,7 @@ describe("a system", () => {
 
     it("with a handler that returns no reaction", () => {
       const vague = process({ initial: {}, receive: { Ask: () => "yes" as never } })
-      expect(caught(exploring(asker("b"), vague)).message).toMatch(/it returns yes; return next\(…\) or ignore/)
+      expect(caught(exploring(requester("b"), vague)).message).toMatch(/it returns yes; return next\(…\) or ignore/)
     })
   })
 })

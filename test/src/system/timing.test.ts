@@ -67,7 +67,7 @@ describe("a timing assumption", () => {
     ]
     for (const model of derived) {
       expect(verdicts(model)).toEqual(["holds", "holds"])
-      expect(assumed(model).filter((said) => said.startsWith("guard"))).toEqual(["guard: quiet"])
+      expect(assumed(model).filter((text) => text.startsWith("guard"))).toEqual(["guard: quiet"])
     }
   })
 

@@ -37,7 +37,7 @@ const committed = { committed: Schema.Boolean }
 const crash = { crashRecovery: 1 }
 
 /** The status of the process, and the contents of its log. */
-const look = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.committed ? " committed" : ""}`
+const summary = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.committed ? " committed" : ""}`
 
 /** The transitions of `loseUnforced`, as `before → after`. */
 const losses = (model: Model<any>): ReadonlyArray<string> => {
@@ -45,7 +45,7 @@ const losses = (model: Model<any>): ReadonlyArray<string> => {
   return [
     ...new Set(
       edges.filter(({ action }) => action === "loseUnforced").map(({ from, to }) =>
-        `${look(states[from])} → ${look(states[to])}`
+        `${summary(states[from])} → ${summary(states[to])}`
       ),
     ),
   ].toSorted()
@@ -92,7 +92,7 @@ describe("an unforced write", () => {
   it("does not occur if all fields are durable", () => {
     const forced = logging({ durable: { ...written, ...committed } }, crash)
     expect("unforced" in forced.variables || "loseUnforced" in forced.actions).toBe(false)
-    expect(seen(forced, look)).toEqual(
+    expect(seen(forced, summary)).toEqual(
       ["down", "up"].flatMap((status) => [0, 1, 2, 3].flatMap((n) => [`${status} ${n}`, `${status} ${n} committed`])),
     )
   })
@@ -107,8 +107,8 @@ describe("an unforced write", () => {
     // A wiped process has lost everything, and the lost writes of a stopped one are unobservable.
     const gone = logging(kinds, { ...crash, crashStop: 1, replacement: 1 })
     const { states } = explore(gone, 10_000)
-    const those = states.filter((s: any) => ["stopped", "wiped"].includes(s.status.p)) as ReadonlyArray<any>
-    expect(new Set(those.map((s) => s.unforced.length))).toEqual(new Set([0]))
+    const failed = states.filter((s: any) => ["stopped", "wiped"].includes(s.status.p)) as ReadonlyArray<any>
+    expect(new Set(failed.map((s) => s.unforced.length))).toEqual(new Set([0]))
   })
 
   it("is not recorded if the value is structurally unchanged", () => {

@@ -45,7 +45,7 @@ import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from ".
 const UNKNOWN = -1
 
 /** Insertion sort is quadratic, so a state whose steps need more moves than this is left to JavaScript. */
-const MOST_MOVES = 1 << 14
+const MAX_MOVES = 1 << 14
 
 /** Collects the steps of ungated instances in instance order, and returns the number of words written. */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
@@ -70,7 +70,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
       steps[to] = node[at]
       steps[to + 1] = node[at + 1]
       moves += (count - to) >> 1
-      if (moves > MOST_MOVES) return UNKNOWN
+      if (moves > MAX_MOVES) return UNKNOWN
     }
     for (let left = node[JOINT_BRANCHES]; left > 0; left--, at++) {
       const child = childOf(joint.children, node[at], valueOf(search.layout, vector, joint.fields[node[at]]))

@@ -5,14 +5,14 @@
  */
 import { consistentHashing } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
-import { CACHES_ARE_EMPTY, hashingLook, remainderStory } from "../hashing-look.ts"
+import { balancerStyle } from "../balancer-look.ts"
+import { CACHES_ARE_EMPTY, hashingStyle, moduloStory } from "../hashing-look.ts"
 
-const look = hashingLook(consistentHashing({ points: 3 }))
+const style = hashingStyle(consistentHashing({ points: 3 }))
 
 /** The page of consistent hashing. */
 export const consistentHashingPage: ProtocolPage = {
-  ...look,
+  ...style,
   group: "balance",
   keywords: ["hash ring", "virtual nodes", "bounded loads", "ketama"],
   usedIn: "Envoy's ring hash, nginx's `hash … consistent`, and HAProxy's `hash-balance-factor`.",
@@ -32,7 +32,7 @@ export const consistentHashingPage: ProtocolPage = {
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: {
-    ...look.claims,
+    ...style.claims,
     givenWithinBound: "no server is assigned a request beyond the bound",
     alwaysWithinBound: "no server is ever above the bound",
     firstClockwise: "a key belongs to the next server clockwise",
@@ -44,7 +44,7 @@ export const consistentHashingPage: ProtocolPage = {
     "bounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },
     "tight-3": { fails: "Servers leave, rejoin, become unhealthy and crash; the bound is the average load" },
     "sabotage-remainder": {
-      story: { ...remainderStory, rule: "Use a hash ring, so that only the removed server's keys move." },
+      story: { ...moduloStory, rule: "Use a hash ring, so that only the removed server's keys move." },
     },
     "no-bound": {
       fails: "All requests have the same key; no bound",
@@ -55,7 +55,7 @@ export const consistentHashingPage: ProtocolPage = {
         end: "b1 has two requests, and the others none.",
         rule: "Bound the load, and skip a server that is full.",
         troubles: ["One server gets all the requests"],
-        telling: { state: balancerLook.state },
+        telling: { state: balancerStyle.state },
       },
     },
     "full-moves": {
@@ -67,7 +67,7 @@ export const consistentHashingPage: ProtocolPage = {
         end: "Keys have moved that never belonged to b3.",
         helps: "Use a larger bound, which moves fewer keys.",
         troubles: [CACHES_ARE_EMPTY],
-        telling: hashingLook(consistentHashing({ percent: 125, points: 3 })),
+        telling: hashingStyle(consistentHashing({ percent: 125, points: 3 })),
       },
     },
     "above-after-release": { fails: "Other requests complete, and the bound falls" },

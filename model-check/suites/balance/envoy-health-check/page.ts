@@ -38,10 +38,10 @@ export const envoyHealthCheckPage: ProtocolPage = {
   words: {
     start: "The server has not been probed yet.",
     probe: ({ after, args, before }) => {
-      const said = `A probe ${RESULTS[args["result"]]}`
+      const sentence = `A probe ${RESULTS[args["result"]]}`
       return after.health.healthy === before.health.healthy
-        ? `${said}.`
-        : `${said}: ${after.health.healthy ? "in" : "out"}.`
+        ? `${sentence}.`
+        : `${sentence}: ${after.health.healthy ? "in" : "out"}.`
     },
   },
   claims: {

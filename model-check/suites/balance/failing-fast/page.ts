@@ -4,14 +4,14 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, chosenIn } from "../balancer-look.ts"
+import { balancerStyle, chosenIn } from "../balancer-look.ts"
 
 /** The broken server is the last one. */
 const brokenOf = ({ load }: any): string => Object.keys(load).at(-1) ?? ""
 
 /** The page of the server that fails fast. */
 export const failingFastPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["black hole", "sinkholing", "outlier detection"],
   purpose:
@@ -28,11 +28,11 @@ export const failingFastPage: ProtocolPage = {
     reaches: (s) => s.ejections.ejected.length === 1 && s.load.b1 === 1,
   },
   parties: {
-    names: balancerLook.parties.names,
-    concerned: (happening) =>
-      happening.after === happening.before
+    names: balancerStyle.parties.names,
+    concerned: (event) =>
+      event.after === event.before
         ? []
-        : [happening.args["backend"] ?? chosenIn(happening) ?? brokenOf(happening.after)],
+        : [event.args["backend"] ?? chosenIn(event) ?? brokenOf(event.after)],
   },
   look: (s, backend) => s.ejections.ejected.includes(backend) ? "undone" : s.load[backend] > 0 ? "waits" : "free",
   looks: { waits: "busy", undone: "ejected" },
@@ -42,13 +42,13 @@ export const failingFastPage: ProtocolPage = {
   },
   words: {
     start: ({ after }) => `${brokenOf(after)} is broken, and responds immediately.`,
-    request: (happening) => {
-      const [chosen, broken] = [chosenIn(happening), brokenOf(happening.after)]
+    request: (event) => {
+      const [chosen, broken] = [chosenIn(event), brokenOf(event.after)]
       return chosen === undefined
         ? `${broken} receives a request, and fails it immediately.`
         : `${chosen} receives a request, and starts work.`
     },
-    release: balancerLook.words.release,
+    release: balancerStyle.words.release,
   },
   claims: { fewFail: "consecutive failures are bounded" },
   configurations: {

@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, hasHad } from "../balancer-look.ts"
+import { balancerStyle, requestsReceived } from "../balancer-look.ts"
 
 /** The page of HAProxy's round robin. */
 export const haproxyRoundRobinPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["HAProxy", "fwrr"],
   usedIn: "HAProxy (`balance roundrobin`).",
@@ -27,7 +27,7 @@ export const haproxyRoundRobinPage: ProtocolPage = {
     reaches: (s) => s.served.b1 === 4 && s.served.b2 === 1 && s.served.b3 === 1 && s.load.b1 === 1,
   },
   state: {
-    "requests received": hasHad,
+    "requests received": requestsReceived,
     "due in": ({ balancer }, backend) => {
       const due = balancer.due.find(({ name }: { readonly name: string }) => name === backend)
       return due === undefined ? "–" : String(Math.max(0, due.at - balancer.now))

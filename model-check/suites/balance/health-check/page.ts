@@ -4,13 +4,14 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-look.ts"
 
-const isAble = (s: any, backend: string): boolean => s.health[backend].healthy && !s.ejections.ejected.includes(backend)
+const isAvailable = (s: any, backend: string): boolean =>
+  s.health[backend].healthy && !s.ejections.ejected.includes(backend)
 
 /** The page of health checks. */
 export const healthCheckPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["outlier ejection", "panic threshold", "rise", "fall"],
   usedIn: "HAProxy (`rise` and `fall`), and Envoy (outlier detection and the panic threshold).",
@@ -28,20 +29,20 @@ export const healthCheckPage: ProtocolPage = {
   good: {
     configuration: "two",
     title: "One server becomes unhealthy, and the other takes over",
-    reaches: (s) => !isAble(s, "b1") && s.load.b2 === 1,
+    reaches: (s) => !isAvailable(s, "b1") && s.load.b2 === 1,
   },
-  look: (s, backend) => isAble(s, backend) ? s.load[backend] > 0 ? "waits" : "free" : "undone",
+  look: (s, backend) => isAvailable(s, backend) ? s.load[backend] > 0 ? "waits" : "free" : "undone",
   looks: { waits: "busy", undone: "considered unhealthy" },
   state: {
-    available: (s, backend) => isAble(s, backend) ? "yes" : "no",
+    available: (s, backend) => isAvailable(s, backend) ? "yes" : "no",
     "active requests": ({ load }, backend) => String(load[backend]),
   },
   words: {
-    ...balancerLook.words,
+    ...balancerStyle.words,
     probe: ({ after, args: { backend, succeeded }, before }) =>
-      isAble(before, backend) === isAble(after, backend)
+      isAvailable(before, backend) === isAvailable(after, backend)
         ? `The probe of ${backend} ${succeeded ? "succeeds" : "fails"}.`
-        : isAble(after, backend)
+        : isAvailable(after, backend)
         ? `${backend} passes its probe, and is marked healthy.`
         : `${backend} fails its probe, and is marked unhealthy.`,
     answer: ({ args: { backend, succeeded } }) =>

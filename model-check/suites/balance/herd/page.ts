@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-look.ts"
 
 /** The page of the herd effect. */
 export const herdPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["stale load information", "herd behaviour"],
   purpose:

@@ -5,13 +5,13 @@
  */
 import { backends, jumpHashing } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { CACHES_ARE_EMPTY, hashingLook } from "../hashing-look.ts"
+import { CACHES_ARE_EMPTY, hashingStyle } from "../hashing-look.ts"
 
-const look = hashingLook(jumpHashing)
+const style = hashingStyle(jumpHashing)
 
 /** The page of jump hash. */
 export const jumpHashPage: ProtocolPage = {
-  ...look,
+  ...style,
   group: "balance",
   keywords: ["jump consistent hash", "sharding"],
   usedIn: "Guava's `Hashing.consistentHash`, and ClickHouse's `jumpConsistentHash`.",
@@ -56,7 +56,7 @@ export const jumpHashPage: ProtocolPage = {
         end: "Keys have moved that never belonged to b1.",
         rule: "Keep unhealthy servers in the list, and rehash their keys.",
         troubles: [CACHES_ARE_EMPTY],
-        telling: hashingLook({
+        telling: hashingStyle({
           choose: (state, request, choice) => {
             const members = request.candidates.map(({ name }) => name)
             return {

@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-look.ts"
 
 /** The page of least connections. */
 export const leastConnectionsPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["least_conn", "leastconn", "join the shortest queue", "least outstanding requests"],
   usedIn: "nginx (`least_conn`) and HAProxy (`leastconn`).",
@@ -29,7 +29,7 @@ export const leastConnectionsPage: ProtocolPage = {
     reaches: (s) => s.load.b1 === 2 && s.load.b2 === 1,
   },
   state: {
-    ...balancerLook.state,
+    ...balancerStyle.state,
     "balancer's count": ({ balancer }, backend) => String(balancer.connections[backend] ?? 0),
   },
   configurations: {

@@ -5,13 +5,13 @@
  */
 import { maglev } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { CACHES_ARE_EMPTY, hashingLook, refusedStory } from "../hashing-look.ts"
+import { CACHES_ARE_EMPTY, hashingStyle, rejectedKeysStory } from "../hashing-look.ts"
 
-const look = hashingLook(maglev(31))
+const style = hashingStyle(maglev(31))
 
 /** The page of Maglev hashing. */
 export const maglevPage: ProtocolPage = {
-  ...look,
+  ...style,
   group: "balance",
   usedIn: "Google's Maglev load balancer, Envoy, Cilium and Katran.",
   purpose:
@@ -29,7 +29,7 @@ export const maglevPage: ProtocolPage = {
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: {
-    ...look.claims,
+    ...style.claims,
     evenTable: "all servers own equally many slots",
     fewPlacesMove: "few slots change owner",
     takenInTurn: "the servers claim slots in turn",
@@ -51,7 +51,7 @@ export const maglevPage: ProtocolPage = {
     },
     "sabotage-refusing": {
       story: {
-        ...refusedStory,
+        ...rejectedKeysStory,
         why: "The table is not rebuilt, and still points to the unhealthy server.",
         rule: "Rebuild the table when a server becomes unhealthy.",
       },

@@ -4,12 +4,12 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
-import { sameForEver } from "../same-for-ever.ts"
+import { balancerStyle } from "../balancer-look.ts"
+import { unfairRandomStory } from "../same-for-ever.ts"
 
 /** The page of the power of two choices. */
 export const powerOfTwoChoicesPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["P2C", "two random choices", "least request"],
   usedIn: "Envoy (least request), nginx (`random two`), HAProxy (`balance random`) and Finagle.",
@@ -27,7 +27,7 @@ export const powerOfTwoChoicesPage: ProtocolPage = {
     reaches: (s) => s.load.b1 === 1 && s.load.b2 === 1,
   },
   claims: {
-    ...balancerLook.claims,
+    ...balancerStyle.claims,
     fullestAvoided: "the most loaded servers are selected with probability p²",
   },
   configurations: {
@@ -45,7 +45,7 @@ export const powerOfTwoChoicesPage: ProtocolPage = {
         troubles: ["One server gets all the requests"],
       },
     },
-    "same-for-ever": sameForEver,
+    "same-for-ever": unfairRandomStory,
   },
   next: {
     "balance/least-connections": "compares all servers",

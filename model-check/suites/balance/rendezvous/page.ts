@@ -5,13 +5,13 @@
  */
 import { rendezvous } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { hashingLook, refusedStory, remainderStory } from "../hashing-look.ts"
+import { hashingStyle, moduloStory, rejectedKeysStory } from "../hashing-look.ts"
 
-const look = hashingLook(rendezvous)
+const style = hashingStyle(rendezvous)
 
 /** The page of rendezvous hashing. */
 export const rendezvousPage: ProtocolPage = {
-  ...look,
+  ...style,
   group: "balance",
   keywords: ["HRW", "highest random weight"],
   usedIn: "GitHub's load balancer GLB, and Apache Ignite.",
@@ -29,17 +29,17 @@ export const rendezvousPage: ProtocolPage = {
     title: "A server becomes unhealthy, and the others share its keys",
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
-  claims: { ...look.claims, highestScore: "the highest score wins" },
+  claims: { ...style.claims, highestScore: "the highest score wins" },
   configurations: {
     "anything-3": { fails: "Servers leave, rejoin, become unhealthy and crash" },
     "anything-4": { fails: "Servers leave, rejoin, become unhealthy and crash" },
     "all-keys-asked": { fails: "No faults" },
     "sabotage-remainder": {
-      story: { ...remainderStory, rule: "Select by score, since the scores of the other servers do not change." },
+      story: { ...moduloStory, rule: "Select by score, since the scores of the other servers do not change." },
     },
     "sabotage-refusing": {
       story: {
-        ...refusedStory,
+        ...rejectedKeysStory,
         why: "The balancer considers only the highest score, and that server is unhealthy.",
         rule: "Compare only the scores of healthy servers.",
       },

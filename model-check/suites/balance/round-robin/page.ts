@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-look.ts"
 
 /** The page of round robin. */
 export const roundRobinPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   usedIn: "nginx, Envoy, and gRPC's `round_robin` policy.",
   purpose: "Round-robin load balancing distributes requests evenly over several servers.",

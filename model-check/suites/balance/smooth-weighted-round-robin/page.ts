@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, hasHad } from "../balancer-look.ts"
+import { balancerStyle, requestsReceived } from "../balancer-look.ts"
 
 /** The page of smooth weighted round robin. */
 export const smoothWeightedRoundRobinPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["SWRR", "WRR", "nginx"],
   usedIn: "nginx, as its default algorithm.",
@@ -28,7 +28,7 @@ export const smoothWeightedRoundRobinPage: ProtocolPage = {
     reaches: (s) => s.served.b1 === 4 && s.served.b2 === 1 && s.served.b3 === 1 && s.load.b1 === 1,
   },
   state: {
-    "requests received": hasHad,
+    "requests received": requestsReceived,
     credit: ({ balancer }, backend) => String(balancer.current?.[backend] ?? "–"),
   },
   configurations: {
@@ -49,7 +49,7 @@ export const smoothWeightedRoundRobinPage: ProtocolPage = {
         end: "b1 has received three requests, and the others none.",
         rule: "Select the server with the most credit, instead of serving them sequentially.",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "requests received": hasHad } },
+        telling: { state: { "requests received": requestsReceived } },
       },
     },
     "after-recovery-2-1-1": {

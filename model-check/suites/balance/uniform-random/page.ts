@@ -4,12 +4,12 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, hasHad } from "../balancer-look.ts"
-import { sameForEver } from "../same-for-ever.ts"
+import { balancerStyle, requestsReceived } from "../balancer-look.ts"
+import { unfairRandomStory } from "../same-for-ever.ts"
 
 /** The page of uniform random. */
 export const uniformRandomPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   keywords: ["random load balancing"],
   usedIn: "Envoy (random) and nginx (`random`).",
@@ -37,10 +37,10 @@ export const uniformRandomPage: ProtocolPage = {
         end: "b1 has two requests, and b2 none.",
         helps: "Sample two servers, and select [the less loaded one](balance/power-of-two-choices).",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "requests received": hasHad } },
+        telling: { state: { "requests received": requestsReceived } },
       },
     },
-    "same-for-ever": sameForEver,
+    "same-for-ever": unfairRandomStory,
   },
   next: {
     "balance/power-of-two-choices": "two samples, and nearly as good as comparing all",

@@ -4,12 +4,12 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, hasHad } from "../balancer-look.ts"
-import { sameForEver } from "../same-for-ever.ts"
+import { balancerStyle, requestsReceived } from "../balancer-look.ts"
+import { unfairRandomStory } from "../same-for-ever.ts"
 
 /** The page of weighted random. */
 export const weightedRandomPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "balance",
   purpose:
     "Weighted random load balancing distributes requests over servers of different capacity without any state in the balancer.",
@@ -39,10 +39,10 @@ export const weightedRandomPage: ProtocolPage = {
         helps:
           "Use [smooth weighted round robin](balance/smooth-weighted-round-robin), which tracks each server's credit.",
         troubles: ["One server gets all the requests"],
-        telling: { state: { "requests received": hasHad } },
+        telling: { state: { "requests received": requestsReceived } },
       },
     },
-    "same-for-ever": sameForEver,
+    "same-for-ever": unfairRandomStory,
   },
   next: { "balance/smooth-weighted-round-robin": "the same shares, deterministically" },
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { transactionLook } from "../../transaction-look.ts"
+import { transactionStyle } from "../../transaction-look.ts"
 
 const isParticipant = (process: string): boolean => process.startsWith("p")
 
@@ -30,7 +30,8 @@ export const paxosCommitPage: ProtocolPage = {
     title: "A run without failures, with one acceptor",
     reaches: "mayCommit",
   },
-  look: (s, process) => transactionLook(decided(s, process), isParticipant(process) && s.state[process].vote === "yes"),
+  look: (s, process) =>
+    transactionStyle(decided(s, process), isParticipant(process) && s.state[process].vote === "yes"),
   looks: { waits: "voted yes", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",

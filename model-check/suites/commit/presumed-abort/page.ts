@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionLook } from "../../transaction-look.ts"
+import { called, COORDINATOR, transactionStyle } from "../../transaction-look.ts"
 
 const decided = (s: any, process: string): string => {
   if (process !== COORDINATOR) return s.decision[process]
@@ -15,8 +15,8 @@ const decided = (s: any, process: string): string => {
 const RECORDS = { prepareRecord: "prepare", commitRecord: "commit", abortRecord: "abort", endRecord: "end" }
 
 /** Narrates the receipt of a vote, or the commit if it was the last vote. */
-const counted = (told: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
-  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? told : "All votes are in. The coordinator commits."
+const narrateVote = (text: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
+  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? text : "All votes are in. The coordinator commits."
 
 /** The page of presumed abort. */
 export const presumedAbortPage: ProtocolPage = {
@@ -41,7 +41,7 @@ export const presumedAbortPage: ProtocolPage = {
       s.decision.p1 === "committed" && s.decision.p2 === "committed" && s.state.coordinator.phase === "forgotten",
   },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
-  look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
+  look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
@@ -61,8 +61,8 @@ export const presumedAbortPage: ProtocolPage = {
     open: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} opens the transaction.`,
     forget: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} erases its records.`,
     Prepare: ({ process }) => `${process} receives the request.`,
-    Yes: (happening) => counted(`The coordinator receives a yes from ${happening.from}.`)(happening),
-    ReadOnly: (happening) => counted(`The coordinator learns that ${happening.from} is read-only.`)(happening),
+    Yes: (event) => narrateVote(`The coordinator receives a yes from ${event.from}.`)(event),
+    ReadOnly: (event) => narrateVote(`The coordinator learns that ${event.from} is read-only.`)(event),
     No: ({ from }) => `The coordinator receives a no from ${from}, and aborts.`,
     Commit: ({ before, process }) =>
       decided(before, process) === "committed"

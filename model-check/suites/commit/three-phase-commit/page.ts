@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionLook } from "../../transaction-look.ts"
+import { called, COORDINATOR, transactionStyle } from "../../transaction-look.ts"
 
 const decided = (s: any, process: string): string => s.state[process].decision
 
@@ -46,7 +46,7 @@ export const threePhaseCommitPage: ProtocolPage = {
     title: "A run without failures, with two participants",
   },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
-  look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
+  look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "voted yes", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",

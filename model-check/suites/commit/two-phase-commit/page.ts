@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionLook } from "../../transaction-look.ts"
+import { called, COORDINATOR, transactionStyle } from "../../transaction-look.ts"
 
 const decided = (s: any, process: string): string => {
   if (process !== COORDINATOR) return s.decision[process]
@@ -36,7 +36,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
     title: "A run without failures, with two participants",
   },
   lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
-  look: (s, process) => transactionLook(decided(s, process), s.vote[process] === "yes"),
+  look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
     process: (s, process) => s.status[process] ?? "up",

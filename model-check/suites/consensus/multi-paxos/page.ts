@@ -10,7 +10,7 @@ const isClient = (process: string): boolean => process.startsWith("c")
 const roleOf = (s: any, process: string): string => s.state[process].role._tag
 
 /** The label of a log entry: its client and sequence number. */
-const called = (entry: any): string => entry._tag === "Noop" ? "nothing" : `${entry.client}.${entry.sequence}`
+const entryLabel = (entry: any): string => entry._tag === "Noop" ? "nothing" : `${entry.client}.${entry.sequence}`
 
 /** The page of Multi-Paxos. */
 export const multiPaxosPage: ProtocolPage = {
@@ -43,7 +43,7 @@ export const multiPaxosPage: ProtocolPage = {
       : "free",
   looks: { waits: "waits for a response", done: "leads" },
   state: {
-    log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(called).join(", ") || "empty",
+    log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(entryLabel).join(", ") || "empty",
     value: (s, process) => isClient(process) ? "–" : String(s.state[process].applied.object),
   },
 
@@ -69,15 +69,15 @@ export const multiPaxosPage: ProtocolPage = {
         : `${process} receives a promise from ${from}.`,
     Accept: ({ after, message, process }) =>
       after.state[process].votes.some(({ ballot, slot }: any) => ballot === message.ballot && slot === message.slot)
-        ? `${process} votes for ${called(message.entry)}.`
+        ? `${process} votes for ${entryLabel(message.entry)}.`
         : `${process} rejects it: the ballot is too low.`,
     Accepted: ({ after, before, from, process }) => {
-      const [was, is] = [before.state[process].log, after.state[process].log]
-      return is.length > was.length
-        ? `${called(is.at(-1))} has a majority, and is chosen.`
+      const [oldLog, newLog] = [before.state[process].log, after.state[process].log]
+      return newLog.length > oldLog.length
+        ? `${entryLabel(newLog.at(-1))} has a majority, and is chosen.`
         : `${process} receives a vote from ${from}.`
     },
-    Chosen: ({ message, process }) => `${process} learns that ${called(message.entry)} is chosen.`,
+    Chosen: ({ message, process }) => `${process} learns that ${entryLabel(message.entry)} is chosen.`,
     Response: ({ after, before, message, process }) =>
       before.state[process].waiting && !after.state[process].waiting
         ? `${process} receives the value ${message.result}.`

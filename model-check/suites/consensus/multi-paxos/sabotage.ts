@@ -6,9 +6,8 @@
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { applyEntry, type SlotVote, unanimous } from "../../../../src/consensus/index.ts"
 import { andThen, ignore } from "../../../../src/index.ts"
-import { type Change, type Instead, next, send, without } from "../../sabotage.ts"
+import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
 import {
-  anyoneLeads,
   base,
   broken,
   changing,
@@ -16,22 +15,23 @@ import {
   fiveServers,
   inTurn,
   leadingAgain,
-  outbidding,
-  patience,
+  oneLoss,
+  onePromiseElects,
   rivals,
   stable,
   twice,
+  withNacks,
 } from "./service.ts"
 
 /** A server applies every log entry, including duplicates of applied requests. */
-const applyingTwice: Instead = (usual, state) =>
+const applyingTwice: HandlerOverride = (usual, state) =>
   andThen(usual({ ...state, applied: { ...state.applied, answers: {} } }), ({ applied, ...after }) => {
     const answers = { ...state.applied.answers, ...applied.answers }
     return next({ ...after, applied: { ...applied, answers } })
   })
 
 /** A new leader re-proposes the vote with the *lowest* reported ballot in each slot. */
-const takingLowestVote: Instead = (usual, state, message) => {
+const takingLowestVote: HandlerOverride = (usual, state, message) => {
   const { role } = state
   if (role._tag !== "Candidate") return usual()
   // Keep only the lower of two votes for a slot, so that the unmodified handler picks the lowest.
@@ -42,10 +42,10 @@ const takingLowestVote: Instead = (usual, state, message) => {
 }
 
 /** A server stops responding after its first vote. */
-const unlessVoted: Instead = (usual, state) => state.votes.length > 0 ? ignore : usual()
+const unlessVoted: HandlerOverride = (usual, state) => state.votes.length > 0 ? ignore : usual()
 
 /** A leader or candidate retransmits only messages with these tags. */
-const repeatingOnly = (...tags: ReadonlyArray<string>) => ({
+const retransmittingOnly = (...tags: ReadonlyArray<string>) => ({
   timers: {
     heartbeat: (usual) =>
       without(usual(), (command) => command._tag === "Send" && !tags.includes(command.message._tag)),
@@ -53,7 +53,7 @@ const repeatingOnly = (...tags: ReadonlyArray<string>) => ({
 } satisfies Change)
 
 /** The seeded bugs. Each breaks one rule. */
-export const sabotages = [
+export const seededBugs = [
   // A new leader ignores the votes reported in phase 1.
   broken("sabotage-votes-ignored", changing, "linearizable", 16, {
     receive: {
@@ -75,7 +75,7 @@ export const sabotages = [
   // A server applies every log entry, including duplicates of applied requests.
   inTurn(broken("sabotage-applied-twice", twice, "linearizable", 16, {
     receive: { Accepted: applyingTwice, Chosen: applyingTwice },
-  }, { quorums: anyoneLeads })),
+  }, { quorums: onePromiseElects })),
   // A leader responds to a request as soon as it proposes it.
   broken("sabotage-answered-early", changing, "linearizable", 12, {
     receive: {
@@ -107,13 +107,13 @@ export const sabotages = [
     receive: { Accept: unlessVoted, Prepare: unlessVoted },
   }),
   // A server rejects a ballot without sending a nack.
-  broken("sabotage-silent-refusal", { ...outbidding, leaders: 2 }, "allIsAnswered", 12, {}, {
+  broken("sabotage-silent-refusal", { ...withNacks, leaders: 2 }, "allIsAnswered", 12, {}, {
     believes: (definition) => ({ ...definition, negativeAnswers: false }),
   }),
   // A leader ignores nacks.
   broken(
     "sabotage-deaf-leader",
-    { ...outbidding, leaders: 2, crashes: 1, crashing: 2, losses: 1 },
+    { ...withNacks, leaders: 2, crashes: 1, crashing: 2, losses: 1 },
     "outbidGivesUp",
     9,
     {
@@ -121,7 +121,7 @@ export const sabotages = [
     },
   ),
   // A server ignores a repeated `Prepare`, although its promise may have been lost.
-  broken("sabotage-promised-once", { ...outbidding, losses: 2 }, "allIsAnswered", 6, {
+  broken("sabotage-promised-once", { ...withNacks, losses: 2 }, "allIsAnswered", 6, {
     receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() },
   }),
   // A promise omits the slots that the acceptor knows to be chosen, instead of those that the candidate knows.
@@ -135,7 +135,7 @@ export const sabotages = [
   // A client does not retry after a crash.
   broken("sabotage-request-forgotten", clientCrashing, "answers", 13, { restart: () => ignore }, { who: "c" }),
   // A client never retries, although its request may be lost.
-  broken("sabotage-asked-once", patience, "answers", 10, { timers: { retry: () => ignore } }, { who: "c" }),
+  broken("sabotage-asked-once", oneLoss, "answers", 10, { timers: { retry: () => ignore } }, { who: "c" }),
   // A leader responds when it applies a request, but not to retries.
   broken("sabotage-answered-once", leadingAgain, "answersWhileLed", 15, {
     receive: {
@@ -187,9 +187,9 @@ export const sabotages = [
   // A follower ignores chosen entries.
   broken("sabotage-deaf-follower", base, "learnsWhileLed", 9, { receive: { Chosen: () => ignore } }),
   // A candidate never retransmits `Prepare`.
-  broken("sabotage-prepared-once", { ...patience, losses: 2 }, "answers", 9, repeatingOnly("Accept", "Chosen")),
-  broken("sabotage-proposed-once", { ...patience, losses: 2 }, "answers", 30, repeatingOnly("Prepare", "Chosen")),
-  broken("sabotage-announced-once", patience, "learnsWhileLed", 18, repeatingOnly("Prepare", "Accept")),
+  broken("sabotage-prepared-once", { ...oneLoss, losses: 2 }, "answers", 9, retransmittingOnly("Accept", "Chosen")),
+  broken("sabotage-proposed-once", { ...oneLoss, losses: 2 }, "answers", 30, retransmittingOnly("Prepare", "Chosen")),
+  broken("sabotage-announced-once", oneLoss, "learnsWhileLed", 18, retransmittingOnly("Prepare", "Accept")),
   // A recovering server does not rebuild its object from the log.
   broken("sabotage-object-lost", { ...leadingAgain, requests: 2 }, "linearizable", 17, {
     restart: (usual, { applied }) => andThen(usual(), (after) => next({ ...after, applied })),

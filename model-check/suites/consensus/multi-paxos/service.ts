@@ -5,15 +5,15 @@
  */
 import { Schema } from "effect"
 import {
+  allClientsGetResponses,
+  boundedServerState,
   counter,
   electsLeader,
-  everybodyIsAnswered,
-  keptOnce,
   multiDecree,
-  toldAlike,
-  whileLed,
+  progressWithLeader,
+  retriesReturnSameResult,
 } from "../../../../spec/consensus/multi-paxos.ts"
-import { logAnswers } from "../../../../spec/consensus/nack.ts"
+import { multiPaxosNacks } from "../../../../spec/consensus/nack.ts"
 import { answers, askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { logWaits } from "../../../../spec/consensus/timer-discipline.ts"
@@ -45,7 +45,7 @@ import { type Configuration, violated } from "../../../suite-definition/suite.ts
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
-import { ballotsThatGrow, patient, timesRepeated, withTiming } from "../timers.ts"
+import { ballotAbstraction, retransmissionCount, withLongTimeouts, withTiming } from "../timers.ts"
 
 /** The constants of the suite. */
 export const constants = {
@@ -121,31 +121,33 @@ type ServerState = StateOf<ReturnType<typeof multiPaxosServer>>
 type ClientState = StateOf<ReturnType<typeof multiPaxosClient>>
 type Definition = ReturnType<typeof definitionOf>
 type Service = ReturnType<typeof withSlotVotes<typeof askedAndReplied>>
-type Claims = (service: Service, definition: Definition) => Properties
+type PropertySet = (service: Service, definition: Definition) => Properties
 
 /** All requests are answered. For configurations in which every needed process recovers. */
-export const answering: Claims = (service, { requests }) => ({
+export const answering: PropertySet = (service, { requests }) => ({
   answers: answers(service, { requests: requests.reduce((sum, count) => sum + count, 0) }),
 })
 
 /**
  * For configurations with permanent failures: a leader is elected, it answers all requests, and all servers catch up.
  */
-export const led: Claims = (service, definition) => ({
-  ...whileLed(service, definition.quorums.members),
+export const leaderProgress: PropertySet = (service, definition) => ({
+  ...progressWithLeader(service, definition.quorums.members),
   electsLeader: electsLeader(service, definition),
 })
 
 /** For configurations in which clients crash: a retry returns the same result. */
-export const told: Claims = (service, { requests }) => ({ toldAlike: toldAlike(service, names("c", requests.length)) })
+export const consistentRetries: PropertySet = (service, { requests }) => ({
+  toldAlike: retriesReturnSameResult(service, names("c", requests.length)),
+})
 
 /** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
-export const asked: Claims = (service, { quorums }) => logAnswers(service, quorums.members)
+export const acceptorsRespond: PropertySet = (service, { quorums }) => multiPaxosNacks(service, quorums.members)
 
 /** The properties that every configuration checks. */
-const always: Claims = (service, definition) => ({
+const always: PropertySet = (service, definition) => ({
   ...multiDecree(service, definition),
-  ...keptOnce(service, definition.quorums.members),
+  ...boundedServerState(service, definition.quorums.members),
   ...logWaits(service, {
     rounds: Object.fromEntries(definition.rounds.map((count, index) => [`s${index + 1}`, count])),
     clients: names("c", definition.requests.length),
@@ -156,38 +158,41 @@ const always: Claims = (service, definition) => ({
 const serviceOf = ({ network }: Constants, definition: Definition, believed = definition): Service => {
   const service = withSlotVotes(multiPaxos(believed), definition)
   if (network === "kept") return service
-  const repeated = timesRepeated(service.definition.processes.map(({ name }) => name))
+  const repeated = retransmissionCount(service.definition.processes.map(({ name }) => name))
   return system({ ...service.definition, ghosts: { ...service.definition.ghosts!, repeated } })
 }
 
 /** Marks a configuration whose properties must hold without redelivery. */
-export const unaided: Claims = () => ({})
+export const withoutRedelivery: PropertySet = () => ({})
 
 /**
  * Collects the properties. Under unbounded duplication, terminal-state properties may rely on redelivery, unless the
  * list includes `withoutRedelivery`.
  */
-const claimed = (
+const propertiesOf = (
   { network }: Constants,
   service: Service,
   definition: Definition,
-  claims: ReadonlyArray<Claims>,
+  propertySets: ReadonlyArray<PropertySet>,
 ): Properties => {
-  const properties = Object.assign({}, ...[always, ...claims].map((claim) => claim(service, definition)))
-  return network === "kept" && !claims.includes(unaided) ? countingOnRepeats(properties) : properties
+  const properties = Object.assign(
+    {},
+    ...[always, ...propertySets].map((propertySet) => propertySet(service, definition)),
+  )
+  return network === "kept" && !propertySets.includes(withoutRedelivery) ? countingOnRepeats(properties) : properties
 }
 
 /** Assumes long timeouts on networks that deliver each message once. */
 const timed = ({ losses, network }: Constants, model: Model<any>, { quorums }: Definition): Model<any> =>
-  network === "kept" ? model : patient(model, { losses, servers: quorums.members })
+  network === "kept" ? model : withLongTimeouts(model, { losses, servers: quorums.members })
 
 /** Builds the model of a service with these quorums, and these properties in addition to the safety properties. */
 export const serve =
-  (quorums: (servers: Servers) => QuorumSystem, ...claims: ReadonlyArray<Claims>) =>
+  (quorums: (servers: Servers) => QuorumSystem, ...propertySets: ReadonlyArray<PropertySet>) =>
   (constants: Constants): Model<any> => {
     const definition = definitionOf(constants, quorums)
     const service = serviceOf(constants, definition)
-    return timed(constants, service.model(claimed(constants, service, definition, claims)), definition)
+    return timed(constants, service.model(propertiesOf(constants, service, definition, propertySets)), definition)
   }
 
 /**
@@ -209,11 +214,11 @@ export const broken = (
   const model = (constants: Constants) => {
     const definition = definitionOf(constants, quorums)
     const service = serviceOf(constants, definition, believes(definition))
-    const claims = [slotVotes, answering, led, told, asked]
+    const propertySets = [slotVotes, answering, leaderProgress, consistentRetries, acceptorsRespond]
     const model = sabotage(
       service,
       { who, change, property },
-      (broken) => claimed(constants, broken, definition, claims),
+      (broken) => propertiesOf(constants, broken, definition, propertySets),
     )
     return timed(constants, model, definition)
   }
@@ -221,7 +226,8 @@ export const broken = (
 }
 
 /** All servers must vote, so any single server can take over. */
-export const anyoneLeads = (servers: Servers): QuorumSystem => flexible(servers, { phase1: 1, phase2: servers.length })
+export const onePromiseElects = (servers: Servers): QuorumSystem =>
+  flexible(servers, { phase1: 1, phase2: servers.length })
 
 /** A single vote chooses an entry, so a leader needs promises from all servers. */
 export const oneVoteChooses = (servers: Servers): QuorumSystem =>
@@ -253,7 +259,7 @@ export const inTurn = (
 })
 
 /** Clients send only to their contacts. */
-export const own: Claims = (service, { contacts, quorums }) => ({
+export const ownContacts: PropertySet = (service, { contacts, quorums }) => ({
   askingTheirOwn: service.always(
     { c: names("c", contacts.length), s: quorums.members },
     (state, { c, s }) =>
@@ -263,7 +269,7 @@ export const own: Claims = (service, { contacts, quorums }) => ({
 })
 
 /** A witness that a request can appear twice in a log. */
-export const repeating: Claims = (service, { quorums }) => ({
+export const repeating: PropertySet = (service, { quorums }) => ({
   mayStandTwice: service.reachable({ s: quorums.members }, ({ log }, { s }) => {
     const entries = (log[s] ?? []).filter(({ _tag }) => _tag === "Operation").map((entry) => encode(entry))
     return new Set(entries).size < entries.length
@@ -271,33 +277,33 @@ export const repeating: Claims = (service, { quorums }) => ({
 })
 
 /** A model that checks that every request is eventually answered, optionally with a seeded bug. */
-const endless = (
+const livenessModel = (
   constants: Constants,
   definition: { readonly rounds: ReadonlyArray<Budget>; readonly network: Network },
-  how?: Omit<Sabotage, "property">,
+  bug?: Omit<Sabotage, "property">,
 ): Model<any> => {
   const { recording: _, ...given } = definitionOf(constants, majority)
   const system = multiPaxos({ ...given, ...definition })
-  const claims = (of: typeof system) => ({
-    everybodyIsAnswered: everybodyIsAnswered(of, names("c", constants.clients)),
+  const propertySets = (of: typeof system) => ({
+    everybodyIsAnswered: allClientsGetResponses(of, names("c", constants.clients)),
   })
-  return how === undefined
-    ? system.model(claims(system))
-    : sabotage(system, { ...how, property: "everybodyIsAnswered" }, claims)
+  return bug === undefined
+    ? system.model(propertySets(system))
+    : sabotage(system, { ...bug, property: "everybodyIsAnswered" }, propertySets)
 }
 
 /** The first server leads, any message can be lost at any time, and waiting processes retransmit. */
-export const lossy = (how?: Omit<Sabotage, "property">) => (constants: Constants): Model<any> =>
-  endless(constants, { rounds: [1, 0], network: unordered({ loss: "unbounded", duplication: "unbounded" }) }, how)
+export const lossy = (bug?: Omit<Sabotage, "property">) => (constants: Constants): Model<any> =>
+  livenessModel(constants, { rounds: [1, 0], network: unordered({ loss: "unbounded", duplication: "unbounded" }) }, bug)
 
 /**
  * Two servers become candidates without bound, each as soon as it follows the other. The client retries when it has had
  * no response, and servers do not retransmit messages that are still in flight.
  */
-export const outbidForEver = (constants: Constants): Model<any> => {
+export const duellingLeaders = (constants: Constants): Model<any> => {
   const rounds = names("s", constants.servers).map(() => "unbounded" as const)
   const guarded = withTiming(
-    endless(constants, { rounds, network: fifo() }),
+    livenessModel(constants, { rounds, network: fifo() }),
     "each a candidate as soon as it follows",
     "only followers start elections, and nothing is retransmitted while a message that it waits for is in flight",
     ({ channels, state }, { process, timer }) => {
@@ -306,10 +312,10 @@ export const outbidForEver = (constants: Constants): Model<any> => {
       return Object.entries(channels).every(([channel, { length }]) => length === 0 || !isAwaited(channel))
     },
   )
-  const near = variant(guarded, guarded.name, () => ({
+  const bounded = variant(guarded, guarded.name, () => ({
     constraint: ({ promised }) => Object.values(promised as object).every((ballot) => ballot < 4),
   }))
-  return view(near, ballotsThatGrow(constants.servers))
+  return view(bounded, ballotAbstraction(constants.servers))
 }
 
 /** Three servers with one leader, one client with one request, and no faults. */
@@ -339,7 +345,7 @@ export const leadingAgain = { ...base, candidacies: 2, crashes: 1, crashing: 1 }
 /** A client crashes between its requests. */
 export const clientCrashing = { ...base, requests: 2, crashes: 1, crashing: 0, clientsCrash: true } as const
 /** One message is lost, and early messages are dropped. */
-export const patience = { ...base, losses: 1, network: "dropped" } as const
+export const oneLoss = { ...base, losses: 1, network: "dropped" } as const
 /** Two of five servers stop. */
 export const fiveServers = { ...base, servers: 5, stops: 2 } as const
 /** The first server leads again after the second. */
@@ -351,11 +357,11 @@ export const pair = { ...rivals, servers: 2 } as const
 /** The first server, which leads, crashes. */
 export const oneCrash = { crashes: 1, crashing: 1 } as const
 /** Servers send nacks. */
-export const outbidding = { ...base, negativeAnswers: true } as const
+export const withNacks = { ...base, negativeAnswers: true } as const
 
 /** Five servers, three of which may lead, with nacks, client crashes and every kind of fault. */
 export const allFaults = {
-  ...outbidding,
+  ...withNacks,
   servers: 5,
   leaders: 3,
   clients: 2,
@@ -374,5 +380,7 @@ export const duplicatingOnce = (constants: Constants): Model<any> => {
     network: unordered({ loss: constants.losses, duplication: 1 }),
   }
   const service = withSlotVotes(multiPaxos(definition), definition)
-  return service.model(Object.assign({}, ...[always, told].map((claim) => claim(service, definition))))
+  return service.model(
+    Object.assign({}, ...[always, consistentRetries].map((propertySet) => propertySet(service, definition))),
+  )
 }

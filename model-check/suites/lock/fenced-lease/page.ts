@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { clientLook } from "../shared-lock-look.ts"
+import { clientStyle } from "../shared-lock-look.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
@@ -31,7 +31,7 @@ export const fencedLeasePage: ProtocolPage = {
   },
   look: (s, process) =>
     isClient(process)
-      ? clientLook(s, process)
+      ? clientStyle(s, process)
       : "free",
   looks: { waits: "waits for the lock", done: "believes that it holds the lock" },
   lanes: (all) => {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { clientLook } from "../shared-lock-look.ts"
+import { clientStyle } from "../shared-lock-look.ts"
 
 const others = (name: string, process: string): string => name === process ? "itself" : name
 
@@ -26,7 +26,7 @@ export const maekawaPage: ProtocolPage = {
     title: "Without contention, p1 needs two votes of three",
     reaches: (s) => s.phase.p1 === "holding",
   },
-  look: clientLook,
+  look: clientStyle,
   looks: { waits: "waits for the lock", done: "holds the lock" },
   state: {
     lock: (s, process) => s.phase[process],

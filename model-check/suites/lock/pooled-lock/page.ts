@@ -39,12 +39,12 @@ export const pooledLockPage: ProtocolPage = {
     acquire: ({ process }) => `${process} requests the lock.`,
     release: ({ process }) => `${process} releases the lock.`,
     Lock: ({ after, before, from }) => {
-      const [was, is] = [before.state.database, after.state.database]
-      if (is.queue.length > was.queue.length) return `${from} must wait.`
-      if (is.owner === null) return `${from} locks, and the lock ends with the statement.`
-      return was.owner === null
-        ? `${from} locks in session ${is.owner}.`
-        : `${from} gets ${is.owner}, which owns the lock.`
+      const [previous, current] = [before.state.database, after.state.database]
+      if (current.queue.length > previous.queue.length) return `${from} must wait.`
+      if (current.owner === null) return `${from} locks, and the lock ends with the statement.`
+      return previous.owner === null
+        ? `${from} locks in session ${current.owner}.`
+        : `${from} gets ${current.owner}, which owns the lock.`
     },
     Locked: ({ process }) => `${process} is granted the lock.`,
     Unlock: ({ after, before, from }) =>

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { clientLook } from "../shared-lock-look.ts"
+import { clientStyle } from "../shared-lock-look.ts"
 
 const ENSEMBLE = "ensemble"
 
@@ -31,7 +31,7 @@ export const queueLockPage: ProtocolPage = {
   look: (s, process) =>
     process === ENSEMBLE
       ? "free"
-      : clientLook(s, process),
+      : clientStyle(s, process),
   looks: { waits: "waits for its turn", done: "holds the lock" },
   lanes: ([ensemble = "", first = "", ...others]) => [first, ensemble, ...others],
   state: {

@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { sharedLockLook } from "../shared-lock-look.ts"
+import { sharedLockStyle } from "../shared-lock-look.ts"
 
 /** The page of the reader–writer lock. */
 export const readerWriterLockPage: ProtocolPage = {
-  ...sharedLockLook,
+  ...sharedLockStyle,
   group: "lock",
   keywords: ["RWLock", "read-write lock", "shared lock"],
   purpose: "A distributed reader–writer lock lets many clients read concurrently, and gives a writer exclusive access.",
@@ -26,13 +26,13 @@ export const readerWriterLockPage: ProtocolPage = {
   },
   looks: { waits: "waits for the lock", done: "reads or writes" },
   words: {
-    ...sharedLockLook.words,
+    ...sharedLockStyle.words,
     start: "The lock is free.",
     acquire: ({ process }) => `${process} wants to ${process.startsWith("w") ? "write" : "read"}.`,
     Granted: ({ process }) => `${process} ${process.startsWith("w") ? "writes" : "reads"}.`,
   },
   claims: {
-    ...sharedLockLook.claims,
+    ...sharedLockStyle.claims,
     oneWriter: "at most one client writes",
     noReaderWithWriter: "no client reads while another one writes",
   },

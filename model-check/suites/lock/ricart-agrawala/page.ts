@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { clientLook } from "../shared-lock-look.ts"
+import { clientStyle } from "../shared-lock-look.ts"
 
 /** The page of Ricart–Agrawala. */
 export const ricartAgrawalaPage: ProtocolPage = {
@@ -23,7 +23,7 @@ export const ricartAgrawalaPage: ProtocolPage = {
     title: "Both nodes request the lock concurrently",
     reaches: (s) => s.number.p1 === 1 && s.number.p2 === 1 && s.phase.p1 === "idle" && s.phase.p2 === "holding",
   },
-  look: clientLook,
+  look: clientStyle,
   looks: { waits: "waits for replies", done: "holds the lock" },
   state: {
     lock: (s, process) => s.phase[process],

@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { sharedLockLook } from "../shared-lock-look.ts"
+import { sharedLockStyle } from "../shared-lock-look.ts"
 
 /** The page of the semaphore. */
 export const semaphorePage: ProtocolPage = {
-  ...sharedLockLook,
+  ...sharedLockStyle,
   group: "lock",
   keywords: ["counting semaphore", "concurrency limit"],
   purpose: "A distributed counting semaphore limits concurrency: at most N clients hold a permit, and the others wait.",
@@ -25,8 +25,8 @@ export const semaphorePage: ProtocolPage = {
     reaches: (s) => s.phase.c1 === "holding" && s.phase.c2 === "holding" && s.state.server.queue.length === 1,
   },
   looks: { waits: "waits for a permit", done: "relies on its permit" },
-  words: { ...sharedLockLook.words, start: "All permits are free." },
-  claims: { ...sharedLockLook.claims, atMost: "there are no more holders than permits" },
+  words: { ...sharedLockStyle.words, start: "All permits are free." },
+  claims: { ...sharedLockStyle.claims, atMost: "there are no more holders than permits" },
   configurations: {
     "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },
     "two-of-three": { fails: "No faults; two permits and three clients" },

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { answerOf, saysWhatIsAsked } from "../../service-telling.ts"
+import { lastResultOf, narrateInvocation } from "../../service-telling.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 
@@ -42,16 +42,16 @@ export const abdRegisterPage: ProtocolPage = {
   state: {
     value: (s, process) => isClient(process) ? "–" : s.version[process].value,
     version: (s, process) => isClient(process) ? "–" : String(s.version[process].number),
-    answer: (s, process) => isClient(process) ? answerOf(s, process) : "–",
+    answer: (s, process) => isClient(process) ? lastResultOf(s, process) : "–",
   },
   words: {
     start: "All replicas hold v0.",
-    ask: saysWhatIsAsked,
+    ask: narrateInvocation,
     Query: ({ after, process }) => `${process} reports ${after.version[process].value}.`,
     Queried: ({ after, before, from, message, process }) => {
       const [phase, { asked }] = [after.phase[process], before.phase[process]]
       if (phase._tag === "Querying") return `${process} learns that ${from} has ${message.version.value}.`
-      if (phase._tag === "Idle") return `${process} has read ${answerOf(after, process)}.`
+      if (phase._tag === "Idle") return `${process} has read ${lastResultOf(after, process)}.`
       return asked._tag === "Write"
         ? `${process} has the latest version number and starts to write.`
         : `${process} picks ${phase.answer.value} and writes it back.`
@@ -64,7 +64,7 @@ export const abdRegisterPage: ProtocolPage = {
     },
     Stored: ({ after, from, process }) => {
       if (after.phase[process]._tag !== "Idle") return `${process} receives the acknowledgement of ${from}.`
-      const answer = answerOf(after, process)
+      const answer = lastResultOf(after, process)
       return answer === "written" ? `${process} completes its write.` : `${process} has read ${answer}.`
     },
   },

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceLook, serviceWords, valueOf } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../../service-telling.ts"
 
 /** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
@@ -34,22 +34,20 @@ export const chainReplicationPage: ProtocolPage = {
     const [first = "", ...clients] = all.filter((process) => process.startsWith("c"))
     return ["views", first, ...servers, ...clients]
   },
-  look: serviceLook((s, server) => valueOf(s, server) !== "v0"),
+  look: serviceStyle((s, server) => valueOf(s, server) !== "v0"),
   looks: { waits: "waiting for a response", done: "has the new value" },
   state: SERVICE_STATE,
   words: {
-    ...serviceWords("head"),
-    Request: (happening) => {
-      const { after, message: { operation }, process } = happening
-      if (isSent(happening, "VersionQuery")) return `${process} asks the tail for the committed version.`
+    ...serviceNarration("head"),
+    Request: (event) => {
+      const { after, message: { operation }, process } = event
+      if (isSent(event, "VersionQuery")) return `${process} asks the tail for the committed version.`
       if (operation._tag === "Read") return `${process} reads ${valueOf(after, process)} and responds.`
-      return `${process} receives ${nameOf(operation)} and ${isSent(happening, "Update") ? "forwards it" : "responds"}.`
+      return `${process} receives ${nameOf(operation)} and ${isSent(event, "Update") ? "forwards it" : "responds"}.`
     },
-    Update: (happening) => {
-      const { message: { update: { operation } }, process } = happening
-      return `${process} receives ${nameOf(operation)} and ${
-        isSent(happening, "Response") ? "responds" : "forwards it"
-      }.`
+    Update: (event) => {
+      const { message: { update: { operation } }, process } = event
+      return `${process} receives ${nameOf(operation)} and ${isSent(event, "Response") ? "responds" : "forwards it"}.`
     },
     Acknowledge: ({ after, before, from, process }) =>
       after.state[process].count > before.state[process].count

@@ -4,14 +4,14 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { nameOf, saysWhatIsAsked } from "../../service-telling.ts"
+import { nameOf, narrateInvocation } from "../../service-telling.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
 const leads = (s: any, process: string): boolean =>
   isServer(process) && s.state[process].sessions !== null && s.state[process].view.members[0] === process
 
-const isIn = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
+const formatMembers = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
 
 /** A Markdown link to a GitHub issue. */
 const report = (repository: string, number: number): string =>
@@ -44,7 +44,9 @@ export const failoverPage: ProtocolPage = {
   labels: { HandOver: "Hand over", TakeOver: "Take over", NewView: "New view" },
   state: {
     view: (s, process) =>
-      "view" in s.state[process] ? `${s.state[process].view.number}: ${isIn(s.state[process].view.members)}` : "–",
+      "view" in s.state[process]
+        ? `${s.state[process].view.number}: ${formatMembers(s.state[process].view.members)}`
+        : "–",
     value: (s, process) =>
       isServer(process)
         ? String(s.state[process].sessions === null ? "–" : s.state[process].sessions.object ?? "empty")
@@ -52,7 +54,7 @@ export const failoverPage: ProtocolPage = {
   },
   words: {
     start: "s1 is the primary. Its replicas have the same state.",
-    ask: saysWhatIsAsked,
+    ask: narrateInvocation,
     promote: ({ args }) => `The operator requests a switchover to ${args["server"]}.`,
     Request: ({ after, message, process }) =>
       !leads(after, process)

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceLook, serviceWords } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../../service-telling.ts"
 
 /** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {
@@ -30,20 +30,22 @@ export const primaryBackupPage: ProtocolPage = {
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: serviceLanes,
-  look: serviceLook(({ state }, server) => state[server].sessions !== null && state[server].view.members[0] === server),
+  look: serviceStyle(({ state }, server) =>
+    state[server].sessions !== null && state[server].view.members[0] === server
+  ),
   looks: { waits: "waiting for a response", done: "acts as the primary" },
   state: SERVICE_STATE,
   words: {
-    ...serviceWords("primary"),
-    Request: (happening) => {
-      const { message: { operation }, process } = happening
-      return `${process} receives ${nameOf(operation)} and ${isSent(happening, "Copy") ? "replicates it" : "responds"}.`
+    ...serviceNarration("primary"),
+    Request: (event) => {
+      const { message: { operation }, process } = event
+      return `${process} receives ${nameOf(operation)} and ${isSent(event, "Copy") ? "replicates it" : "responds"}.`
     },
     Copy: ({ message, process }) => `${process} applies ${nameOf(message.request.operation)}.`,
-    Copied: (happening) =>
-      isSent(happening, "Response")
-        ? `${happening.process} receives the confirmation of ${happening.from} and responds.`
-        : `${happening.process} receives the confirmation of ${happening.from}.`,
+    Copied: (event) =>
+      isSent(event, "Response")
+        ? `${event.process} receives the confirmation of ${event.from} and responds.`
+        : `${event.process} receives the confirmation of ${event.from}.`,
     State: ({ process }) => `${process} receives the state.`,
   },
   claims: {

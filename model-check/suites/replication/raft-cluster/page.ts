@@ -50,17 +50,19 @@ export const raftClusterPage: ProtocolPage = {
     start: "There is no leader.",
     ask: ({ args, process }) => `${process} starts ${args["operation"] === "read" ? "a read" : "an increment"}.`,
     timeout: ({ after, before, process, timer }) => {
-      const [was, is] = [before.state[process], after.state[process]]
+      const [previous, current] = [before.state[process], after.state[process]]
       if (timer === "heartbeat") return `${process} sends heartbeats.`
-      if (timer === "retry") return `${process} times out, and retries with ${is.server}.`
+      if (timer === "retry") return `${process} times out, and retries with ${current.server}.`
       if (timer === "lease") return `The lease of ${process} expires.`
-      if (was.role._tag === "Leader") {
-        return is.role._tag === "Leader"
+      if (previous.role._tag === "Leader") {
+        return current.role._tag === "Leader"
           ? `${process} checks its followers, and stays the leader.`
           : `${process} has no responses from a majority, and steps down.`
       }
-      if (is.currentTerm > was.currentTerm) return `${process} times out, and campaigns for term ${is.currentTerm}.`
-      return is.role._tag === "PreCandidate"
+      if (current.currentTerm > previous.currentTerm) {
+        return `${process} times out, and campaigns for term ${current.currentTerm}.`
+      }
+      return current.role._tag === "PreCandidate"
         ? `${process} times out, and requests pre-votes.`
         : `${process} times out, and may vote again.`
     },

@@ -12,7 +12,7 @@ const serversIn = ({ state }: any): ReadonlyArray<Server> =>
   Object.keys(state).filter((name) => name.startsWith("s")).map((name) => state[name])
 
 /** A feature that is present if some server satisfies the predicate. */
-export const atSomeServer = (isSo: (server: Server) => boolean) => (s: any): boolean => serversIn(s).some(isSo)
+export const atSomeServer = (matches: (server: Server) => boolean) => (s: any): boolean => serversIn(s).some(matches)
 
 /** A leader has an entry of an earlier term, or a snapshot that ends with one. */
 export const leaderChange = atSomeServer(({ currentTerm, log, role, snapshot }) =>

@@ -10,7 +10,7 @@ import type { AnyProcess, Next } from "../../../../src/system/process.ts"
 import { changed } from "../../sabotage.ts"
 
 /** The durable state of some servers, by name. */
-export interface Past {
+export interface InitialDisks {
   readonly [server: string]: {
     /** Its term, and its vote in that term. */
     readonly term: number
@@ -26,7 +26,7 @@ export interface Past {
 
 const restarted = (
   process: AnyProcess,
-  { compacted = 0, isDeaf = false, log, term, votedFor }: Past[string],
+  { compacted = 0, isDeaf = false, log, term, votedFor }: InitialDisks[string],
 ): AnyProcess => {
   const fresh = process.start.state as StateOf<ReturnType<typeof raftServer>>
   const state: typeof fresh = {
@@ -43,7 +43,7 @@ const restarted = (
 }
 
 /** The same processes, of which some start from the given disk contents. */
-export const withPast = <L extends Processes>(processes: L, past: Past): L =>
+export const withInitialDisks = <L extends Processes>(processes: L, past: InitialDisks): L =>
   processes.map(({ name, process }) => {
     const { [name]: own } = past
     return named(name, own === undefined ? process : restarted(process, own))

@@ -6,9 +6,9 @@
  */
 import { andThen, type SequentialObject } from "../../../../src/index.ts"
 import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from "../../../../src/replication/index.ts"
-import { type Change, type Instead, next, send, without } from "../../sabotage.ts"
+import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
 
-const withoutAnswers: Instead = (usual, before) =>
+const withoutAnswers: HandlerOverride = (usual, before) =>
   andThen(usual(), (state: any) => {
     const { snapshot } = state
     const emptied = { ...snapshot, sessions: { ...snapshot.sessions, answers: {} } }

@@ -5,7 +5,7 @@
  */
 import { fifo, isQuiet, type Model, names, unordered } from "../../../../src/index.ts"
 import { withTiming } from "../../consensus/timers.ts"
-import { askingLeaders, type Circumstances, patient } from "./service.ts"
+import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
 
 /** The defaults of `raftCluster`. */
@@ -16,19 +16,19 @@ const leads = (s: any, server: string): boolean => s.state[server].role._tag ===
 /** Like `lazyHeartbeats`, and an election timer fires only when no message is in flight and `may` allows it. */
 const electingWhen = (assumption: string, may: (s: any, server: string) => boolean) => (model: Model<any>) =>
   withTiming(
-    patient(model),
+    lazyHeartbeats(model),
     "long timeouts",
     `election timers fire only when no message is in flight${assumption}`,
     (s, { process, timer }) => timer !== "election" || (isQuiet(s) && may(s, process)),
   )
 
 /** Pre-vote and check-quorum retry forever, so their timeouts must be long for the channels to be finite. */
-export const unhurried = electingWhen("", () => true)
+export const longTimeouts = electingWhen("", () => true)
 
 /** The leader crashes, and the second server takes over. */
 export const afterCrash = (model: Model<any>): Model<any> =>
   stepsWhen(
-    askingLeaders(model),
+    awaitingLeader(model),
     "after the crash",
     "s2 starts one election, while s1 is down and if it has voted for s1; s1 then restarts only when the others are idle",
     {
@@ -41,7 +41,7 @@ export const afterCrash = (model: Model<any>): Model<any> =>
   )
 
 /** The leader removes s3, which keeps running. It gets no more heartbeats, so it times out repeatedly. */
-export const removedServer: Circumstances = {
+export const removedServer: Scenario = {
   changes: 1,
   options: extended,
   timers: (model) =>
@@ -57,7 +57,7 @@ export const removedServer: Circumstances = {
 }
 
 /** Once elected, s1 can send to the other servers, but receives nothing from them. */
-export const deafLeader: Circumstances = {
+export const deafLeader: Scenario = {
   options: extended,
   timers: (model) =>
     dropping(
@@ -77,14 +77,14 @@ export const deafLeader: Circumstances = {
 }
 
 /** Both servers start at the same tick, and every message takes one tick. */
-export const inLockstep = (jitter: number): Circumstances => ({
+export const inLockstep = (jitter: number): Scenario => ({
   clock: {},
   network: fifo({ delay: { min: 1, max: 1 } }),
   options: { ...extended, timing: { heartbeat: 2, election: 6, jitter } },
 })
 
 /** The only member is asked to add a server that is unreachable. */
-export const unreachableJoiner = (learners: boolean): Circumstances => ({
+export const unreachableJoiner = (learners: boolean): Scenario => ({
   members: ["s1"],
   changes: 1,
   options: { learners },
@@ -105,9 +105,9 @@ export const unreachableJoiner = (learners: boolean): Circumstances => ({
 export const tinyMessages = { batchEntries: 1, batchBytes: 150 }
 
 /** All features together, with every kind of fault that Raft tolerates. */
-export const everything = (
+export const allFeatures = (
   { crashes, terms }: { readonly crashes: number; readonly terms: ReadonlyArray<number> },
-): Circumstances => ({
+): Scenario => ({
   members: names("s", Math.max(1, terms.length - 2)),
   changes: 2,
   takesSnapshots: true,

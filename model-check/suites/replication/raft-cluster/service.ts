@@ -6,12 +6,12 @@
 import { Schema } from "effect"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
-import { conduct, keeping } from "../../../../spec/replication/conduct.ts"
+import { ruleInvariants, ruleViolations } from "../../../../spec/replication/conduct.ts"
 import {
-  achievesWhileLed,
   catchUp,
   changingMembers,
   raftClusterProperties,
+  raftMakesProgress,
   refinesRaft,
   replicatedService,
   seekingClients,
@@ -21,7 +21,7 @@ import {
 } from "../../../../spec/replication/index.ts"
 import { lastIndex } from "../../../../spec/replication/raft-cluster.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
-import { nobodyWaits } from "../../../../spec/replication/replicated-service.ts"
+import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
   type AnyNetwork,
@@ -47,10 +47,10 @@ import {
   type raftServer,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { type Claim, claims, type Timing } from "../../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../../claims.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
-import { type Past, withPast } from "./past.ts"
+import { type InitialDisks, withInitialDisks } from "./past.ts"
 import { stepsWhen } from "./steps-when.ts"
 
 /** The constants of a configuration. */
@@ -69,7 +69,7 @@ type Constants = ConstantsOf<typeof constants>
 export const basicRaft = { preVote: false, checkQuorum: false, stickyLeader: false, learners: false } as const
 
 /** The faults, the network and the options of a cluster. */
-export interface Circumstances extends Timing {
+export interface Scenario extends Timing {
   readonly faults?: Faults
   readonly network?: AnyNetwork
   readonly takesSnapshots?: boolean
@@ -80,7 +80,7 @@ export interface Circumstances extends Timing {
   readonly members?: ReadonlyArray<string>
   readonly changes?: number
   /** The initial disk contents. By default, disks are empty. */
-  readonly past?: Past
+  readonly past?: InitialDisks
   /** Whether a ghost records broken rules: those of the clients if they are seeking, otherwise those of the servers. */
   readonly isWatched?: boolean
   /** Options that override {@link basicRaft}. With `reads`, clients also read the counter. */
@@ -117,7 +117,7 @@ const clusters = (
     options = {},
     bounds,
     obsolete = false,
-  }: Circumstances,
+  }: Scenario,
 ) => {
   const { clients, requests } = constants
   const servers = serversOf(constants)
@@ -143,44 +143,44 @@ const clusters = (
   const simulated = simulatedRaft(servers as [string, ...Array<string>])
   const watching = isWatched && {
     conduct: seeking === undefined
-      ? conduct(servers, { ...raftRules, ...bounds && sizeRules(bounds) })
-      : conduct(names("c", clients), clientRules(seeking.numbers)),
+      ? ruleViolations(servers, { ...raftRules, ...bounds && sizeRules(bounds) })
+      : ruleViolations(names("c", clients), clientRules(seeking.numbers)),
   }
   return system({
     ...definition,
-    processes: past === undefined ? definition.processes : withPast(definition.processes, past),
+    processes: past === undefined ? definition.processes : withInitialDisks(definition.processes, past),
     ghosts: { simulated, ...watching },
   })
 }
 
-type Claims = Claim<ReturnType<typeof clusters>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof clusters>, Constants, Scenario>
 
 /** Linearizability. */
-export const looksLikeOne: Claims = (system, { clients, requests }) =>
+export const linearizability: PropertySet = (system, { clients, requests }) =>
   replicatedService(system, { object, requests: clients * requests })
 
 /** The invariants of clients that find the leader themselves. */
-export const seek: Claims = (system, { clients, requests }) =>
+export const leaderDiscovery: PropertySet = (system, { clients, requests }) =>
   seekingClients(system, { clients: names("c", clients), requests })
 
 /** The safety properties, which hold on any network. */
-export const safe: Claims = (system, constants) => ({
-  ...looksLikeOne(system, constants, {}),
+export const safe: PropertySet = (system, constants) => ({
+  ...linearizability(system, constants, {}),
   ...raftClusterProperties(system, { object, terms: termsOf(constants) }),
 })
 
 /** The lemmas and step rules. Requires `isWatched`. */
-export const lemmas: Claims = (system, constants) => ({
+export const lemmas: PropertySet = (system, constants) => ({
   ...raftLemmas(system, serversOf(constants)),
-  ...keeping(system, raftRules),
+  ...ruleInvariants(system, raftRules),
 })
 
 /** Invariants of a reliable network. */
-export const settled: Claims = (system, constants) => settles(system, serversOf(constants))
+export const settled: PropertySet = (system, constants) => settles(system, serversOf(constants))
 
 /** Progress, if every message is delivered or retransmitted. */
-export const achieves: Claims = (system, constants) => ({
-  achievesWhileLed: achievesWhileLed(system, {
+export const makesProgress: PropertySet = (system, constants) => ({
+  achievesWhileLed: raftMakesProgress(system, {
     clients: names("c", constants.clients),
     servers: serversOf(constants),
     terms: termsOf(constants),
@@ -188,76 +188,79 @@ export const achieves: Claims = (system, constants) => ({
 })
 
 /** A follower that missed the first leader's entries catches up with the second leader. */
-export const catches: Claims = (system, constants) => ({
+export const catchesUp: PropertySet = (system, constants) => ({
   catchUp: catchUp(system, { leader: "s2", servers: serversOf(constants) }),
 })
 
 /** The properties of membership changes. */
-export const changes: Claims = (system, constants, { changes = 0, members = serversOf(constants) }) =>
+export const changes: PropertySet = (system, constants, { changes = 0, members = serversOf(constants) }) =>
   changingMembers(system, { changes, first: members, servers: serversOf(constants) })
 
 /** The lengths of the timeouts. */
-export const inTime: Claims = (system) => lasts(system, "s1", { heartbeat: 1, election: 2 })
+export const timerDurations: PropertySet = (system) => lasts(system, "s1", { heartbeat: 1, election: 2 })
 
 /** The length of a client's timeout, and its rules. */
-export const patience: Claims = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
+export const patience: PropertySet = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
   ...lasts(system, "c1", { retry: patience }),
-  ...keeping(system, clientRules(numbers)),
+  ...ruleInvariants(system, clientRules(numbers)),
 })
 
 /** Every request is eventually answered, if only one server may lead. */
-export const answers: Claims = (system, { clients }) => ({ answers: serviceAnswers(system, names("c", clients)) })
+export const answers: PropertySet = (system, { clients }) => ({ answers: serviceAnswers(system, names("c", clients)) })
 
 /** The refinement of the abstract Raft. The model must be `simulated`. */
-export const simulates: Claims = (system, constants) => {
+export const simulates: PropertySet = (system, constants) => {
   const { clients, requests, terms } = constants
   const last = Math.max(...terms)
   return refinesRaft(system, { servers: serversOf(constants), terms: last, entries: last * clients * requests })
 }
 
 /** The safety properties that also hold if clients crash or sessions expire: then some logged requests are skipped. */
-export const safeIfSkipped: Claims = (system, constants) => {
+export const safeIfSkipped: PropertySet = (system, constants) => {
   const { runsOnce: _, ...others } = safe(system, constants, {}) as Properties
   return others
 }
 
 /** Safety and the lemmas, for a cluster in which some requests never complete. */
-export const fuzzable: Claims = (system, constants) => {
+export const fuzzable: PropertySet = (system, constants) => {
   const { mayAnswerAll: _, ...others } = safeIfSkipped(system, constants, {}) as Properties
   return { ...others, ...raftLemmas(system, serversOf(constants)) }
 }
 
 /** Every request is answered in a terminal state, whether or not there is a leader. */
-export const served: Claims = (system, { clients }) => ({ nobodyWaits: nobodyWaits(system, names("c", clients)) })
+export const served: PropertySet = (system, { clients }) => ({
+  nobodyWaits: noPendingOperations(system, names("c", clients)),
+})
 
 /** The first leader is never deposed. */
-export const stable: Claims = ({ step }) => ({
+export const stable: PropertySet = ({ step }) => ({
   leaderStays: step((before, after) =>
     (before.state["s1"] as Server).role._tag !== "Leader" || (after.state["s1"] as Server).role._tag === "Leader"
   ),
 })
 
 /** Split votes end before the terms run out. */
-export const elects: Claims = ({ always }, constants) => ({
+export const elects: PropertySet = ({ always }, constants) => ({
   splitVotesEnd: always(({ state }) =>
     Object.entries(termsOf(constants)).every(([name, last]) => (state[name] as Server).currentTerm < last)
   ),
 })
 
 /** Messages stay within the `bounds`. */
-export const bounded: Claims = (system, _, { bounds }) => bounds === undefined ? {} : keeping(system, sizeRules(bounds))
+export const bounded: PropertySet = (system, _, { bounds }) =>
+  bounds === undefined ? {} : ruleInvariants(system, sizeRules(bounds))
 
 /** Witnesses: some process reaches a local state that satisfies each predicate. */
-export const reaching = (witnesses: { readonly [name: string]: (local: any) => boolean }): Claims => (system) =>
+export const reaching = (witnesses: { readonly [name: string]: (local: any) => boolean }): PropertySet => (system) =>
   Object.fromEntries(
-    Object.entries(witnesses).map(([name, isSo]) => [
+    Object.entries(witnesses).map(([name, matches]) => [
       name,
-      system.reachable(({ state }) => system.definition.processes.some((one) => isSo(state[one.name]))),
+      system.reachable(({ state }) => system.definition.processes.some((one) => matches(state[one.name]))),
     ]),
   )
 
 /** A witness that the bounds are used: after all crashes, a leader of the last term has committed all requests. */
-export const usesAll: Claims = ({ reachable }, constants) => ({
+export const usesAll: PropertySet = ({ reachable }, constants) => ({
   mayCommitInLastTerm: reachable({ server: serversOf(constants) }, ({ left, state }, { server }) => {
     const { currentTerm, role, sessions } = state[server] as Server
     return left.crashRecovery === 0 && role._tag === "Leader" && currentTerm === Math.max(...constants.terms) &&
@@ -265,14 +268,14 @@ export const usesAll: Claims = ({ reachable }, constants) => ({
   }),
 })
 
-export const { broken, claiming, violating } = claims(
+export const { broken, claiming, violating } = configurationRows(
   clusters,
-  [safe, simulates, achieves, answers, served, stable, elects, bounded],
+  [safe, simulates, makesProgress, answers, served, stable, elects, bounded],
   {},
 )
 
 /** Heartbeats are sent only when they are needed, which keeps the channels finite. */
-export const patient = (model: Model<any>): Model<any> =>
+export const lazyHeartbeats = (model: Model<any>): Model<any> =>
   withTiming(
     model,
     "heartbeats when needed",
@@ -292,14 +295,14 @@ export const patient = (model: Model<any>): Model<any> =>
     },
   )
 /** Like `lazyHeartbeats`, and the client waits for a leader. */
-export const askingLeaders = (model: Model<any>): Model<any> =>
-  stepsWhen(patient(model), "asking a leader", "c1 sends a request only after it has learned of a leader", {
+export const awaitingLeader = (model: Model<any>): Model<any> =>
+  stepsWhen(lazyHeartbeats(model), "asking a leader", "c1 sends a request only after it has learned of a leader", {
     "c1.ask": ({ state }) => state.c1.view.number > 0,
   })
 /** Like `lazyHeartbeats`, and a client retries only when no message is in flight. */
 export const retrying = (model: Model<any>): Model<any> =>
   withTiming(
-    patient(model),
+    lazyHeartbeats(model),
     "asking again",
     "a client retries only when no message is in flight",
     (s, { timer }) => timer !== "retry" || isQuiet(s),
@@ -310,13 +313,13 @@ export const retrying = (model: Model<any>): Model<any> =>
  */
 export const changingTwice = (model: Model<any>): Model<any> => {
   const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
-  return stepsWhen(patient(model), "changing early", "membership changes only in the first three log entries", {
+  return stepsWhen(lazyHeartbeats(model), "changing early", "membership changes only in the first three log entries", {
     "s1.change": isEarly("s1"),
     "s2.change": isEarly("s2"),
   })
 }
 /** Like `lazyHeartbeats`, with the history variable for the abstract Raft. */
-export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patient(model))
+export const simulated = (model: Model<any>): Model<any> => simulatingRaft(lazyHeartbeats(model))
 
 /**
  * s3 is partitioned from s1 permanently, and from s2 until s2 leads, which is after s1 has committed all requests. So
@@ -324,7 +327,7 @@ export const simulated = (model: Model<any>): Model<any> => simulatingRaft(patie
  */
 export const fallingBehind = (requests: number) => (model: Model<any>): Model<any> => {
   const inTurn = withTiming(
-    patient(model),
+    lazyHeartbeats(model),
     "leading in turn",
     "s2 starts an election only after s1 has committed all requests",
     (s, { process, timer }) =>
@@ -356,15 +359,14 @@ export const fallingBehind = (requests: number) => (model: Model<any>): Model<an
 
 /** Crash-recovery faults, of all servers by default. */
 export const crashing =
-  ({ of, ...more }: Circumstances & { readonly of?: ReadonlyArray<string> } = {}) =>
-  (constants: Constants): Circumstances => ({
+  ({ of, ...more }: Scenario & { readonly of?: ReadonlyArray<string> } = {}) => (constants: Constants): Scenario => ({
     faults: { crashRecovery: { total: constants.crashes, of: of ?? serversOf(constants) } },
-    timers: patient,
+    timers: lazyHeartbeats,
     ...more,
   })
 
 /** Messages may be reordered, and duplicated without bound. */
-export const repeating: Circumstances = { network: unordered({ duplication: "unbounded" }) }
+export const duplicating: Scenario = { network: unordered({ duplication: "unbounded" }) }
 
 /** Monitors the servers' step rules, with `lazyHeartbeats`. */
-export const watched: Circumstances = { isWatched: true, timers: patient }
+export const watched: Scenario = { isWatched: true, timers: lazyHeartbeats }

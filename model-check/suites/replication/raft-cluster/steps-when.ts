@@ -33,11 +33,11 @@ export const stepsWhen = (
 export const dropping = (
   model: Model<any>,
   assumption: string,
-  isCut: (s: any, channel: { readonly from: string; readonly to: string }) => boolean,
+  isPartitioned: (s: any, channel: { readonly from: string; readonly to: string }) => boolean,
 ): Model<any> => {
   const deliver = model.actions["deliver"]!
   const run = (s: any, args: any) => {
-    if (!isCut(s, args.channel)) return deliver.run(s, args)
+    if (!isPartitioned(s, args.channel)) return deliver.run(s, args)
     const name = `${args.channel.from} → ${args.channel.to}`
     return s.channels[name].length > 0 && { channels: { [name]: [] } }
   }

@@ -4,9 +4,9 @@
  * @module
  */
 import { andThen, ignore, type SequentialObject } from "../../../../src/index.ts"
-import { type Change, type Instead, next, send } from "../../sabotage.ts"
+import { type Change, type HandlerOverride, next, send } from "../../sabotage.ts"
 
-const ignoringReads: Instead = (usual, { role, ...state }) =>
+const ignoringReads: HandlerOverride = (usual, { role, ...state }) =>
   role._tag !== "Leader" ? usual() : andThen(
     usual({ ...state, role: { ...role, reads: [] } }),
     (after: any) => next({ ...after, role: { ...after.role, reads: role.reads } }),

@@ -4,10 +4,10 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { answerOf, isSent, saysWhatIsAsked, serviceWords } from "../../service-telling.ts"
+import { isSent, lastResultOf, narrateInvocation, serviceNarration } from "../../service-telling.ts"
 
 /** A step, as passed to narration functions. */
-type Happening = Parameters<typeof saysWhatIsAsked>[0]
+type NarratedEvent = Parameters<typeof narrateInvocation>[0]
 
 const isReplica = (process: string): boolean => process.startsWith("r")
 
@@ -23,14 +23,14 @@ const leads = (s: any, replica: string): boolean => {
 }
 
 /** Narrates the receipt of a view-change message. */
-const changing = (happening: Happening): string => {
-  const { after, before, from, process } = happening
+const narrateViewChange = (event: NarratedEvent): string => {
+  const { after, before, from, process } = event
   if (leads(after, process) && !leads(before, process)) {
     return `${process} has a quorum of logs and starts view ${after.state[process].view}.`
   }
   if (after.state[process].view > before.state[process].view) {
     return `${process} leaves view ${before.state[process].view}, ${
-      isSent(happening, "DoViewChange") ? "and sends its log" : `following ${from}`
+      isSent(event, "DoViewChange") ? "and sends its log" : `following ${from}`
     }.`
   }
   return `${process} learns that ${from} has left the old view.`
@@ -65,25 +65,25 @@ export const viewstampedReplicationPage: ProtocolPage = {
   state: {
     view: (s, process) => isReplica(process) ? String(s.state[process].view || "none") : "–",
     log: (s, process) => isReplica(process) ? logOf(s, process) : "–",
-    answer: (s, process) => isReplica(process) ? "–" : answerOf(s, process),
+    answer: (s, process) => isReplica(process) ? "–" : lastResultOf(s, process),
   },
   words: {
     start: "All replicas are in view 1, whose primary is r1.",
-    ask: saysWhatIsAsked,
-    Response: serviceWords("primary")["Response"]!,
+    ask: narrateInvocation,
+    Response: serviceNarration("primary")["Response"]!,
     Request: ({ from, process }) => `${process} logs the request of ${from} and sends Prepare.`,
     Prepare: ({ process }) => `${process} logs the request.`,
-    PrepareOk: (happening) =>
-      isSent(happening, "Response")
-        ? `${happening.process} has a quorum, commits and responds.`
-        : `${happening.process} receives the confirmation of ${happening.from}.`,
+    PrepareOk: (event) =>
+      isSent(event, "Response")
+        ? `${event.process} has a quorum, commits and responds.`
+        : `${event.process} receives the confirmation of ${event.from}.`,
     Commit: ({ process }) => `${process} learns the commit number.`,
     timeout: ({ after, process, timer }) =>
       timer === "commit"
         ? `${process} sends the commit number.`
         : `${process} suspects ${timer} and starts the change to view ${after.state[process].view}.`,
-    StartViewChange: changing,
-    DoViewChange: changing,
+    StartViewChange: narrateViewChange,
+    DoViewChange: narrateViewChange,
     StartView: ({ from, process }) => `${process} receives the log of ${from}.`,
     NewView: ({ message, process }) => `${process} learns that ${message.view.members[0]} is the primary.`,
     Recovery: ({ from, process }) => `${process} sends ${from} its view.`,
@@ -95,7 +95,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     restart: ({ process }) => `${process} restarts and starts recovery.`,
     stop: ({ process }) => `${process} stops permanently.`,
     Recovered: ({ from, process }) => `${process} asks ${from} again.`,
-    SessionExpired: serviceWords("primary")["SessionExpired"]!,
+    SessionExpired: serviceNarration("primary")["SessionExpired"]!,
   },
   claims: {
     supersedes: "once a view has started, no majority works in an earlier one",

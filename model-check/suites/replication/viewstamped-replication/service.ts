@@ -5,10 +5,10 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
-import { conduct, keeping } from "../../../../spec/replication/conduct.ts"
+import { ruleInvariants, ruleViolations } from "../../../../spec/replication/conduct.ts"
 import {
   clientsFinish,
-  nobodyWaits,
+  noPendingOperations,
   replicatedService,
   serviceAnswers,
   viewsAreKnown,
@@ -36,13 +36,13 @@ import {
   variant,
 } from "../../../../src/index.ts"
 import {
-  leastTimeout,
+  minTimeout,
   type viewstampedReplica,
   viewstampedReplication,
   viewstampedReplicationByHeartbeats,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { type Claim, claims, type Timing } from "../../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../../claims.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import {
@@ -74,7 +74,7 @@ export const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network, faults, failure detector and timing of a configuration. */
-interface Circumstances extends Timing, Workload {
+interface Scenario extends Timing, Workload {
   readonly detector?: Partial<Detector>
   readonly crashing?: (replicas: ReadonlyArray<string>) => ReadonlyArray<string>
   readonly network?: Network<"unordered">
@@ -88,7 +88,7 @@ interface Circumstances extends Timing, Workload {
 
 const object = register("v0")
 
-const services = (constants: Constants, circumstances: Circumstances) => {
+const services = (constants: Constants, scenario: Scenario) => {
   const { crashes, recovery, replicas, stops, suspicions } = constants
   const {
     crashing = (all) => all,
@@ -97,16 +97,16 @@ const services = (constants: Constants, circumstances: Circumstances) => {
     maxSessions,
     network = unordered(),
     recordsRetries,
-  } = circumstances
+  } = scenario
   const all = names("r", replicas)
-  const faults: Faults = circumstances.faults ?? {
+  const faults: Faults = scenario.faults ?? {
     crashRecovery: { total: crashes, each: 1, of: crashing(all) },
     crashStop: { total: stops, of: all },
   }
   const { definition } = viewstampedReplication({
-    object: objectOf(circumstances),
+    object: objectOf(scenario),
     replicas: all,
-    clients: workloadOf(constants, circumstances),
+    clients: workloadOf(constants, scenario),
     maxSessions,
     recovery,
     network,
@@ -120,65 +120,67 @@ const services = (constants: Constants, circumstances: Circumstances) => {
   return system({
     ...definition,
     ghosts: {
-      ...isWatched && { conduct: conduct(all, viewstampedRules) },
+      ...isWatched && { conduct: ruleViolations(all, viewstampedRules) },
       ...recordsRetries && { retried: retries(clientsOf(constants)) },
     },
   })
 }
 
-type Claims = Claim<ReturnType<typeof services>, Constants, Circumstances>
+type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
 
 const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
 /** Safety properties, which hold under any delivery schedule. */
-export const safe: Claims = (system, constants, circumstances) => ({
-  ...replicatedService(system, { object: objectOf(circumstances), requests: requestsOf(constants, circumstances) }),
+export const safe: PropertySet = (system, constants, scenario) => ({
+  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
   ...viewstampedProperties(system, names("r", constants.replicas)),
 })
 
 /** The lemmas and step rules on which safety rests. Requires `isWatched`. */
-export const lemmas: Claims = (system, { recovery, replicas }) => ({
+export const lemmas: PropertySet = (system, { recovery, replicas }) => ({
   ...viewstampedLemmas(system, { recovery, replicas: names("r", replicas) }),
-  ...keeping(system, viewstampedRules),
+  ...ruleInvariants(system, viewstampedRules),
 })
 
 /** Adds monitoring of the step rules to a scenario. */
 export const watched =
-  (under: Circumstances | ((constants: Constants) => Circumstances)) => (constants: Constants): Circumstances => ({
+  (under: Scenario | ((constants: Constants) => Scenario)) => (constants: Constants): Scenario => ({
     ...typeof under === "function" ? under(constants) : under,
     isWatched: true,
   })
 
 /** Once a view has started, no majority works in an earlier one, under any delivery schedule. */
-export const supersedes: Claims = (system, { replicas }) => ({
+export const supersedes: PropertySet = (system, { replicas }) => ({
   supersedes: viewsSupersede(system, names("r", replicas)),
 })
 
 /** Replicas know their view, and every view change finishes. Requires reliable delivery. */
-export const knows: Claims = (system, { recovery, replicas }) =>
+export const viewsSettle: PropertySet = (system, { recovery, replicas }) =>
   viewsAreKnown(system, { isOnDisk: recovery === "viewOnDisk", replicas: names("r", replicas) })
 
 /** Every request is eventually answered. Requires reliable delivery. */
-export const answers: Claims = (system, constants) => ({
-  nobodyWaits: nobodyWaits(system, clientsOf(constants)),
+export const answers: PropertySet = (system, constants) => ({
+  nobodyWaits: noPendingOperations(system, clientsOf(constants)),
   answers: serviceAnswers(system, clientsOf(constants)),
 })
 
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-export const finish: Claims = (system, constants) => clientsFinish(system, clientsOf(constants))
+export const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** Every replica eventually executes its whole log. Requires reliable delivery and `Commit` messages. */
-export const learns: Claims = (system, { replicas }) => ({ learns: viewstampedLearns(system, names("r", replicas)) })
+export const learns: PropertySet = (system, { replicas }) => ({
+  learns: viewstampedLearns(system, names("r", replicas)),
+})
 
 /** The variables that the bound on concurrent failures reads. */
 type Observed = State<Pick<CommonVariables<Processes>, "state" | "status">>
 
 /** Disables `Commit` messages, so backups learn the commit number only with the next request. */
-export const silent = (model: Model<any>): Model<any> =>
+export const withoutCommitMessages = (model: Model<any>): Model<any> =>
   withTiming(model, "primaries are silent", "primaries send no Commit heartbeats", (_, { timer }) => timer !== "commit")
 
 /** At most f of 2f + 1 replicas are down or recovering at a time. */
-const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
+const boundConcurrentFailures = (model: Model<any>, { replicas }: Constants): Model<any> => {
   const hasFailed = (s: Observed, name: string): boolean =>
     s.status[name] === "down" ||
     (s.state[name] as StateOf<ReturnType<typeof viewstampedReplica>>).status._tag === "Recovering"
@@ -200,22 +202,22 @@ const fFail = (model: Model<any>, { replicas }: Constants): Model<any> => {
 }
 
 /** Messages may be delayed, duplicated without bound, or never delivered. */
-export const repeated = {
+export const duplicating = {
   network: unordered({ duplication: "unbounded" }),
-  timers: silent,
-} satisfies Circumstances
+  timers: withoutCommitMessages,
+} satisfies Scenario
 
 /** Like `duplicating`, with at most f replicas down or recovering at a time. */
-export const crashing = (constants: Constants): Circumstances => ({
-  ...repeated,
-  timers: (model) => fFail(silent(model), constants),
+export const crashing = (constants: Constants): Scenario => ({
+  ...duplicating,
+  timers: (model) => boundConcurrentFailures(withoutCommitMessages(model), constants),
 })
 
 /** All but the first primary. */
 const backups = ([, ...others]: ReadonlyArray<string>): ReadonlyArray<string> => others
 
 /** Only the second replica starts view changes. */
-export const secondBegins = (model: Model<any>): Model<any> =>
+export const onlySecondTimesOut = (model: Model<any>): Model<any> =>
   withTiming(
     model,
     "r2 alone begins a view change",
@@ -224,29 +226,29 @@ export const secondBegins = (model: Model<any>): Model<any> =>
   )
 
 /** Backups crash, and only the second replica starts view changes. */
-export const backupsCrash = (constants: Constants): Circumstances => ({
-  ...repeated,
+export const backupsCrash = (constants: Constants): Scenario => ({
+  ...duplicating,
   crashing: backups,
-  timers: (model) => fFail(secondBegins(model), constants),
+  timers: (model) => boundConcurrentFailures(onlySecondTimesOut(model), constants),
 })
 
 /** Each message arrives once. A crashed replica stays suspected after it restarts. */
-export const noticed = (constants: Constants): Circumstances => ({
-  timers: (model) => fFail(silent(model), constants),
+export const crashesDetected = (constants: Constants): Scenario => ({
+  timers: (model) => boundConcurrentFailures(withoutCommitMessages(model), constants),
   detector: { recovered: "suspected" },
 })
 
 /** Like `crashesDetected`, but only backups crash. */
-export const backupsRestart = (constants: Constants): Circumstances => ({ ...noticed(constants), crashing: backups })
+export const backupsRestart = (constants: Constants): Scenario => ({ ...crashesDetected(constants), crashing: backups })
 
 /** The first client restarts. */
-export const clientRestarts: Circumstances = { counts: true, faults: clientCrash, timers: silent }
+export const clientRestarts: Scenario = { counts: true, faults: clientCrash, timers: withoutCommitMessages }
 
 /** Each message arrives once, and r3 may restart during a view change. */
-export const lastRestarts: Circumstances = { crashing: (all) => all.slice(-1), timers: silent }
+export const lastRestarts: Scenario = { crashing: (all) => all.slice(-1), timers: withoutCommitMessages }
 
 /** Of five replicas, r5 recovers while r4 and then r3 restart. Either crash can lose a response to r5. */
-export const overlapping: Circumstances = {
+export const overlapping: Scenario = {
   crashing: (all) => all.slice(2),
   timers: (model) =>
     restricted("r5, r4 and r3 crash in this order, r3 only after r4 has recovered", (action, s, args) => {
@@ -254,11 +256,11 @@ export const overlapping: Circumstances = {
       const { recoveries, status } = s.state.r4
       return args.process === "r5" ||
         (args.process === "r4" ? s.state.r5.recoveries > 0 : recoveries > 0 && status._tag === "Normal")
-    })(silent(model)),
+    })(withoutCommitMessages(model)),
 }
 
 /** The same under one delivery order, in which r5 is served last. That makes three crashes small enough to explore. */
-export const responsesLost: Circumstances = {
+export const responsesLost: Scenario = {
   ...overlapping,
   timers: (model) =>
     restricted("messages arrive in a fixed order, those to r5 last", (action, s, { envelope }) => {
@@ -273,7 +275,7 @@ export const responsesLost: Circumstances = {
 }
 
 /** Every feature and fault kind. */
-export const everything = (constants: Constants): Circumstances => ({
+export const allFaults = (constants: Constants): Scenario => ({
   ...busy,
   recordsRetries: true,
   network: unordered({ duplication: 2 }),
@@ -295,7 +297,7 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
     clients: range(1, writers).map(() => ({ operations: [{ _tag: "Write", value: "v1" }], requests: 1 })),
     recovery,
     period: 2,
-    timeout: leastTimeout(2, {}, delay) - missing,
+    timeout: minTimeout(2, {}, delay) - missing,
     mayBeWrong: missing > 0,
     network: unordered({ delay }),
     clock: {},
@@ -305,7 +307,13 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
   return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
 }
 
-export const { broken, claiming, violating } = claims(services, [safe, supersedes, answers, learns, knows], {})
+export const { broken, claiming, violating } = configurationRows(services, [
+  safe,
+  supersedes,
+  answers,
+  learns,
+  viewsSettle,
+], {})
 
 /** Three replicas, one writing client, and no faults. */
 export const base = {

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { leftAt, sagaPage, saysWhatIsDone, saysWhatIsUndone } from "../saga/page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
+import { narrateCompensation, narrateStep, sagaPage, stepsInEffect } from "../saga/page.ts"
 
 /** Whether a client is notified of a saga's outcome in this step. */
-const isTold = ({ after, before }: Happening): boolean => after.replies.length > before.replies.length
+const isNotified = ({ after, before }: StepDetails): boolean => after.replies.length > before.replies.length
 
 /** Narrates a service's reaction to an event, and any notification of the customer. */
-const reacts = (says: (happening: Happening) => string) => (happening: Happening): string =>
-  `${says(happening)}${isTold(happening) ? " The customer is notified." : ""}`
+const reacts = (narrate: (event: StepDetails) => string) => (event: StepDetails): string =>
+  `${narrate(event)}${isNotified(event) ? " The customer is notified." : ""}`
 
 /** The summary and failure scenarios of choreographed sagas. */
 export const choreographedSagaPage: ProtocolPage = {
@@ -35,22 +35,22 @@ export const choreographedSagaPage: ProtocolPage = {
     title: "Each service reacts to the previous step's event",
     reaches: (s) => s.replies.size > 0,
   },
-  look: (s, process) => leftAt(s, process) > 0 ? "done" : "free",
+  look: (s, process) => stepsInEffect(s, process) > 0 ? "done" : "free",
   looks: { done: "step committed" },
   lanes: (all) => ["payment", "stock", "shipping"].filter((name) => all.includes(name)),
   labels: { StepDone: "Done", StepUndone: "Undone" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    "in effect": (s, process) => String(leftAt(s, process)),
+    "in effect": (s, process) => String(stepsInEffect(s, process)),
   },
   words: {
     ...sagaPage.words,
-    begin: (happening) =>
-      happening.after.status[happening.process] === "down"
-        ? `A customer orders and pays. The ${happening.process} service crashes before it publishes the event.`
+    begin: (event) =>
+      event.after.status[event.process] === "down"
+        ? `A customer orders and pays. The ${event.process} service crashes before it publishes the event.`
         : "A customer orders and pays.",
-    StepDone: reacts(saysWhatIsDone),
-    StepUndone: reacts(saysWhatIsUndone),
+    StepDone: reacts(narrateStep),
+    StepUndone: reacts(narrateCompensation),
   },
   claims: sagaPage.claims ?? {},
   configurations: {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
 
 const SERVICE = "service"
 
@@ -17,7 +17,7 @@ const ANSWERS: { readonly [tag: string]: string } = {
 const times = (s: any): number => s.object.service.length
 
 /** Narrates the service's key lookup for a request. */
-const saysWhatItFinds = ({ after, before, from }: Happening): string => {
+const narrateLookup = ({ after, before, from }: StepDetails): string => {
   const [working, known] = [after.state.service.working, before.state.service]
   if (working.length > known.working.length) {
     if (after.status.service === "down") return `The service starts the request of ${from} and crashes.`
@@ -67,7 +67,7 @@ export const idempotencyKeyPage: ProtocolPage = {
   labels: { KeyedRequest: "Order, key k", Completed: "Done", InProgress: "In progress", KeyReused: "Key reused" },
   words: {
     start: "Each client sends its order with the same key.",
-    KeyedRequest: saysWhatItFinds,
+    KeyedRequest: narrateLookup,
     Completed: ({ process }) => `${process} learns that its order is completed.`,
     InProgress: ({ process }) => `${process} learns that its order is still in progress.`,
     KeyReused: ({ process }) => `${process} learns that the key belongs to another order.`,

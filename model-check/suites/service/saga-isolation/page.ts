@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
 import { sagaPage } from "../saga/page.ts"
 
 const SERVICES = ["stock", "payment", "shipping"]
@@ -14,21 +14,21 @@ const valueAt = (s: any, service: string): number => {
   return value.left ?? value.value ?? value
 }
 
-const changes = ({ after, before, process }: Happening): number => valueAt(after, process) - valueAt(before, process)
+const changes = ({ after, before, process }: StepDetails): number => valueAt(after, process) - valueAt(before, process)
 
-const DID: { readonly [service: string]: readonly [more: string, less: string] } = {
+const CHANGE_PHRASES: { readonly [service: string]: readonly [more: string, less: string] } = {
   stock: ["one more item", "one item fewer"],
   payment: ["one more payment", "one payment fewer"],
   shipping: ["one more parcel", "one parcel fewer"],
 }
 
 /** Narrates how a service handles a step or compensation. */
-const does = (happening: Happening): string => {
-  const { after, message, process } = happening
-  const difference = changes(happening)
+const narrateRequest = (event: StepDetails): string => {
+  const { after, message, process } = event
+  const difference = changes(event)
   const isDone = after.state[process].steps[`${message.saga}: ${message.step}`] === "done"
   if (difference !== 0) {
-    return `${message.saga}: the ${process} service has ${DID[process]?.[difference > 0 ? 0 : 1]}, ${
+    return `${message.saga}: the ${process} service has ${CHANGE_PHRASES[process]?.[difference > 0 ? 0 : 1]}, ${
       valueAt(after, process)
     } in total.`
   }
@@ -73,8 +73,8 @@ export const sagaIsolationPage: ProtocolPage = {
     ...sagaPage.words,
     start: ({ after }) => `There are ${valueAt(after, "stock")} items.`,
     begin: ({ process }) => `${process} starts.`,
-    DoStep: does,
-    UndoStep: does,
+    DoStep: narrateRequest,
+    UndoStep: narrateRequest,
   },
   claims: {
     isolated: "the completed sagas are serializable",

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
 
 const DATABASE = "outbox.service"
 const SERVICES: { readonly [process: string]: string } = {
@@ -12,7 +12,7 @@ const SERVICES: { readonly [process: string]: string } = {
 }
 
 const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
-const called = (process: string): string =>
+const displayName = (process: string): string =>
   SERVICES[process] ?? (process === DATABASE ? "the shop" : "the orchestrator")
 
 const left = (s: any, process: string): number => s.state[process].kept
@@ -28,9 +28,9 @@ const PHASES: { readonly [phase: string]: string } = {
 const phaseOf = (s: any): string => s.state.orders["saga.phase"]
 
 /** Narrates the orchestrator's reaction to the order's event or a step's result. */
-const goesOn = ({ after, before }: Happening): string => {
-  const [was, is] = [before, after].map((s) => s.state.orders)
-  if (is["saga.phase"] === was["saga.phase"] && is["saga.at"] === was["saga.at"]) {
+const narrateOrchestrator = ({ after, before }: StepDetails): string => {
+  const [previous, current] = [before, after].map((s) => s.state.orders)
+  if (current["saga.phase"] === previous["saga.phase"] && current["saga.at"] === previous["saga.at"]) {
     return "The orchestrator has already handled this."
   }
   switch (phaseOf(after)) {
@@ -45,10 +45,10 @@ const goesOn = ({ after, before }: Happening): string => {
   }
 }
 
-const changes = ({ after, before, process }: Happening, does: string): string =>
+const changes = ({ after, before, process }: StepDetails, does: string): string =>
   left(after, process) === left(before, process)
-    ? `${sentence(called(process))} changes nothing.`
-    : `${sentence(called(process))} ${does}.`
+    ? `${sentence(displayName(process))} changes nothing.`
+    : `${sentence(displayName(process))} ${does}.`
 
 /** The summary and failure scenarios of the shop with a saga. */
 export const sagaShopPage: ProtocolPage = {
@@ -96,17 +96,17 @@ export const sagaShopPage: ProtocolPage = {
     start: "No order has been placed yet.",
     begin: "A customer orders.",
     commit: "The shop commits the order together with its event.",
-    KeyedRequest: goesOn,
+    KeyedRequest: narrateOrchestrator,
     Completed: "The shop marks the event as sent.",
-    DoStep: (happening) => changes(happening, "deducts one"),
-    UndoStep: (happening) => changes(happening, "restores it"),
-    StepDone: goesOn,
-    StepRefused: goesOn,
-    StepUndone: goesOn,
+    DoStep: (event) => changes(event, "deducts one"),
+    UndoStep: (event) => changes(event, "restores it"),
+    StepDone: narrateOrchestrator,
+    StepRefused: narrateOrchestrator,
+    StepUndone: narrateOrchestrator,
     timeout: ({ process }) =>
       process === DATABASE ? "The relay sends the events in the outbox." : "The orchestrator retries.",
-    crash: ({ process }) => `${sentence(called(process))} crashes.`,
-    restart: ({ process }) => `${sentence(called(process))} restarts.`,
+    crash: ({ process }) => `${sentence(displayName(process))} crashes.`,
+    restart: ({ process }) => `${sentence(displayName(process))} restarts.`,
   },
   claims: {
     takenOnce: "nothing is taken twice",

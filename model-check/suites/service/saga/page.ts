@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
 
 const isOrder = (process: string): boolean => process.startsWith("order")
 
-const called = (process: string): string => isOrder(process) ? process : `The ${process} service`
+const displayName = (process: string): string => isOrder(process) ? process : `The ${process} service`
 
 /** The number of steps in effect at a service, over all orders. */
-export const leftAt = (s: any, service: string): number => s.kept[service].value
+export const stepsInEffect = (s: any, service: string): number => s.kept[service].value
 
 const PHASES: { readonly [phase: string]: string } = {
   idle: "not started",
@@ -27,26 +27,27 @@ const STEPS: { readonly [service: string]: readonly [does: string, undoes: strin
   shipping: ["sends the parcel", "recalls the parcel", "There is no parcel to recall."],
 }
 
-const changes = ({ after, before, process }: Happening): boolean => leftAt(after, process) !== leftAt(before, process)
+const changes = ({ after, before, process }: StepDetails): boolean =>
+  stepsInEffect(after, process) !== stepsInEffect(before, process)
 
 /** Narrates a request to execute a step. */
-export const saysWhatIsDone = (happening: Happening): string => {
-  const { after, before, message, process } = happening
-  if (changes(happening)) {
-    return `The ${process} service ${STEPS[process]?.[0]}${leftAt(after, process) > 1 ? " again" : ""}.`
+export const narrateStep = (event: StepDetails): string => {
+  const { after, before, message, process } = event
+  if (changes(event)) {
+    return `The ${process} service ${STEPS[process]?.[0]}${stepsInEffect(after, process) > 1 ? " again" : ""}.`
   }
   const isKnown = Object.keys(before.state[process].steps).some((step) => step.startsWith(`${message.saga}:`))
   return isKnown ? `The ${process} service has already handled this step.` : `The ${process} service rejects the step.`
 }
 
 /** Narrates a request to compensate a step. */
-export const saysWhatIsUndone = (happening: Happening): string => {
-  const { process } = happening
-  return changes(happening) ? `The ${process} service ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
+export const narrateCompensation = (event: StepDetails): string => {
+  const { process } = event
+  return changes(event) ? `The ${process} service ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
 }
 
 /** Narrates an orchestrator's reaction to a response. */
-const goesOn = ({ after, before, process }: Happening): string => {
+const narrateOrchestrator = ({ after, before, process }: StepDetails): string => {
   const [{ at: earlier }, { at, phase }] = [before.state[process], after.state[process]]
   if (after.status[process] === "down") return `${process} receives the response and crashes.`
   if (at === earlier) return `${process} has already handled this response.`
@@ -79,7 +80,7 @@ export const sagaPage: ProtocolPage = {
   },
   lanes: (all) => ["order1", "order2", "payment", "stock", "shipping"].filter((name) => all.includes(name)),
   look: (s, process) => {
-    if (!isOrder(process)) return leftAt(s, process) > 0 ? "done" : "free"
+    if (!isOrder(process)) return stepsInEffect(s, process) > 0 ? "done" : "free"
     const { phase } = s.state[process]
     return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
   },
@@ -88,23 +89,23 @@ export const sagaPage: ProtocolPage = {
   state: {
     process: (s, process) => s.status[process] ?? "up",
     order: (s, process) => isOrder(process) ? PHASES[s.state[process].phase] ?? "" : "–",
-    "in effect": (s, process) => isOrder(process) ? "–" : String(leftAt(s, process)),
+    "in effect": (s, process) => isOrder(process) ? "–" : String(stepsInEffect(s, process)),
   },
   words: {
     start: "No order has been placed yet.",
     begin: ({ process }) => `A customer orders. ${process} requests the first step.`,
-    DoStep: saysWhatIsDone,
-    UndoStep: saysWhatIsUndone,
-    StepDone: goesOn,
-    StepRefused: goesOn,
-    StepUndone: goesOn,
+    DoStep: narrateStep,
+    UndoStep: narrateCompensation,
+    StepDone: narrateOrchestrator,
+    StepRefused: narrateOrchestrator,
+    StepUndone: narrateOrchestrator,
     timeout: ({ process, timer }) =>
       `${process} ${timer === "retry" ? "times out and retries" : "reaches its deadline and aborts"}.`,
-    crash: ({ process }) => `${called(process)} crashes.`,
+    crash: ({ process }) => `${displayName(process)} crashes.`,
     restart: ({ after, process }) =>
       isOrder(process) && after.state[process].phase === "idle"
         ? `${process} restarts with no record of the order.`
-        : `${called(process)} restarts.`,
+        : `${displayName(process)} restarts.`,
     lose: ({ from }) => `A message from ${from} is lost.`,
   },
   claims: {

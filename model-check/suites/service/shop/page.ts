@@ -4,12 +4,12 @@
  * @module
  */
 import type { Reservations } from "../../../../src/service/index.ts"
-import type { Happening, ProtocolPage } from "../../../suite-definition/protocol-page.ts"
+import type { ProtocolPage, StepDetails } from "../../../suite-definition/protocol-page.ts"
 
 const isCustomer = (process: string): boolean => /^c\d+$/.test(process)
 const isService = (process: string): boolean => /^o\d+$/.test(process)
 
-const called = (process: string): string => {
+const displayName = (process: string): string => {
   const [store, server] = process.split(".")
   if (server === undefined) return process === "balancer" ? "The balancer" : process
   return server === "server"
@@ -20,12 +20,12 @@ const called = (process: string): string => {
 }
 
 /** The reservations on a store server. */
-const kept = (s: any, process: string): Reservations | undefined => s.state[process].sessions?.object
+const reservationsOf = (s: any, process: string): Reservations | undefined => s.state[process].sessions?.object
 
 const leftAt = (s: any, process: string): string =>
-  Object.entries(kept(s, process)?.items ?? {}).map(([item, { left }]) => `${item}: ${left}`).join(", ")
+  Object.entries(reservationsOf(s, process)?.items ?? {}).map(([item, { left }]) => `${item}: ${left}`).join(", ")
 
-const told = (s: any, process: string): string | undefined => {
+const resultOf = (s: any, process: string): string | undefined => {
   const { answer } = s.state[process]
   return answer?._tag === "Completed" ? String(answer.result) : undefined
 }
@@ -37,11 +37,11 @@ const RESERVES: { readonly [store: string]: readonly [reserves: string, takes: s
 }
 
 /** Narrates how a store handles a request from an order service. */
-const asked = ({ after, before, message, process }: Happening): string => {
+const narrateStore = ({ after, before, message, process }: StepDetails): string => {
   const { operation } = message
-  const store = called(process)
+  const store = displayName(process)
   if (operation._tag === "Look") return `${store} reports the stock and its version.`
-  const stateIn = (s: any) => kept(s, process)?.transactions[operation.transaction]?.state
+  const stateIn = (s: any) => reservationsOf(s, process)?.transactions[operation.transaction]?.state
   const [reserves, takes] = RESERVES[process.split(".")[0] ?? ""] ?? []
   if (stateIn(before) === stateIn(after)) return `${store} repeats its earlier result.`
   switch (stateIn(after)) {
@@ -55,11 +55,11 @@ const asked = ({ after, before, message, process }: Happening): string => {
 }
 
 /** Narrates an order service's reaction to a new order or a store's response. */
-const goesOn = ({ after, before, process }: Happening): string => {
-  const [was, is] = [before.state[process]["orders.working"], after.state[process]["orders.working"]]
-  if (was === is) return `${process} has already handled this.`
-  if (is === null) return `${process} sends the result to the customer.`
-  switch (is.step) {
+const narrateOrderService = ({ after, before, process }: StepDetails): string => {
+  const [previous, current] = [before.state[process]["orders.working"], after.state[process]["orders.working"]]
+  if (previous === current) return `${process} has already handled this.`
+  if (current === null) return `${process} sends the result to the customer.`
+  switch (current.step) {
     case "look":
       return `${process} starts the order and reads the stock.`
     case "reserveGoods":
@@ -93,49 +93,49 @@ export const shopPage: ProtocolPage = {
   good: {
     configuration: "one-order",
     title: "A customer orders the only book",
-    reaches: (s) => told(s, "c1") === "ordered",
+    reaches: (s) => resultOf(s, "c1") === "ordered",
   },
   lanes: (all) => [...all.filter(isCustomer), ...all.filter((name) => !isCustomer(name))],
   look: (s, process) => {
     if (isCustomer(process)) {
-      return told(s, process) === undefined
+      return resultOf(s, process) === undefined
         ? "waits"
-        : told(s, process) === "ordered"
+        : resultOf(s, process) === "ordered"
         ? "done"
         : "undone"
     }
     if (isService(process)) return s.state[process]["orders.working"] === null ? "free" : "waits"
-    const states = new Set(Object.values(kept(s, process)?.transactions ?? {}).map(({ state }) => state))
+    const states = new Set(Object.values(reservationsOf(s, process)?.transactions ?? {}).map(({ state }) => state))
     return states.has("committed") ? "done" : states.has("prepared") ? "waits" : "free"
   },
   looks: { waits: "in progress", done: "bought", undone: "rejected" },
   labels: { KeyedRequest: "Order", Routed: "Order", Request: "Request", Response: "Response", Completed: "Result" },
   state: {
     process: (s, process) => s.status[process] ?? "up",
-    balance: (s, process) => kept(s, process) === undefined ? "–" : leftAt(s, process),
-    result: (s, process) => isCustomer(process) ? told(s, process) ?? "nothing" : "–",
+    balance: (s, process) => reservationsOf(s, process) === undefined ? "–" : leftAt(s, process),
+    result: (s, process) => isCustomer(process) ? resultOf(s, process) ?? "nothing" : "–",
   },
   words: {
     start: "Each customer orders a book.",
     KeyedRequest: ({ from }) => `The balancer routes the order of ${from}.`,
     Finished: ({ message }) => `The balancer learns that the order of ${message.client} is finished.`,
-    Routed: goesOn,
-    Request: asked,
-    Response: goesOn,
+    Routed: narrateOrderService,
+    Request: narrateStore,
+    Response: narrateOrderService,
     Completed: ({ message, process }) =>
       message.result === "ordered"
         ? `${process} receives the confirmation of its order.`
         : `${process} learns that its order is rejected.`,
-    Copy: ({ process }) => `${called(process)} applies the replicated request.`,
-    Copied: ({ process }) => `${called(process)} receives the confirmation of its backup.`,
-    NewView: ({ process }) => `${called(process)} receives the new view.`,
+    Copy: ({ process }) => `${displayName(process)} applies the replicated request.`,
+    Copied: ({ process }) => `${displayName(process)} receives the confirmation of its backup.`,
+    NewView: ({ process }) => `${displayName(process)} receives the new view.`,
     timeout: ({ process }) =>
       isCustomer(process)
         ? `${process} times out and retries.`
         : process === "balancer" ?
         "The balancer sends the unfinished orders to the next service."
-        : `${called(process)} suspects a server.`,
-    stop: ({ process }) => `${called(process)} stops permanently.`,
+        : `${displayName(process)} suspects a server.`,
+    stop: ({ process }) => `${displayName(process)} stops permanently.`,
   },
   formulas: {
     neverNegative: "∀ inventory server, item : left[item] ≥ 0",

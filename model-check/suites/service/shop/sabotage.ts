@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { type Change, saying } from "../../sabotage.ts"
+import { type Change, mapCommands } from "../../sabotage.ts"
 
 /** Ways to break the order services. */
 export const shopSabotage = {
   /** A service that sees no book aborts the order, and does not ask whether the store has already reserved one for it. */
   refusesAlone: {
     receive: (usual) =>
-      saying(usual(), (commands) =>
+      mapCommands(usual(), (commands) =>
         commands.map((command) => {
           const operation = command.message?.operation
           return command.to?.startsWith("inventory.") && operation?.condition === "left"

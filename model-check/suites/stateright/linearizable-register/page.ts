@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { REGISTER_WORDS, registerLanes, registerLook, registerState } from "../../register-telling.ts"
+import { REGISTER_WORDS, registerLanes, registerState, registerStyle } from "../../register-telling.ts"
 
 /** The page for the ABD register among servers. */
 export const linearizableRegisterPage: ProtocolPage = {
@@ -24,7 +24,7 @@ export const linearizableRegisterPage: ProtocolPage = {
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: registerLanes,
-  look: registerLook(({ known }) => known.sequencer.clock > 0),
+  look: registerStyle(({ known }) => known.sequencer.clock > 0),
   looks: { waits: "waits for a response", done: "has a new value" },
   state: registerState(({ known }) => known.value),
   labels: { AckQuery: "Known", AckRecord: "Recorded" },

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { REGISTER_WORDS, registerLanes, registerLook, registerState } from "../../register-telling.ts"
+import { REGISTER_WORDS, registerLanes, registerState, registerStyle } from "../../register-telling.ts"
 
 /** The page for Paxos behind a register. */
 export const paxosRegisterPage: ProtocolPage = {
@@ -23,7 +23,7 @@ export const paxosRegisterPage: ProtocolPage = {
     reaches: ({ history }) => history.c1?.completed.length === 1,
   },
   lanes: registerLanes,
-  look: registerLook(({ decided }) => decided),
+  look: registerStyle(({ decided }) => decided),
   looks: { waits: "waits for a response", done: "knows the decision" },
   state: registerState(({ accepted }) => accepted?.proposal.value ?? "none"),
   words: {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
+import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
 /** The value that the leader of a ballot has proposed. */
 const proposed = (messages: ReadonlyArray<any>, { bal, rm }: any): string =>
@@ -44,7 +44,7 @@ export const paxosCommitPage: ProtocolPage = {
     decideCommit: "A majority has voted “prepared”: commit.",
     decideAbort: "A majority has voted “aborted”: abort.",
   },
-  claims: RM_CLAIMS,
+  claims: RM_PROPERTIES,
   configurations: {
     "1-rm": { fails: "One resource manager, three acceptors" },
     "2-rms": { fails: "Two resource managers, three acceptors" },

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
+import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
 /** The page for transaction commit. */
 export const transactionCommitPage: ProtocolPage = {
@@ -25,7 +25,7 @@ export const transactionCommitPage: ProtocolPage = {
     commit: ({ args }) => `${args["rm"]} commits.`,
     abort: ({ args }) => `${args["rm"]} aborts.`,
   },
-  claims: RM_CLAIMS,
+  claims: RM_PROPERTIES,
   configurations: {
     ...Object.fromEntries(
       [1, 2, 3, 4, 5, 6, 7].map((rms) => [`${rms}-rms`, { fails: "Any resource manager can abort until one commits" }]),

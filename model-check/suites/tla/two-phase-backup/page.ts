@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
+import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
 /** The page for two-phase commit with a backup transaction manager. */
 export const twoPhaseBackupPage: ProtocolPage = {
@@ -43,7 +43,7 @@ export const twoPhaseBackupPage: ProtocolPage = {
     btmCommit: "The backup tells all to commit.",
     btmAbort: "The backup tells all to abort.",
   },
-  claims: RM_CLAIMS,
+  claims: RM_PROPERTIES,
   configurations: {
     "3-rms": { fails: "The transaction manager and one resource manager fail" },
     "sabotage-abort-blindly": {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { allCommitted, RM_CLAIMS, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
+import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
 
 /** The page for the TLA+ specification of two-phase commit. */
 export const twoPhasePage: ProtocolPage = {
@@ -33,7 +33,7 @@ export const twoPhasePage: ProtocolPage = {
         ? "The manager reverses its decision, and aborts."
         : "The manager decides to abort.",
   },
-  claims: RM_CLAIMS,
+  claims: RM_PROPERTIES,
   configurations: {
     "3-rms": { fails: "Lost, delayed and duplicated messages" },
     "5-rms": { fails: "Lost, delayed and duplicated messages" },

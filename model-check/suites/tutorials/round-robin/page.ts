@@ -4,11 +4,11 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerLook, hasHad } from "../../balance/balancer-look.ts"
+import { balancerStyle, requestsReceived } from "../../balance/balancer-look.ts"
 
 /** The page for the load balancer of tutorials. */
 export const tutorialRoundRobinPage: ProtocolPage = {
-  ...balancerLook,
+  ...balancerStyle,
   group: "tutorials",
   purpose:
     "The round-robin load balancer that many tutorials write in a few lines, with its common bugs and their fixes.",
@@ -25,7 +25,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
     reaches: (s) =>
       s.status.b1 === "healthy" && s.status.b2 === "unhealthy" && s.balancer.next === 0 && s.load.b3 === 1,
   },
-  state: { "requests received": hasHad },
+  state: { "requests received": requestsReceived },
   configurations: {
     "in-turn": { fails: "All fixes; servers become unhealthy and crash" },
     "throws-dice": {

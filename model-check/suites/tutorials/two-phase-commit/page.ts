@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { transactionLook } from "../../transaction-look.ts"
+import { transactionStyle } from "../../transaction-look.ts"
 
 const isCoordinator = (process: string): boolean => process.startsWith("c")
 
@@ -24,7 +24,7 @@ export const tutorialCommitPage: ProtocolPage = {
   lanes: ([first = "", second = "", ...others]) =>
     isCoordinator(second) ? [first, ...others, second] : [second, first, ...others],
   look: (s, process) =>
-    isCoordinator(process) ? "free" : transactionLook(s.decision[process], s.vote[process] === "yes"),
+    isCoordinator(process) ? "free" : transactionStyle(s.decision[process], s.vote[process] === "yes"),
   looks: { waits: "prepared, holds its locks", done: "committed", undone: "rolled back" },
   state: {
     vote: (s, process) => isCoordinator(process) ? "–" : s.vote[process],

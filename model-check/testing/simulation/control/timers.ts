@@ -10,7 +10,7 @@ import type { Interception } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
 
 /** Node's `TIMEOUT_MAX`. A longer delay becomes 1 ms, as does one below 1 ms. */
-const LONGEST = 2 ** 31 - 1
+const TIMEOUT_MAX = 2 ** 31 - 1
 
 /** Node's `Timeout` and `Immediate`. An immediate has no delay. */
 export class VirtualTimer {
@@ -39,7 +39,7 @@ export class VirtualTimer {
     if (handle instanceof VirtualTimer) return handle
     if (typeof handle !== "number" && typeof handle !== "string") return undefined
     const actor = currentActor()
-    return actor && VirtualTimer.#numbered.get(actor.environment)?.[Number(handle) - LONGEST]
+    return actor && VirtualTimer.#numbered.get(actor.environment)?.[Number(handle) - TIMEOUT_MAX]
   }
 
   refresh(): this {
@@ -95,7 +95,7 @@ export class VirtualTimer {
     const numbered = VirtualTimer.#numbered.get(environment) ?? []
     VirtualTimer.#numbered.set(environment, numbered)
     if (!numbered.includes(this)) numbered.push(this)
-    return LONGEST + numbered.indexOf(this)
+    return TIMEOUT_MAX + numbered.indexOf(this)
   }
 
   #fire(): void {
@@ -118,7 +118,7 @@ export class VirtualTimer {
 
 const delayOf = (given: unknown): number => {
   const delay = Number(given)
-  return delay >= 1 && delay <= LONGEST ? Math.trunc(delay) : 1
+  return delay >= 1 && delay <= TIMEOUT_MAX ? Math.trunc(delay) : 1
 }
 
 interface WaitOptions {

@@ -39,7 +39,7 @@ export interface Query {
 }
 
 /** For each execution, the sessions of all pools whose statement was sent and has no result yet. */
-const unanswered = new WeakMap<Network, Set<Session>>()
+const pendingSessions = new WeakMap<Network, Set<Session>>()
 
 class Statement extends Call {
   protected readonly isAwaited = true
@@ -62,21 +62,21 @@ class Statement extends Call {
     const content = comparable([sql.replace(/(?<=\bsavepoint ).*/i, ""), values])
     this.carry(this.label, [content], () => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`)
     const { network } = this.connection
-    const others = unanswered.get(network) ?? new Set<Session>()
+    const others = pendingSessions.get(network) ?? new Set<Session>()
     if (others.values().some(({ isClosed }) => !isClosed)) {
       network.assume(
         `A statement of ${this.name} is atomic unless it waits for a lock; to explore a race within one, such as ` +
           "INSERT … WHERE NOT EXISTS, split it into its read and its write.",
       )
     }
-    unanswered.set(network, others.add(link.session))
+    pendingSessions.set(network, others.add(link.session))
   }
 
   protected perform(): void {
     // The end of the connection came first, so the statement was never sent.
     if (this.#link.session.isClosed) return void this.connection.network.openCalls.delete(this)
     void this.#link.execute(this.#query.config, (error, result) => {
-      this.#answered(error)
+      this.#onResult(error)
       const results: ReadonlyArray<QueryResult> = [result ?? []].flat()
       this.complete({
         isError: Boolean(error),
@@ -114,9 +114,9 @@ class Statement extends Call {
     network.schedule(this.#timer)
   }
 
-  #answered(error: Error | null | undefined): void {
+  #onResult(error: Error | null | undefined): void {
     const { network } = this.connection
-    unanswered.get(network)!.delete(this.#link.session)
+    pendingSessions.get(network)!.delete(this.#link.session)
     if (this.#timer !== undefined) network.cancel(this.#timer)
     if (error && isTimeout(error) && !this.#hasTimedOut) {
       network.assume(

@@ -7,8 +7,8 @@ export const advisoryLocking: Locking = async ([server]) => {
   const mutex = advisoryLock.default(`postgres://postgres@127.0.0.1:${server!.port}/postgres`)("some-lock-name")
   let unlock: (() => Promise<void>) | undefined
   return {
-    take: async () => unlock = await mutex.lock(),
-    give: async () => unlock?.(),
+    acquire: async () => unlock = await mutex.lock(),
+    release: async () => unlock?.(),
     [Symbol.asyncDispose]: async () => {},
   }
 }

@@ -7,7 +7,7 @@ import { connectTo } from "../redis-connections.ts"
 export const ioredisLocking: Locking = async (servers, { commandTimeout, lease, waits = true }) => {
   const { clients: [client], end } = await connectTo(servers, { Client: Redis, commandTimeout })
   const lock = ioredisLock.createLock(client!, { timeout: lease, retries: waits ? 1_000 : 0, delay: 10 })
-  return { take: () => lock.acquire("app:feature:lock"), give: () => lock.release(), [Symbol.asyncDispose]: end }
+  return { acquire: () => lock.acquire("app:feature:lock"), release: () => lock.release(), [Symbol.asyncDispose]: end }
 }
 
 export default turnOf(ioredisLocking)

@@ -10,12 +10,12 @@ const file = join(tmpdir(), `touchstone-proper-lockfile-${process.ppid}`)
 export const properLockfile: Locking = async () => {
   let release: (() => Promise<void>) | undefined
   return {
-    take: async () =>
+    acquire: async () =>
       release = await lockfile.lock(file, {
         realpath: false,
         retries: { retries: 1_000, minTimeout: 10, maxTimeout: 20 },
       }),
-    give: async () => release?.(),
+    release: async () => release?.(),
     [Symbol.asyncDispose]: async () => {},
   }
 }

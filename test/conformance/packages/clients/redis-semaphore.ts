@@ -10,7 +10,7 @@ export const redisSemaphore: Locking = async (servers, { commandTimeout, lease, 
     acquireAttemptsLimit: waits ? Infinity : 1,
     onLockLost: () => {},
   })
-  return { take: () => mutex.acquire(), give: () => mutex.release(), [Symbol.asyncDispose]: end }
+  return { acquire: () => mutex.acquire(), release: () => mutex.release(), [Symbol.asyncDispose]: end }
 }
 
 export default turnOf(redisSemaphore)

@@ -11,8 +11,8 @@ export const redlockUniversal: Locking = async (servers, { commandTimeout, lease
   const lock = createRedlock({ adapters, key: "job", ttl: lease, retryAttempts: waits ? 1_000 : 0, retryDelay: 20 })
   let handle: LockHandle | undefined
   return {
-    take: async () => handle = await lock.acquire(),
-    give: async () => handle && lock.release(handle),
+    acquire: async () => handle = await lock.acquire(),
+    release: async () => handle && lock.release(handle),
     [Symbol.asyncDispose]: end,
   }
 }

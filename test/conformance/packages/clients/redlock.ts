@@ -9,8 +9,8 @@ export const redlock: Locking = async (servers, { commandTimeout, lease, waits =
   const redlock = new Redlock(clients, { retryCount: waits ? 1_000 : 0, retryDelay: 20, retryJitter: 10 })
   let lock: Lock | undefined
   return {
-    take: async () => lock = await redlock.lock("locks:job", lease),
-    give: async () => lock?.unlock(),
+    acquire: async () => lock = await redlock.lock("locks:job", lease),
+    release: async () => lock?.unlock(),
     [Symbol.asyncDispose]: end,
   }
 }

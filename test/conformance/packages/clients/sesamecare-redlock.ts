@@ -9,8 +9,8 @@ export const sesamecareRedlock: Locking = async (servers, { commandTimeout, leas
   const settings = { retryCount: waits ? 1_000 : 0, retryDelay: 20, retryJitter: 10 }
   let lock: Lock | undefined
   return {
-    take: async () => lock = await redlock.acquire(["job"], lease, settings),
-    give: async () => lock?.release(),
+    acquire: async () => lock = await redlock.acquire(["job"], lease, settings),
+    release: async () => lock?.release(),
     [Symbol.asyncDispose]: end,
   }
 }

@@ -46,7 +46,7 @@ const shown = (names: ReadonlyArray<string>, show: Expressions = {}) => {
   const expressions = Effect.runSync(expressionsOf([configuration], names))(configuration)
   return withShown(servers, { steps: [{ action: null, parameters: {}, state }] }, expressions).steps[0]?.shown
 }
-const refusal = (name: string, ...configurations: ReadonlyArray<Selected>): string =>
+const errorOf = (name: string, ...configurations: ReadonlyArray<Selected>): string =>
   Effect.runSync(Effect.flip(expressionsOf(configurations, [name]))).message
 
 describe("a trace expression", () => {
@@ -123,14 +123,14 @@ describe("a name that does not exist", () => {
     ["leader.x", "unknown expression leader.x; did you mean leader?"],
     ["q", "unknown expression q; expected one of: leader, term, vote, log, seen, dotted.name, servers"],
   ])("rejects %s", (name, message) => {
-    expect(refusal(name, selected(servers, { leader: () => "s1" }))).toBe(message)
+    expect(errorOf(name, selected(servers, { leader: () => "s1" }))).toBe(message)
   })
 
   it("gets suggestions from the fields of processes", () => {
-    expect(refusal("a.caled", selected(hello))).toBe("unknown expression a.caled; did you mean a.called?")
+    expect(errorOf("a.caled", selected(hello))).toBe("unknown expression a.caled; did you mean a.called?")
   })
 
   it("is rejected if no configuration has it", () => {
-    expect(refusal("trem", selected(hello), selected(servers))).toContain("unknown expression trem")
+    expect(errorOf("trem", selected(hello), selected(servers))).toContain("unknown expression trem")
   })
 })

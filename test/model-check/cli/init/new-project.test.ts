@@ -3,24 +3,24 @@ import { mkdtempSync, readdirSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
-import { beginProject } from "../../../../model-check/cli/init/new-project.ts"
+import { createProject } from "../../../../model-check/cli/init/new-project.ts"
 
 /** The error message of `init`. */
-const refusal = (folder: string): Promise<string> =>
-  Effect.runPromise(beginProject(folder).pipe(Effect.flip, Effect.map(({ message }) => message)))
+const errorOf = (folder: string): Promise<string> =>
+  Effect.runPromise(createProject(folder).pipe(Effect.flip, Effect.map(({ message }) => message)))
 
 describe("touchstone init", () => {
   it("overwrites nothing", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
     writeFileSync(join(folder, "tsconfig.json"), "{}")
-    expect(await refusal(folder)).toMatch(/tsconfig\.json already exists, so nothing was written/)
+    expect(await errorOf(folder)).toMatch(/tsconfig\.json already exists, so nothing was written/)
     expect(readdirSync(folder)).toEqual(["tsconfig.json"])
   })
 
   it("removes its files if npm is missing", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
     vi.stubEnv("PATH", "")
-    expect(await refusal(folder)).toBe("npm could not pack Touchstone for the new folder: spawn npm ENOENT")
+    expect(await errorOf(folder)).toBe("npm could not pack Touchstone for the new folder: spawn npm ENOENT")
     vi.unstubAllEnvs()
     expect(readdirSync(folder)).toEqual([])
   })

@@ -235,13 +235,13 @@ describe("touchstone judge", () => {
       { length: 40 },
       (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Enqueue", value: value % 20 } }),
     )
-    const told = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "EnqueueOk" } }))
+    const responses = many.map((_, value) => event(`p${value}`, "Ok", { result: { _tag: "EnqueueOk" } }))
     // Concurrent enqueues of duplicate values can be ordered arbitrarily, and only the final dequeue refutes each
     // order.
     const hard = file(
       "hard.jsonl",
       ...many,
-      ...told,
+      ...responses,
       event("q", "Invoked", { operation: { _tag: "Dequeue" } }),
       event("q", "Ok", { result: { _tag: "Empty" } }),
     )
@@ -293,8 +293,8 @@ describe("touchstone judge", () => {
       { file: open },
       { files: 2, unanswered: 2, unreadable: 0 },
     ])
-    for (const meant of [open, file("empty.jsonl")]) {
-      expect((await touchstone("judge", meant, "--as", "register", "--allow-empty")).status).toBe(0)
+    for (const vacuous of [open, file("empty.jsonl")]) {
+      expect((await touchstone("judge", vacuous, "--as", "register", "--allow-empty")).status).toBe(0)
     }
   })
 

@@ -10,9 +10,9 @@ const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArra
 describe("suite loading", () => {
   slow("loads the requested suite by name or alias, and few others", async () => {
     for (const { aliases, configurations, name } of suites) {
-      for (const asked of [name, ...aliases]) {
-        expect(await namesFor(asked)).toContain(name)
-        expect(await namesFor(`${asked}/${configurations[0]?.name}`)).toContain(name)
+      for (const target of [name, ...aliases]) {
+        expect(await namesFor(target)).toContain(name)
+        expect(await namesFor(`${target}/${configurations[0]?.name}`)).toContain(name)
       }
       expect((await namesFor(name)).length).toBeLessThanOrEqual(2)
     }

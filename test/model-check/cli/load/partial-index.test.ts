@@ -7,7 +7,7 @@ const INDEX = import.meta.resolve("effect")
 const indexFor = (text: string, url: string): string => partFor("effect", url, () => text)
 
 /** The exports of the partial index that a module with this source receives. */
-const given = async (text: string): Promise<object> => {
+const exportsFor = async (text: string): Promise<object> => {
   const part = partOf(readFileSync(fileURLToPath(INDEX), "utf8"), indexFor(text, INDEX))
   const source = part.replaceAll(`"./`, `"${new URL(".", INDEX)}`)
   return await import(`data:text/javascript,${encodeURIComponent(source)}`) as object
@@ -19,7 +19,7 @@ it.each([
   `import {\n  Schema, // { a comment\n  pipe,\n} from "effect"\nexport { Match } from "effect"`,
   `import { "Schema" as S, Match, pipe } from "effect"\nimport * as Trie from "effect/Trie"`,
 ])("exports only the imported modules, preserving their identity, for %j", async (text) => {
-  const [part, { Match, pipe, Schema }] = await Promise.all([given(text), import("effect")])
+  const [part, { Match, pipe, Schema }] = await Promise.all([exportsFor(text), import("effect")])
   expect(Object.entries({ Match, pipe, Schema }).map(([name, value]) => Reflect.get(part, name) === value))
     .toEqual([true, true, true])
   expect(part).not.toHaveProperty("Trie")
@@ -47,9 +47,12 @@ it("recomputes the part when the resolved URL is already a partial index", () =>
 })
 
 it("omits checkStream from Touchstone's index unless it is imported", () => {
-  const door = new URL("../../../../model-check/touchstone.ts", import.meta.url)
+  const entryPoint = new URL("../../../../model-check/touchstone.ts", import.meta.url)
   const exported = (names: string) =>
-    partOf(readFileSync(door, "utf8"), partFor("touchstone", door.href, () => `import { ${names} } from "touchstone"`))
+    partOf(
+      readFileSync(entryPoint, "utf8"),
+      partFor("touchstone", entryPoint.href, () => `import { ${names} } from "touchstone"`),
+    )
   expect(exported("variables")).toContain("../src/index.ts")
   expect(exported("variables")).not.toContain("check-stream")
   expect(exported("variables, checkStream")).toContain("check-stream")

@@ -64,7 +64,7 @@ const chosen = (names: ReadonlyArray<string>, settings: { readonly [name: string
       Effect.provide(cliServices),
     ),
   )
-const refused = (names: ReadonlyArray<string>, settings: { readonly [name: string]: string } = {}) =>
+const errorOf = (names: ReadonlyArray<string>, settings: { readonly [name: string]: string } = {}) =>
   Effect.runPromise(
     select(suites, names, settings, false).pipe(
       Effect.flip,
@@ -119,21 +119,21 @@ describe("a selection", () => {
       (await chosen([argument])).map(({ configuration }) => configuration).toSorted()
     expect(await names(fixture)).toEqual(["counter", "forever", "small"])
     expect(await names(`${fixture}/small`)).toEqual(["small"])
-    expect(await refused([`${fixture}/tiny`])).toContain(
+    expect(await errorOf([`${fixture}/tiny`])).toContain(
       `unknown configuration ${fixture}/tiny; expected one of: counter, `,
     )
   })
 
   it("rejects unknown targets", async () => {
-    expect(await refused(["test/model-check/fixtures/small"])).toMatch(
+    expect(await errorOf(["test/model-check/fixtures/small"])).toMatch(
       /; did you mean test\/model-check\/fixtures\/small\.ts\?$/,
     )
-    expect(await refused(["nonsense"])).toBe("unknown suite nonsense; expected one of: sizes, rates")
-    expect(await refused(["sizes/huge"])).toBe(
+    expect(await errorOf(["nonsense"])).toBe("unknown suite nonsense; expected one of: sizes, rates")
+    expect(await errorOf(["sizes/huge"])).toBe(
       "unknown configuration sizes/huge; expected one of: small, large, sabotage",
     )
-    expect(await refused(["sizes/none.ts"])).toBe("sizes/none.ts: no such file")
-    expect(await refused(["./src"])).toBe("./src: not a file")
+    expect(await errorOf(["sizes/none.ts"])).toBe("sizes/none.ts: no such file")
+    expect(await errorOf(["./src"])).toBe("./src: not a file")
   })
 })
 
@@ -156,25 +156,25 @@ describe("a constant that is set", () => {
     expect(await chosen(["rates"], { rate: "0.25", fair: "false", mode: "fast" })).toMatchObject([{
       constants: { rate: 0.25, fair: false, mode: "fast" },
     }])
-    expect(await refused(["rates"], { rate: "fast" })).toBe("rate=fast: a finite number is expected")
-    expect(await refused(["rates"], { fair: "1" })).toBe("fair=1: true or false is expected")
-    expect(await refused(["rates"], { mode: "medium" })).toBe("mode=medium: fast or slow is expected")
-    expect(await refused(["rates"], { mode: "slow" })).toContain("mode=slow: too slow")
+    expect(await errorOf(["rates"], { rate: "fast" })).toBe("rate=fast: a finite number is expected")
+    expect(await errorOf(["rates"], { fair: "1" })).toBe("fair=1: true or false is expected")
+    expect(await errorOf(["rates"], { mode: "medium" })).toBe("mode=medium: fast or slow is expected")
+    expect(await errorOf(["rates"], { mode: "slow" })).toContain("mode=slow: too slow")
     for (const size of ["many", "0", "-1", "1.5", " ", "1e99"]) {
-      expect(await refused(["sizes"], { size })).toBe(`size=${size}: an integer from 1 is expected`)
+      expect(await errorOf(["sizes"], { size })).toBe(`size=${size}: an integer from 1 is expected`)
     }
   })
 
   it("is rejected if no selected configuration has it", async () => {
-    expect(await refused(["sizes"], { rate: "1" })).toBe("unknown constant rate; expected one of: size")
-    expect(await refused([fixture], { rate: "1" })).toBe("unknown constant rate; none is defined")
-    expect(await refused([], { constructor: "1" })).toBe(
+    expect(await errorOf(["sizes"], { rate: "1" })).toBe("unknown constant rate; expected one of: size")
+    expect(await errorOf([fixture], { rate: "1" })).toBe("unknown constant rate; none is defined")
+    expect(await errorOf([], { constructor: "1" })).toBe(
       "unknown constant constructor; expected one of: size, rate, fair, mode",
     )
   })
 
   it("reports an error if the model then fails to build", async () => {
-    expect(await refused(["sizes/small"], { size: "101" })).toBe(
+    expect(await errorOf(["sizes/small"], { size: "101" })).toBe(
       "sizes/small: failed to build the model: nobody needs more than 100\n" +
         "  thrown in test/model-check/cli/load/selection.test.ts:10:25",
     )

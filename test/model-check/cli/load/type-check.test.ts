@@ -20,7 +20,7 @@ const project = (files: { readonly [name: string]: string }, compiler?: string):
 }
 
 /** Type-checks the targets, and returns the compiler's output followed by the error message. */
-const said = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> => {
+const messagesOf = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> => {
   const error = vi.spyOn(console, "error").mockImplementation(() => {})
   const message = await Effect.runPromise(
     typeCheck(targets).pipe(Effect.as(""), Effect.catch(({ message }) => Effect.succeed(message))),
@@ -36,9 +36,9 @@ describe("--typecheck", () => {
   it("prints the errors of the project's own compiler", async () => {
     const compiler = "@typescript/native"
     const right = project({ "tsconfig.json": config, "model.ts": "export const n: number = 1\n" }, compiler)
-    expect(await said(join(right, "model.ts/model"))).toEqual([""])
+    expect(await messagesOf(join(right, "model.ts/model"))).toEqual([""])
     const wrong = project({ "tsconfig.json": config, "model.ts": "export const n: number = '1'\n" }, compiler)
-    expect(await said(join(wrong, "model.ts"))).toEqual([
+    expect(await messagesOf(join(wrong, "model.ts"))).toEqual([
       expect.stringMatching(/model\.ts\(1,14\): error TS2322: Type 'string' is not assignable to type 'number'\.$/),
       expect.stringMatching(
         /^nothing was checked, because TypeScript reported errors with .*tsconfig\.json$/,
@@ -62,7 +62,7 @@ describe("--typecheck", () => {
     const folder = project(files, "@typescript/native")
     const file = join(folder, "model.ts")
     expect(pathsOf("@lib/names", file)).toEqual([join(folder, "names")])
-    expect(await said(file)).toEqual([
+    expect(await messagesOf(file)).toEqual([
       expect.stringMatching(/model\.ts\(1,14\): error TS2322/),
       expect.stringMatching(/errors with .*tsconfig\.app\.json$/),
     ])
@@ -70,15 +70,15 @@ describe("--typecheck", () => {
 
   it("reports a missing model file, compiler or tsconfig.json", async () => {
     const file = { "model.ts": "" }
-    expect(await said("two-phase")).toEqual([
+    expect(await messagesOf("two-phase")).toEqual([
       "--typecheck requires a model file to type-check; name one",
     ])
-    expect(await said(join(project(file), "model.ts"))).toEqual([
+    expect(await messagesOf(join(project(file), "model.ts"))).toEqual([
       expect.stringMatching(
         /TypeScript is not installed for .*model\.ts; run npm install --save-dev typescript$/,
       ),
     ])
-    expect(await said(join(project(file, "@typescript/native"), "model.ts"))).toEqual([
+    expect(await messagesOf(join(project(file, "@typescript/native"), "model.ts"))).toEqual([
       expect.stringMatching(
         /no tsconfig\.json includes .*model\.ts; add it to one, or create one with npx tsc --init$/,
       ),

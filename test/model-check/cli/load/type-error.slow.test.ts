@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { atTheName } from "../../../../model-check/cli/load/type-error.ts"
+import { condenseTypeErrors } from "../../../../model-check/cli/load/type-error.ts"
 import { open } from "../../../language-service.ts"
 
 const prelude = `import { Schema } from "effect"
@@ -15,14 +15,14 @@ const { action } = variables({
 `
 
 /** Returns a thunk for the condensed errors of a snippet, each prefixed with the source text at its location. */
-const told = (code: string) => {
+const condensed = (code: string) => {
   const text = prelude + code
   const opened = open(text)
   return (): ReadonlyArray<string> => {
     const { marked: found, messages } = opened()
     const before = found.slice(0, found.indexOf("«")).split("\n")
-    const said = `code.ts(${before.length},${(before.at(-1) ?? "").length + 1}): error TS2322: ${messages.join("\n")}`
-    return atTheName(`${said}\nother.ts(1,1): error TS1: another`, () => text).split("\n").map((line) => {
+    const output = `code.ts(${before.length},${(before.at(-1) ?? "").length + 1}): error TS2322: ${messages.join("\n")}`
+    return condenseTypeErrors(`${output}\nother.ts(1,1): error TS1: another`, () => text).split("\n").map((line) => {
       const [, row, column, message] = /^code\.ts\((\d+),(\d+)\): error TS2322: (.*)$/.exec(line) ?? []
       return message === undefined
         ? line
@@ -68,14 +68,14 @@ describe("a type error in a guarded action", () => {
       `action((s) => { if (s.outdated) return { outdatd: false } })`,
       "outdatd: false } }) | there is no outdatd; did you mean outdated?",
     ],
-  ].map(([what = "", code = "", expected]) => ({ what, expected, said: told(code) })))(
+  ].map(([what = "", code = "", expected]) => ({ what, expected, said: condensed(code) })))(
     "is condensed to one line at the position $what",
     ({ expected, said }) => {
       expect(said()).toEqual([expected, "other.ts(1,1): error TS1: another"])
     },
   )
 
-  const two = told(`action((s) => s.outdated && { outdatd: true, phas: "end" })`)
+  const two = condensed(`action((s) => s.outdated && { outdatd: true, phas: "end" })`)
 
   it("is reported once per name", () => {
     expect(two()).toEqual([

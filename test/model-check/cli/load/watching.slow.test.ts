@@ -22,30 +22,30 @@ it("reruns when an imported file changes, and reports the differences", async ()
     ].join("\n"),
   )
   const { child, run } = start("check", file, "--watch")
-  let said = ""
-  const heard = (what: string): Promise<void> =>
+  let output = ""
+  const waitFor = (what: string): Promise<void> =>
     new Promise((resolve) => {
       const listen = (): void => {
-        if (said.includes(what)) resolve()
+        if (output.includes(what)) resolve()
         else setTimeout(listen, 50)
       }
       listen()
     })
-  child.stderr?.on("data", (text) => said += String(text))
-  await heard("waiting for changes")
-  said = ""
+  child.stderr?.on("data", (text) => output += String(text))
+  await waitFor("waiting for changes")
+  output = ""
   writeFileSync(limit, "export const limit: number = 2\n")
-  await heard("waiting for changes")
-  expect(said).toContain("counter.ts/counter: holds → violated (low, 2 steps)\n")
-  said = ""
+  await waitFor("waiting for changes")
+  expect(output).toContain("counter.ts/counter: holds → violated (low, 2 steps)\n")
+  output = ""
   writeFileSync(limit, "export const limit: number =\n")
-  await heard("waiting for changes")
-  expect(said).toMatch(/limit.ts:1: Expression expected\n/)
-  expect(said).not.toContain("gone")
-  said = ""
+  await waitFor("waiting for changes")
+  expect(output).toMatch(/limit.ts:1: Expression expected\n/)
+  expect(output).not.toContain("gone")
+  output = ""
   writeFileSync(limit, "export const limit: number = 3\n")
-  await heard("waiting for changes")
-  expect(said).toContain("counter.ts/counter: violated (low, 2 steps) → violated (low, 3 steps)\n")
+  await waitFor("waiting for changes")
+  expect(output).toContain("counter.ts/counter: violated (low, 2 steps) → violated (low, 3 steps)\n")
   child.kill("SIGINT")
   expect(await run).toMatchObject({ status: 1 })
 }, 300_000)

@@ -83,11 +83,11 @@ describe.each([
     ["sent", "[...s.sent]", (s) => s.sent, () => ["a", "a"]],
     ["sent", "[...s.sent]", (s) => s.sent, () => new Map([["a", 2]])],
     ["nested.votes", "new Set(s.nested.votes)", (s) => s.nested, () => ({ n: 1, votes: new Set(["a"]) })],
-  ])("throws on %s, and suggests %s", (variable, instead, one, other) => {
-    for (const said of both(one, other)) {
-      expect(said).toMatch(/^NeverEqual: property same compares /)
-      expect(said).toContain(`compares ${variable} as a whole, but a ${variable === "sent" ? "bag" : "set"} in the`)
-      expect(said.endsWith(`compare its members: ${instead}`)).toBe(true)
+  ])("throws on %s, and suggests %s", (variable, suggestion, one, other) => {
+    for (const message of both(one, other)) {
+      expect(message).toMatch(/^NeverEqual: property same compares /)
+      expect(message).toContain(`compares ${variable} as a whole, but a ${variable === "sent" ? "bag" : "set"} in the`)
+      expect(message.endsWith(`compare its members: ${suggestion}`)).toBe(true)
     }
   })
 
@@ -104,8 +104,8 @@ describe("===", () => {
     ["queue", step((before, after) => after.moved === 0 || !Object.is(before.queue, after.queue))],
     ["lit", always((s) => new Set([s.lit, s.lit]).size === 2)],
   ])("is rejected on %s", (variable, property) => {
-    const said = verdict(property)
-    expect(said).toContain(
+    const message = verdict(property)
+    expect(message).toContain(
       `NeverEqual: property same compares ${variable} with ===, which is always false for two objects`,
     )
   })

@@ -10,7 +10,7 @@ const variables = { a: Schema.Literals(range(0, 3)), b: Schema.Int, sent: set(Sc
 type S = State<typeof variables>
 
 /** Empty trees, with helpers to build vectors and to learn a function's result. */
-const planted = () => {
+const setUp = () => {
   const layout = new Layout(slots(variables), 0)
   const recorder = new Recorder(layout)
   const trees = new DecisionTrees(layout, recorder)
@@ -32,25 +32,25 @@ const planted = () => {
 }
 
 it("returns a result exactly for the states that agree on the read set", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const tree = trees.add()
   const of = (s: S) => s.a === 0 ? 9 : s.b
   learn(tree, vector(0, 1), of)
   learn(tree, vector(2, 5), of)
-  const asked = [vector(0, 1), vector(0, 30), vector(2, 5), vector(2, 6), vector(1, 5)]
-  expect(asked.map((words) => trees.walk(tree, words, 0))).toEqual([9, 9, 5, -1, -1])
+  const vectors = [vector(0, 1), vector(0, 30), vector(2, 5), vector(2, 6), vector(1, 5)]
+  expect(vectors.map((words) => trees.walk(tree, words, 0))).toEqual([9, 9, 5, -1, -1])
   expect([trees.paths(tree), [...trees.reads(tree)]]).toEqual([2, [0, 2]])
 })
 
 it("stores children that overflow a node", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const tree = trees.add()
   for (const b of range(0, 99)) learn(tree, vector(0, b), (s) => s.b + 1)
   expect(range(0, 99).every((b) => trees.walk(tree, vector(3, b), 0) === b + 1)).toBe(true)
 })
 
 it("applies learned paths only where a later-discovered element is absent", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const tree = trees.add()
   const of = (s: S) => s.sent.size
   learn(tree, vector(0, 0, [1]), of)
@@ -61,7 +61,7 @@ it("applies learned paths only where a later-discovered element is absent", () =
 })
 
 it("throws if the same reads lead to a different result or a different next read", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const tree = trees.add()
   learn(tree, vector(0, 0), (s) => s.a)
   expect(() => learn(tree, vector(0, 0), (s) => s.a + 1)).toThrow(Inconsistent)
@@ -69,7 +69,7 @@ it("throws if the same reads lead to a different result or a different next read
 })
 
 it("reuses the memory of a forgotten tree without affecting other trees", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const [one, other] = [trees.add(), trees.add()]
   for (const b of range(0, 40)) {
     for (const tree of [one, other]) learn(tree, vector(0, b), (s) => s.b + tree)
@@ -83,7 +83,7 @@ it("reuses the memory of a forgotten tree without affecting other trees", () => 
 })
 
 it("leaves a forgotten tree empty while its entries wait for a sweep, and then reuses its memory", () => {
-  const { learn, trees, vector } = planted()
+  const { learn, trees, vector } = setUp()
   const all = range(0, 7).map(() => trees.add())
   const of = (s: S) => s.sent.size + s.b
   for (const b of range(0, 20)) for (const tree of all) learn(tree, vector(0, b, [1]), of)

@@ -12,7 +12,7 @@ import { CompiledModel } from "../../../../model-check/engine/step/compiled-mode
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { ended } from "../threads/said.ts"
+import { runToEnd } from "../threads/said.ts"
 import { ignoresOrder, initialOf, inJavaScript, load, type Program, programs, successor } from "./ordered-programs.ts"
 
 const threads = new Threads(1)
@@ -45,7 +45,7 @@ const searching = (search: "bfs" | "dfs" | "dfid" | "symbolic") => (program: Pro
 
 /** With pages of one state, so that each thread sees only some of the orders. */
 const inThreads = (given: Program): Report =>
-  ended(
+  runToEnd(
     new ParallelSearch(load(given), { keepGoing: true }, {
       threads,
       source: { module: new URL("ordered-programs.ts", import.meta.url).href, model: "program", given },

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Question, Questions } from "../../../../model-check/engine/ask/question.ts"
+import { CallCache, type MemoizedCall } from "../../../../model-check/engine/ask/question.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { ImpureFunction, range, set, type State } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
@@ -95,7 +95,7 @@ const view = ({ a, n, seen }: Plain): State<typeof variables> => {
 /** A call cache over these variables, with helpers to pack states and to memoise functions. */
 const setUp = () => {
   const layout = new Layout(slots(variables), 0)
-  const questions = new Questions(layout)
+  const questions = new CallCache(layout)
   const pack = ({ a, n, seen }: Plain): Int32Array => {
     const numbers = [layout.number(0, a), layout.number(1, n)]
     const fields = seen.map((element) => layout.element(2, element))
@@ -109,7 +109,7 @@ const setUp = () => {
     name: string,
     steps: boolean,
     holds: (before: State<typeof variables>, after: State<typeof variables>) => number,
-  ): Question => {
+  ): MemoizedCall => {
     const asked = { kind: "property", name, parameters: {} } as const
     const [before, after] = questions.recorder.views as readonly [State<typeof variables>, State<typeof variables>]
     const answer = () => questions.run(asked, () => holds(before, after))
@@ -123,13 +123,13 @@ describe("a memoised call", () => {
     fc.assert(
       fc.property(program, fc.array(state, { minLength: 1, maxLength: 60 }), (program, states) => {
         const { ask, pack, questions } = setUp()
-        const question = ask("p", false, (s) => run(program, s))
+        const memoized = ask("p", false, (s) => run(program, s))
         for (const state of [...states, ...states]) {
-          expect(questions.answer(question, pack(state), 0)).toBe(run(program, view(state)))
+          expect(questions.answer(memoized, pack(state), 0)).toBe(run(program, view(state)))
         }
         // Every path is learned, so a third pass makes no calls.
         const calls = questions.userCalls
-        for (const state of states) questions.answer(question, pack(state), 0)
+        for (const state of states) questions.answer(memoized, pack(state), 0)
         expect(questions.userCalls).toBe(calls)
       }),
       { numRuns: 500 },
@@ -140,12 +140,12 @@ describe("a memoised call", () => {
     fc.assert(
       fc.property(program, program, fc.array(fc.tuple(state, state), { maxLength: 30 }), (one, other, steps) => {
         const { ask, pack, questions } = setUp()
-        const question = ask("p", true, (before, after) => run(one, after) * 7 + run(other, before) + run(one, before))
+        const memoized = ask("p", true, (before, after) => run(one, after) * 7 + run(other, before) + run(one, before))
         for (const [before, after] of [...steps, ...steps]) {
           // Packing one may relocate the other.
           pack(before)
           pack(after)
-          expect(questions.answerStep(question, pack(before), 0, pack(after), 0)).toBe(
+          expect(questions.answerStep(memoized, pack(before), 0, pack(after), 0)).toBe(
             run(one, view(after)) * 7 + run(other, view(before)) + run(one, view(before)),
           )
         }
@@ -156,28 +156,28 @@ describe("a memoised call", () => {
 
   it("runs once per distinct sequence of reads, not once per state", () => {
     const { ask, pack, questions } = setUp()
-    const question = ask("p", false, (s) => s.a === 0 ? 1 : s.seen.has({ kind: "x", n: 1 }) ? 2 : 3)
+    const memoized = ask("p", false, (s) => s.a === 0 ? 1 : s.seen.has({ kind: "x", n: 1 }) ? 2 : 3)
     for (const n of range(0, 99)) {
       for (const a of [0, 1, 2]) {
         for (const seen of [[], [{ kind: "x", n: 1 }], [{ kind: "y", n }]] as ReadonlyArray<ReadonlyArray<Seen>>) {
-          questions.answer(question, pack({ a, n, seen }), 0)
+          questions.answer(memoized, pack({ a, n, seen }), 0)
         }
       }
     }
     // Five paths, each run twice for the purity check.
-    expect(questions.trees.paths(question.tree)).toBe(5)
+    expect(questions.trees.paths(memoized.tree)).toBe(5)
     expect(questions.userCalls).toBe(10)
   })
 
   it("keeps its paths when a new element matches one of its searches", () => {
     const { ask, pack, questions } = setUp()
-    const question = ask("p", false, (s) => s.seen.where({ kind: "x" }).length * 10 + s.a)
-    for (const a of [0, 1, 2]) questions.answer(question, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)
+    const memoized = ask("p", false, (s) => s.seen.where({ kind: "x" }).length * 10 + s.a)
+    for (const a of [0, 1, 2]) questions.answer(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)
     const calls = questions.userCalls
     for (const n of range(1, 9)) {
       pack({ a: 0, n: 0, seen: [{ kind: "x", n }] })
       for (const a of [0, 1, 2]) {
-        expect(questions.answer(question, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)).toBe(10 + a)
+        expect(questions.answer(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)).toBe(10 + a)
       }
     }
     expect(questions.userCalls).toBe(calls)
@@ -185,13 +185,13 @@ describe("a memoised call", () => {
 
   slow("falls back to direct evaluation if it reads too much, with the same results", () => {
     const { ask, pack, questions } = setUp()
-    const question = ask("p", false, (s) => s.n % 10)
+    const memoized = ask("p", false, (s) => s.n % 10)
     for (const n of range(0, 49_999)) {
       questions.states = n
-      expect(questions.answer(question, pack({ a: 0, n, seen: [] }), 0)).toBe(n % 10)
+      expect(questions.answer(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n % 10)
     }
-    expect(question.direct).toBe(true)
-    expect(questions.answer(question, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
+    expect(memoized.direct).toBe(true)
+    expect(questions.answer(memoized, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
   })
 
   it("falls back to direct evaluation early only if it reads the whole state", () => {
@@ -200,7 +200,7 @@ describe("a memoised call", () => {
     const part = ask("part", false, (s) => s.a + s.n)
     for (const n of range(0, 1_999)) {
       questions.states = n
-      for (const question of [whole, part]) expect(questions.answer(question, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
+      for (const memoized of [whole, part]) expect(questions.answer(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
     }
     expect([whole.direct, part.direct]).toEqual([true, false])
   })
@@ -235,19 +235,19 @@ describe("a memoised call", () => {
 })
 
 it("notifies onCall before a function runs, and again after it returns or throws", () => {
-  const said: Array<string> = []
+  const events: Array<string> = []
   const asked = { kind: "property", name: "p", parameters: {} } as const
-  const questions = new Questions(new Layout(slots(variables), 0), {
+  const questions = new CallCache(new Layout(slots(variables), 0), {
     onCall: ({ name }) => {
-      said.push(`${name} is called`)
-      return () => said.push("and is over")
+      events.push(`${name} is called`)
+      return () => events.push("and is over")
     },
   })
-  questions.run(asked, () => said.push("it runs"))
+  questions.run(asked, () => events.push("it runs"))
   expect(() =>
     questions.run(asked, () => {
       throw new Error("no")
     })
   ).toThrow("no")
-  expect(said).toEqual(["p is called", "it runs", "and is over", "p is called", "and is over"])
+  expect(events).toEqual(["p is called", "it runs", "and is over", "p is called", "and is over"])
 })

@@ -1,17 +1,17 @@
 import { expect, it } from "vitest"
-import { Followers } from "../../../../model-check/engine/check/followers.ts"
+import { GraphProperties } from "../../../../model-check/engine/check/followers.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
-import { type Follower, type GraphProperty, range, variables } from "../../../../src/index.ts"
+import { type GraphObserver, type GraphProperty, range, variables } from "../../../../src/index.ts"
 
 const { action, model } = variables({ n: range(0, 3) })
 
 /** A checker for one graph property, and the events that its follower received. */
-const following = (violatedIn: () => number | undefined, holds = (n: number) => n > 0) => {
-  const told: Array<unknown> = []
-  const follower: Follower = {
-    state: (state, labels) => void told.push(["state", state, ...labels]),
-    step: (from, to, name, _, isFault) => void told.push(["step", from, to, name, isFault]),
-    expanded: (state) => void told.push(["expanded", state]),
+const setUp = (violatedIn: () => number | undefined, holds = (n: number) => n > 0) => {
+  const events: Array<unknown> = []
+  const follower: GraphObserver = {
+    state: (state, labels) => void events.push(["state", state, ...labels]),
+    step: (from, to, name, _, isFault) => void events.push(["step", from, to, name, isFault]),
+    expanded: (state) => void events.push(["expanded", state]),
     violatedIn,
   }
   const followed: GraphProperty = {
@@ -28,11 +28,15 @@ const following = (violatedIn: () => number | undefined, holds = (n: number) => 
   })
   const followedModel = { ...counting, properties: { followed } }
   const transitions = compile(followedModel)
-  return { followers: new Followers(followedModel, transitions), told, words: transitions.initial(followedModel, 0) }
+  return {
+    followers: new GraphProperties(followedModel, transitions),
+    told: events,
+    words: transitions.initial(followedModel, 0),
+  }
 }
 
 it("reports each labelled state once, even on a retry, and every step and expansion", () => {
-  const { followers, told, words } = following(() => 0)
+  const { followers, told, words } = setUp(() => 0)
   followers.label(0, words, 0)
   followers.label(0, words, 0)
   followers.step(0, 0, 0, true)
@@ -43,14 +47,14 @@ it("reports each labelled state once, even on a retry, and every step and expans
 
 it("rejects a violation in an unknown state", () => {
   for (const state of [7, -1, 0.5]) {
-    const { followers, words } = following(() => state)
+    const { followers, words } = setUp(() => state)
     followers.label(0, words, 0)
     expect(() => followers.violated()).toThrow(`the property followed is violated in ${state}, which is not a state`)
   }
 })
 
 it("names the property whose follower throws", () => {
-  const { followers } = following(() => {
+  const { followers } = setUp(() => {
     throw new Error("lost count")
   })
   expect(() => followers.violated()).toThrow(/property followed[^]*lost count/)

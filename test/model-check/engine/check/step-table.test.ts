@@ -5,7 +5,7 @@ import { Predicates } from "../../../../model-check/engine/check/predicates.ts"
 import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
-import { goThrough, makeRoom } from "../../../random-way.ts"
+import { reserveCopies, walkVectors } from "../../../random-way.ts"
 import { models, replay } from "../../../replay.ts"
 import { lower } from "../../../thresholds.ts"
 
@@ -21,10 +21,10 @@ it("caches steps, and only those that satisfy all predicates", () => {
       const { instances, layout, questions } = transitions
       const { steps } = new Predicates(transitions, model)
       const table = new StepTable(transitions)
-      goThrough(model, transitions, choices, (words, state) => {
+      walkVectors(model, transitions, choices, (words, state) => {
         for (const instance of instances.keys()) {
           const outcome = transitions.outcome(instance, words, 0)
-          makeRoom(transitions, outcome, words)
+          reserveCopies(transitions, outcome, words)
           // A newly interned value has no place in the vector yet.
           if (outcome === DISABLED || !layout.isSettled) continue
           const isKnown = table.knows(steps, outcome, words, 0, state)

@@ -6,46 +6,52 @@ import { join } from "node:path"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { movesFor } from "../../../../model-check/engine/cluster/balance.ts"
 import { ClusterSearch } from "../../../../model-check/engine/cluster/cluster-search.ts"
-import { inCommon } from "../../../../model-check/engine/cluster/common-checkpoint.ts"
+import { latestCommonCheckpoint } from "../../../../model-check/engine/cluster/common-checkpoint.ts"
 import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { onlyAlone } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { parallelismObstacle } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { bag, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { everyKind, listsInstances, load, options } from "../threads/random-source.ts"
-import { ended, outcome, said, verdicts } from "../threads/said.ts"
-import { type Kill, runnersInMemory, searched, TINY } from "./runners-in-memory.ts"
+import { outcome, reportSummary, runToEnd, verdicts } from "../threads/said.ts"
+import { type Kill, runnersInMemory, searchAsRunner, TINY } from "./runners-in-memory.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-cluster-"))
 afterAll(() => fs.rmSync(root, { recursive: true }))
 const folderOf = ({ self }: Pick<Runners, "self">) => join(root, `runner-${self}`)
-const forget = () => range(0, 3).forEach((self) => fs.rmSync(folderOf({ self }), { recursive: true, force: true }))
+const clearFolders = () =>
+  range(0, 3).forEach((self) => fs.rmSync(folderOf({ self }), { recursive: true, force: true }))
 
 beforeEach(() => {
-  forget()
+  clearFolders()
   vi.spyOn(fs, "fsyncSync").mockReturnValue()
 })
 afterEach(() => void vi.restoreAllMocks())
 
 /** Runs the search on all runners, and returns the outcome of each. */
-const together = (
+const runCluster = (
   model: Model<any>,
   options: SearchOptions,
   all: ReadonlyArray<Runners>,
-  isKept = false,
+  hasCheckpoints = false,
   sizes = TINY,
-) => Promise.all(all.map((runners) => searched(model, options, runners, isKept ? folderOf(runners) : undefined, sizes)))
+) =>
+  Promise.all(
+    all.map((runners) =>
+      searchAsRunner(model, options, runners, hasCheckpoints ? folderOf(runners) : undefined, sizes)
+    ),
+  )
 
 /** No regular checkpoint after the first. */
 const SELDOM = { ...TINY, rest: 1e6 }
 
 /** The naive twin is too slow for larger models. */
-const MOST = 200
+const MAX_STATES = 200
 
 const kills = fc.array(fc.tuple(fc.nat(3), fc.oneof(fc.nat(20), fc.nat(150)), fc.boolean()), { maxLength: 3 })
 
@@ -54,30 +60,44 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
   async ({ described, kind, runs }) => {
     const count = fc.constantFrom(2, 3, 3, 4, 1)
     await fc.assert(
-      fc.asyncProperty(described, options, count, kills, fc.nat(3), async (described, options, count, kills, kept) => {
-        const model: Model<any> = load({ kind, described })
-        fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
-        const alone = new ExplicitSearch(model, { ...options, maxStates: MOST })
-        const one = outcome(alone)
-        fc.pre(alone.stopped !== "max-states")
-        forget()
-        // A limit suspends the search, in the middle of a level.
-        if (kept > 1) await together(model, { ...options, maxStates: 3 * kept }, runnersInMemory(count), true)
-        const reports = await together(model, options, runnersInMemory(count, kills), kept > 0)
-        // Of several errors in one level, any may come first.
-        const told = reports.map((report) =>
-          !(report instanceof Error) ? said(report) : typeof one === "string" ? one : report
-        )
-        expect(told).toEqual(reports.map(() => one))
-        if (typeof one === "string") return
-        const report = reports.at(-1) as Report
-        const wrong = report.properties.flatMap(({ name, parameters, trace }) =>
-          (trace && naiveReplay(model, trace, name, parameters)) ?? []
-        )
-        expect(wrong).toEqual([])
-        if (report.stopped !== undefined || report.symmetric !== undefined) return
-        expect(naiveTwin(model)).toMatchObject({ distinct: report.distinct, properties: verdicts(report) })
-      }),
+      fc.asyncProperty(
+        described,
+        options,
+        count,
+        kills,
+        fc.nat(3),
+        async (described, options, count, kills, checkpointMode) => {
+          const model: Model<any> = load({ kind, described })
+          fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
+          const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
+          const one = outcome(alone)
+          fc.pre(alone.stopped !== "max-states")
+          clearFolders()
+          // A limit suspends the search, in the middle of a level.
+          if (checkpointMode > 1) {
+            await runCluster(
+              model,
+              { ...options, maxStates: 3 * checkpointMode },
+              runnersInMemory(count),
+              true,
+            )
+          }
+          const reports = await runCluster(model, options, runnersInMemory(count, kills), checkpointMode > 0)
+          // Of several errors in one level, any may come first.
+          const summaries = reports.map((report) =>
+            !(report instanceof Error) ? reportSummary(report) : typeof one === "string" ? one : report
+          )
+          expect(summaries).toEqual(reports.map(() => one))
+          if (typeof one === "string") return
+          const report = reports.at(-1) as Report
+          const wrong = report.properties.flatMap(({ name, parameters, trace }) =>
+            (trace && naiveReplay(model, trace, name, parameters)) ?? []
+          )
+          expect(wrong).toEqual([])
+          if (report.stopped !== undefined || report.symmetric !== undefined) return
+          expect(naiveTwin(model)).toMatchObject({ distinct: report.distinct, properties: verdicts(report) })
+        },
+      ),
       { numRuns: runs, ...replay },
     )
   },
@@ -85,32 +105,32 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
 )
 
 const model = TwoPhase({ rms: 3 })
-const whole = said(ended(new ExplicitSearch(model)))
+const whole = reportSummary(runToEnd(new ExplicitSearch(model)))
 
 /** Wraps runners, so that a callback sees their outgoing messages. */
-const overheard = (all: ReadonlyArray<Runners>, hear: (self: number, messages: ReadonlyArray<any>) => void) =>
+const intercepted = (all: ReadonlyArray<Runners>, onSend: (self: number, messages: ReadonlyArray<any>) => void) =>
   all.map((runners): Runners => ({
     ...runners,
     exchange: (messages) => {
-      hear(runners.self, messages)
+      onSend(runners.self, messages)
       return runners.exchange(messages)
     },
   }))
 
 it("shares the work", async () => {
   const generated = [0, 0, 0]
-  const runners = overheard(runnersInMemory(3), (self, [{ message }]) => {
+  const runners = intercepted(runnersInMemory(3), (self, [{ message }]) => {
     generated[self] = message?.told?.generated ?? generated[self]
   })
-  await together(model, {}, runners)
+  await runCluster(model, {}, runners)
   expect(Math.min(...generated)).toBeGreaterThan(whole.generated / 4)
 })
 
 slow("goes back to the last checkpoint when a runner is replaced, and not to the beginning", async () => {
-  const exchanges = async (kills: ReadonlyArray<Kill>, isKept: boolean) => {
+  const exchanges = async (kills: ReadonlyArray<Kill>, hasCheckpoints: boolean) => {
     let count = 0
-    const reports = await together(model, {}, overheard(runnersInMemory(3, kills), () => count++), isKept)
-    expect(reports.map((report) => said(report as Report))).toEqual([whole, whole, whole])
+    const reports = await runCluster(model, {}, intercepted(runnersInMemory(3, kills), () => count++), hasCheckpoints)
+    expect(reports.map((report) => reportSummary(report as Report))).toEqual([whole, whole, whole])
     return count / 3
   }
   const undisturbed = await exchanges([], false)
@@ -121,32 +141,32 @@ slow("goes back to the last checkpoint when a runner is replaced, and not to the
 
 it("resumes from the previous session if a runner crashed before its first checkpoint of the new one", () => {
   const before = [{ session: "first", number: 2 }, { session: "first", number: 1 }]
-  expect(inCommon([[{ session: "second", number: 1 }, ...before], before], ["r1", "r2"])).toEqual([1, 0])
+  expect(latestCommonCheckpoint([[{ session: "second", number: 1 }, ...before], before], ["r1", "r2"])).toEqual([1, 0])
 })
 
 it("is incomplete at a limit, and finishes when resumed without it", async () => {
-  for (const report of await together(model, { maxStates: 100 }, runnersInMemory(2), true)) {
+  for (const report of await runCluster(model, { maxStates: 100 }, runnersInMemory(2), true)) {
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-states" })
     expect((report as Report).properties.filter(({ verdict }) => verdict === "holds")).toEqual([])
   }
-  const [report] = await together(model, {}, runnersInMemory(2), true)
-  expect(said(report as Report)).toEqual(whole)
+  const [report] = await runCluster(model, {}, runnersInMemory(2), true)
+  expect(reportSummary(report as Report)).toEqual(whole)
 })
 
 /** The states in the last common checkpoint. */
 const stored = async (count: number) =>
-  ((await together(model, { maxDepth: 1 }, runnersInMemory(count), true, SELDOM))[0] as Report).distinct
+  ((await runCluster(model, { maxDepth: 1 }, runnersInMemory(count), true, SELDOM))[0] as Report).distinct
 
 it.each([{ maxStates: 100 }, { maxDepth: 5 }])("checkpoints every found state when it stops at %j", async (limit) => {
-  const [report] = await together(model, limit, runnersInMemory(3), true, SELDOM)
+  const [report] = await runCluster(model, limit, runnersInMemory(3), true, SELDOM)
   expect(await stored(3)).toBe((report as Report).distinct)
-  expect(said((await together(model, {}, runnersInMemory(3), true))[0] as Report)).toEqual(whole)
+  expect(reportSummary((await runCluster(model, {}, runnersInMemory(3), true))[0] as Report)).toEqual(whole)
 })
 
 it("writes a checkpoint before an interrupted runner leaves, while the others wait for it", async () => {
   let exchanges = 0
   const searches: Array<ClusterSearch> = []
-  const all = overheard(
+  const all = intercepted(
     runnersInMemory(2),
     (self) => self === 1 && ++exchanges === 150 && searches[1]!.stop("interrupted"),
   )
@@ -160,12 +180,12 @@ it("writes a checkpoint before an interrupted runner leaves, while the others wa
   for (const search of searches) search.end()
   expect(leaving.report().distinct).toBeGreaterThan(50)
   expect(await stored(2)).toBe(leaving.report().distinct)
-  expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
+  expect(reportSummary((await runCluster(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
 })
 
 it("stops all runners when one runs out of memory", async () => {
   const [first, second] = runnersInMemory(2) as [Runners, Runners]
-  const reports = await Promise.all([searched(model, {}, first), searched(model, { memory: 1 }, second)])
+  const reports = await Promise.all([searchAsRunner(model, {}, first), searchAsRunner(model, { memory: 1 }, second)])
   for (const report of reports) expect(report).toMatchObject({ verdict: "incomplete", stopped: "memory" })
 })
 
@@ -181,7 +201,7 @@ const counters = (step = 1) => {
 }
 
 it("reports the complete trace of an error when it crosses runners", async () => {
-  const errors = await together(counters(), {}, runnersInMemory(4)) as ReadonlyArray<any>
+  const errors = await runCluster(counters(), {}, runnersInMemory(4)) as ReadonlyArray<any>
   const traced = errors.filter(({ trace }) => trace !== undefined)
   expect(traced.length).toBeGreaterThan(1)
   for (const { trace } of traced) {
@@ -197,7 +217,7 @@ it("reports a trace with higher bag counts than the runner has seen locally", as
     actions: { send: action(() => ({ sent: { add: ["hello"] } })) },
     properties: { few: always((s) => s.sent.count("hello") < 9) },
   })
-  for (const report of await together(flood, {}, runnersInMemory(2))) {
+  for (const report of await runCluster(flood, {}, runnersInMemory(2))) {
     expect(verdicts(report as Report)).toEqual({ few: { verdict: "violated", steps: 9 } })
   }
 })
@@ -207,10 +227,11 @@ describe("fails", () => {
 
   it("if the runners have different searches", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
-    expect(messages(await Promise.all([searched(model, {}, first), searched(model, { seed: 7 }, second)]))).toEqual([
-      "r2 is running a different search: the seed is 7 there but 0 here",
-      "r1 is running a different search: the seed is 0 there but 7 here",
-    ])
+    expect(messages(await Promise.all([searchAsRunner(model, {}, first), searchAsRunner(model, { seed: 7 }, second)])))
+      .toEqual([
+        "r2 is running a different search: the seed is 7 there but 0 here",
+        "r1 is running a different search: the seed is 0 there but 7 here",
+      ])
   })
 
   it("if a runner aborted its check and started another", async () => {
@@ -220,42 +241,42 @@ describe("fails", () => {
       ...second,
       exchange: (all) => ++exchanges > 5 ? Promise.reject(new Error("left")) : second.exchange(all),
     }
-    const again = searched(model, {}, leaving).then(() => searched(model, {}, second))
-    expect(messages(await Promise.all([searched(model, {}, first), again]))[0]).toBe(
+    const again = searchAsRunner(model, {}, leaving).then(() => searchAsRunner(model, {}, second))
+    expect(messages(await Promise.all([searchAsRunner(model, {}, first), again]))[0]).toBe(
       "r2 is running a different check; after an aborted check, join the cluster again",
     )
   })
 
   it("without discarding the other checkpoints if one runner has lost its folder", async () => {
-    await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
+    await runCluster(model, { maxDepth: 6 }, runnersInMemory(2), true)
     fs.renameSync(folderOf({ self: 1 }), folderOf({ self: 2 }))
-    expect(messages(await together(model, {}, runnersInMemory(2), true))[0]).toBe(
+    expect(messages(await runCluster(model, {}, runnersInMemory(2), true))[0]).toBe(
       "r2 lacks the checkpoints that the others have; give each runner its previous folder, or delete all checkpoint folders to start over",
     )
     fs.rmSync(folderOf({ self: 1 }), { recursive: true })
     fs.renameSync(folderOf({ self: 2 }), folderOf({ self: 1 }))
-    expect(said((await together(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
+    expect(reportSummary((await runCluster(model, {}, runnersInMemory(2), true))[0] as Report)).toEqual(whole)
   })
 
   it("instead of starting over if all checkpoints are torn", async () => {
-    await together(model, { maxDepth: 6 }, runnersInMemory(2), true)
+    await runCluster(model, { maxDepth: 6 }, runnersInMemory(2), true)
     const files = fs.globSync(join(root, "*/run-1/0.[01]"))
     for (const file of files) fs.truncateSync(file, 99)
     const message = "the checkpoints of r1, r2 are damaged; delete all checkpoint folders to start over"
-    expect(messages(await together(model, {}, runnersInMemory(2), true))).toEqual([message, message])
+    expect(messages(await runCluster(model, {}, runnersInMemory(2), true))).toEqual([message, message])
     expect(files.filter((file) => fs.existsSync(file))).toHaveLength(4)
   })
 
   it("if a runner is given the folder of another", async () => {
-    await together(model, { maxDepth: 3 }, runnersInMemory(2), true)
-    await expect(searched(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
+    await runCluster(model, { maxDepth: 3 }, runnersInMemory(2), true)
+    await expect(searchAsRunner(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
       "the runner changed from number 2 of 2 to number 1 of 2",
     )
   })
 
   it("if the model behaves differently than in its checkpoints", async () => {
-    await together(counters(), { maxDepth: 8 }, runnersInMemory(3), true)
-    for (const message of messages(await together(counters(-1), {}, runnersInMemory(3), true))) {
+    await runCluster(counters(), { maxDepth: 8 }, runnersInMemory(3), true)
+    for (const message of messages(await runCluster(counters(-1), {}, runnersInMemory(3), true))) {
       expect(message).toContain("the model behaves differently now")
     }
   })
@@ -267,10 +288,10 @@ describe("fails", () => {
       if (++writes === 60) throw Object.assign(new Error("full"), { code: "ENOSPC", errno: -28 })
       return (writeSync as any)(...given)
     })
-    const said = messages(await together(model, {}, runnersInMemory(2), true))
-    for (const message of said) expect(message).toContain("no space left on device")
-    expect(said.filter((message) => /^r\d cannot continue: /.test(message))).toHaveLength(1)
-    expect((await together(model, {}, runnersInMemory(2), true))[0]).toMatchObject({ distinct: whole.distinct })
+    const errors = messages(await runCluster(model, {}, runnersInMemory(2), true))
+    for (const message of errors) expect(message).toContain("no space left on device")
+    expect(errors.filter((message) => /^r\d cannot continue: /.test(message))).toHaveLength(1)
+    expect((await runCluster(model, {}, runnersInMemory(2), true))[0]).toMatchObject({ distinct: whole.distinct })
   })
 })
 

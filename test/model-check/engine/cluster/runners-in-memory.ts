@@ -5,7 +5,7 @@
  */
 import { ClusterSearch } from "../../../../model-check/engine/cluster/cluster-search.ts"
 import type { ClusterSizes } from "../../../../model-check/engine/cluster/runner.ts"
-import { Regrouped, type Runners } from "../../../../model-check/engine/cluster/runners.ts"
+import { type Runners, ViewChanged } from "../../../../model-check/engine/cluster/runners.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { Model } from "../../../../src/index.ts"
@@ -34,7 +34,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
     const isKill = ++exchanges > after && ![...all.values()].every(([[message]]) => message === "finish")
     for (const [to, [, { reject, resolve }]] of all) {
       if (isKill && to === dead % count) reject(new Killed())
-      else if (isKill && !isSent) reject(new Regrouped())
+      else if (isKill && !isSent) reject(new ViewChanged())
       else {
         if (isKill) stale.add(to)
         resolve(names.map((_, from) => structuredClone(all.get(from)?.[0][to])))
@@ -46,7 +46,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
   }
   return names.map((_, self) => {
     const exchange: Runners["exchange"] = async (messages) => {
-      if (stale.delete(self)) throw new Regrouped()
+      if (stale.delete(self)) throw new ViewChanged()
       const answer = Promise.withResolvers<any>()
       waiting.set(self, [structuredClone(messages), answer])
       if (waiting.size === count) deliver()
@@ -57,7 +57,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
 }
 
 /** Runs the search of one runner, restarting it after each kill. Returns its report or its error. */
-export const searched = async (
+export const searchAsRunner = async (
   model: Model<any>,
   options: SearchOptions,
   runners: Runners,

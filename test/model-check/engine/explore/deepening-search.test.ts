@@ -20,7 +20,7 @@ const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Repo
 const lengths = ({ properties }: Report) =>
   properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])
 
-const most = { maxStates: 1_000 }
+const limits = { maxStates: 1_000 }
 
 describe("iterative deepening", () => {
   it.each(
@@ -32,9 +32,9 @@ describe("iterative deepening", () => {
     let traces = 0
     fc.assert(
       fc.property(random, (model) => {
-        const wide = finished(new ExplicitSearch(model, { ...most, keepGoing: true }))
+        const wide = finished(new ExplicitSearch(model, { ...limits, keepGoing: true }))
         fc.pre(wide.stopped !== "max-states")
-        const deep = finished(new DeepeningSearch(model, { ...most, keepGoing: true }))
+        const deep = finished(new DeepeningSearch(model, { ...limits, keepGoing: true }))
         expect(lengths(deep)).toEqual(lengths(wide))
         expect(deep).toMatchObject({
           verdict: wide.verdict,
@@ -59,9 +59,9 @@ describe("iterative deepening", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
-        const wide = finished(new ExplicitSearch(model, { ...most, keepGoing: true }))
+        const wide = finished(new ExplicitSearch(model, { ...limits, keepGoing: true }))
         fc.pre(wide.verdict === "violated" && wide.stopped === undefined)
-        const violated = finished(new DeepeningSearch(model, most)).properties
+        const violated = finished(new DeepeningSearch(model, limits)).properties
           .filter(({ verdict }) => verdict === "violated")
         expect(violated).not.toHaveLength(0)
         for (const { name, trace } of violated) {
@@ -91,13 +91,13 @@ describe("iterative deepening", () => {
     const to = (maxDepth: number) => lengths(finished(new DeepeningSearch(steps, { maxDepth, keepGoing: true })))
     const [unknown, missing] = [["incomplete", undefined], ["violated", undefined]]
     const [reached, stuck] = [["holds", 4], ["violated", 6]]
-    const said = (...verdicts: ReadonlyArray<ReadonlyArray<unknown> | undefined>) =>
+    const results = (...verdicts: ReadonlyArray<ReadonlyArray<unknown> | undefined>) =>
       ["middle", "beyond", "endless"].map((name, index) => [name, ...verdicts[index] ?? []])
-    expect(to(3)).toEqual(said(unknown, unknown, unknown))
-    expect(to(4)).toEqual(said(reached, unknown, unknown))
+    expect(to(3)).toEqual(results(unknown, unknown, unknown))
+    expect(to(4)).toEqual(results(reached, unknown, unknown))
     // States at the depth limit are not expanded, so the deadlock is not seen yet.
-    expect(to(6)).toEqual(said(reached, unknown, unknown))
-    expect(to(7)).toEqual(said(reached, missing, stuck))
+    expect(to(6)).toEqual(results(reached, unknown, unknown))
+    expect(to(7)).toEqual(results(reached, missing, stuck))
   })
 
   it("reports the depth by shortest paths, not by the paths found first", () => {

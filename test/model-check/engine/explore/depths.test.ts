@@ -12,7 +12,7 @@ it("counts each state once, and reopens it whenever a shorter path is found", ()
       const known = new Map<number, { least: number; expanded: boolean }>()
       for (const { depth, expands, state } of events) {
         const before = known.get(state)
-        const isLess = before === undefined ? depths.found(state, depth) : depths.isLess(state, depth)
+        const isLess = before === undefined ? depths.found(state, depth) : depths.relax(state, depth)
         expect(isLess).toBe(before && depth < before.least)
         const { expanded, least } = {
           expanded: before?.expanded ?? false,
@@ -24,7 +24,7 @@ it("counts each state once, and reopens it whenever a shorter path is found", ()
         known.set(state, { least, expanded: expanded || expands })
       }
       const deepest = Math.max(0, ...[...known.values()].map(({ least }) => least))
-      expect([depths.reach(Math.max(1, deepest)), depths.reach(deepest + 1)]).toEqual([known.size > 0, false])
+      expect([depths.reaches(Math.max(1, deepest)), depths.reaches(deepest + 1)]).toEqual([known.size > 0, false])
     }),
     replay,
   )

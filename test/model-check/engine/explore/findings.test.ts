@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import type { Checks, Found } from "../../../../model-check/engine/check/checks.ts"
-import type { Followers } from "../../../../model-check/engine/check/followers.ts"
+import type { GraphProperties } from "../../../../model-check/engine/check/followers.ts"
 import { Findings } from "../../../../model-check/engine/explore/findings.ts"
 import type { LivenessChecker } from "../../../../model-check/engine/liveness/liveness.ts"
 import { variables } from "../../../../src/index.ts"
@@ -17,17 +17,17 @@ const counting = {
 }
 
 /** The findings of a search in which these properties are decided. */
-const findings = (decided: ReadonlyArray<string>, violated: ReturnType<Followers["violated"]> = []) => {
+const findings = (decided: ReadonlyArray<string>, violated: ReturnType<GraphProperties["violated"]> = []) => {
   const found = new Map(decided.map((name): [string, Found] => [name, { parameters: {}, state: 1, instance: 0 }]))
   const checks = { found, predicates: { vacuity: (name: string) => name === "low" ? "it says nothing" : undefined } }
   let traces = 0
-  const followers = { violated: () => violated } as Followers
+  const followers = { violated: () => violated } as GraphProperties
   const liveness = {} as LivenessChecker
-  const told = new Findings(counting, checks as unknown as Checks, followers, liveness, {
+  const subject = new Findings(counting, checks as unknown as Checks, followers, liveness, {
     trace: () => ({ steps: Array.from({ length: ++traces }, () => ({ action: "go", parameters: {}, state: {} })) }),
     prepare: () => {},
   })
-  return { told, traces: () => traces }
+  return { told: subject, traces: () => traces }
 }
 
 describe("the verdict", () => {
@@ -39,12 +39,12 @@ describe("the verdict", () => {
     { decided: ["one"], complete: true, outside: 3, verdicts: ["holds", "holds"], verdict: "holds" },
     { decided: ["one"], complete: false, outside: 0, verdicts: ["incomplete", "holds"], verdict: "incomplete" },
     { decided: ["low"], complete: false, outside: 0, verdicts: ["violated", "incomplete"], verdict: "violated" },
-  ])("is $verdict where $decided are decided, complete: $complete, $outside states outside", (said) => {
-    const { properties, verdict } = findings(said.decided).told.verdicts(
-      said.complete ? "complete" : "partial",
-      said.outside,
+  ])("is $verdict where $decided are decided, complete: $complete, $outside states outside", (row) => {
+    const { properties, verdict } = findings(row.decided).told.verdicts(
+      row.complete ? "complete" : "partial",
+      row.outside,
     )
-    expect([properties.map(({ verdict }) => verdict), verdict]).toEqual([said.verdicts, said.verdict])
+    expect([properties.map(({ verdict }) => verdict), verdict]).toEqual([row.verdicts, row.verdict])
   })
 })
 
@@ -71,6 +71,6 @@ it("reports vacuous properties, actions and milestones", () => {
 
 it("reports the violation that a graph property's follower finds", () => {
   const { told } = findings([], [["low", 5]])
-  expect([told.hasFollowed, [...told.judge()], told.hasFollowed]).toEqual([false, [], true])
+  expect([told.isSafetyChecked, [...told.checkGraph()], told.isSafetyChecked]).toEqual([false, [], true])
   expect(told.verdicts("complete", 0).properties[0]).toMatchObject({ name: "low", verdict: "violated" })
 })

@@ -12,7 +12,7 @@ const starting = (from: ReadonlyArray<number>) =>
     initial: from.map((n) => ({ n, sent: [n] })),
     actions: { take: action({ m: each("sent") }, (s, { m }) => ({ n: s.n + m, sent: { remove: [m] } })) },
   })
-const anything = { refuseOutside: () => {} }
+const anything = { validateInitial: () => {} }
 
 it("preserves all initial states when packing one relocates the earlier ones", () => {
   const many = range(1, 100)
@@ -27,13 +27,13 @@ it("resumes after a pause without validating a state twice", () => {
   const initial = new InitialStates(starting([1, 2, 3]), transitions)
   const seen: Array<number> = []
   let isInterrupted = false
-  const refuseOutside = (_: Int32Array, index: number) => {
+  const validateInitial = (_: Int32Array, index: number) => {
     isInterrupted = !isInterrupted
     if (isInterrupted) throw new Paused()
     seen.push(index)
   }
-  for (let turn = 0; turn < 3; turn++) expect(() => initial.pack({ refuseOutside })).toThrow(Paused)
-  initial.pack({ refuseOutside })
+  for (let turn = 0; turn < 3; turn++) expect(() => initial.pack({ validateInitial: validateInitial })).toThrow(Paused)
+  initial.pack({ validateInitial: validateInitial })
   expect(seen).toEqual([0, 1, 2])
 })
 

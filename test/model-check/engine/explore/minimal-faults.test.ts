@@ -2,7 +2,7 @@ import { Effect, Option, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { fewer } from "../../../../model-check/engine/explore/minimal-faults.ts"
+import { smallerBudgets } from "../../../../model-check/engine/explore/minimal-faults.ts"
 import {
   fault,
   ignore,
@@ -101,9 +101,9 @@ describe("among shortest traces, the reported one", () => {
   })
 
   it("is searched for under increasing fault budgets", () => {
-    expect(fewer({ count: 0, inSteps: false })).toEqual([])
-    expect(fewer({ count: 1, inSteps: false })).toEqual([{ count: 0, inSteps: false }])
-    expect(fewer({ count: 2, inSteps: true })).toEqual([
+    expect(smallerBudgets({ count: 0, inSteps: false })).toEqual([])
+    expect(smallerBudgets({ count: 1, inSteps: false })).toEqual([{ count: 0, inSteps: false }])
+    expect(smallerBudgets({ count: 2, inSteps: true })).toEqual([
       { count: 0, inSteps: false },
       { count: 1, inSteps: false },
       { count: 1, inSteps: true },
@@ -142,17 +142,17 @@ describe("in random models", () => {
     const least = (
       roads: ReadonlyArray<{ readonly fault: string | undefined; readonly to: ReadonlyArray<number | null> }>,
     ) => {
-      type Way = { readonly at: number; readonly faults: ReadonlyArray<string> }
-      let ways: ReadonlyArray<Way> = [{ at: start, faults: [] }]
+      type Path = { readonly at: number; readonly faults: ReadonlyArray<string> }
+      let paths: ReadonlyArray<Path> = [{ at: start, faults: [] }]
       for (let length = 0; length < places.length; length++) {
-        const arrived = ways.filter(({ at }) => at === end).map(({ faults }) => faults)
+        const arrived = paths.filter(({ at }) => at === end).map(({ faults }) => faults)
         if (arrived.length > 0) {
           const count = Math.min(...arrived.map((faults) => faults.length))
           const best = arrived.filter((faults) => faults.length === count)
           return { count, inSteps: best.every((faults) => faults.includes("in a step")) }
         }
-        ways = ways.flatMap(({ at, faults }) =>
-          roads.flatMap(({ fault, to }): ReadonlyArray<Way> => {
+        paths = paths.flatMap(({ at, faults }) =>
+          roads.flatMap(({ fault, to }): ReadonlyArray<Path> => {
             const next = to[at] ?? at
             return next === at ? [] : [{ at: next, faults: fault === undefined ? faults : [...faults, fault] }]
           })

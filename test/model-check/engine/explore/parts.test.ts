@@ -107,7 +107,7 @@ const listing = (slots: ReadonlyArray<Slot>): Interner => {
 }
 
 /** Stores of plain objects. */
-const plainly: Stores = {
+const plainStores: Stores = {
   interner: listing,
   frontier: (layout, order) => new Unpacked(layout, order),
   visited: () => {
@@ -152,7 +152,7 @@ describe("a search", () => {
         for (const options of [{}, { search: "dfs" }, { search: "dfs", maxDepth: 4 }] as const) {
           const [{ memoryBytes: _, peakMemoryBytes: __, seconds: ___, ...usual }, theirs] = [
             explored(model, {}, options),
-            explored(model, { stores: plainly }, options),
+            explored(model, { stores: plainStores }, options),
           ]
           // In depth-first search, the paths depend on the page size.
           const { coverage, depth, properties, queue, userCalls, ...counts } = usual

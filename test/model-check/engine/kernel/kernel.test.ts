@@ -19,13 +19,13 @@ const VALUES = {
   WORD_BITS: [1, 8, 32],
   INTERNED_BITS: [1, 4],
   COUNT_BITS: [1, 2],
-  MOST_CHILDREN: [1, 16],
+  MAX_INLINE_CHILDREN: [1, 16],
   FEW_BYTES: [2 ** 10, 2 ** 20, 2 ** 20],
-  FEW_WHOLES: [2, 1_024],
+  FEW_FULL_PATHS: [2, 1_024],
   TABULATED_PATHS: [1, 3, 64],
   REFINEMENT_BYTES: [2 ** 13, 2 ** 26],
   CLUSTER_BITS: [0, 4, 12],
-  STABLE_LEAST: [0, 5, 64],
+  STABLE_MIN: [0, 5, 64],
   STEP_BITS: [4, 12],
   GROUP_BITS: [2, 12],
   REST: [0, 1],
@@ -49,7 +49,7 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
 }).map(({ maxDepth, ...others }) => maxDepth === undefined ? others : { ...others, maxDepth })
 
 /** The report of a search, including traces and call counts, but not time or memory. */
-const said = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
+const reportOf = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
   try {
     const search = new ExplicitSearch(model, options, { kernel })
     while (!search.run(slice));
@@ -102,10 +102,10 @@ it.each(sources)(
           lower({
             ...now,
             ...(now["RECENT"] === 4 && { GROUPED_INSTANCES: 2, SMALLEST_GROUP: 2 }),
-            ...(now["FEW_WHOLES"] === 2 && now["REST"] === 0 && { MANY_PREDICATES: 1 }),
+            ...(now["FEW_FULL_PATHS"] === 2 && now["REST"] === 0 && { MANY_PREDICATES: 1 }),
           })
           const model = isTwice ? withSecondRound(make(described)) : make(described)
-          expect(said(model, options, 0, slice)).toEqual(said(model, options, Infinity))
+          expect(reportOf(model, options, 0, slice)).toEqual(reportOf(model, options, Infinity))
           for (const { type, value } of built.mock.results) if (type === "return") states += value.count
           built.mockClear()
         },
@@ -126,7 +126,7 @@ const { action, deadlockFree, each, model, step } = variables({
 })
 const count = ({ bits }: { readonly bits: { readonly [bit: number]: boolean } }) =>
   range(1, 8).filter((bit) => bits[bit]).length
-const begin = { bits: () => false, lamp: false, seen: [] }
+const initialState = { bits: () => false, lamp: false, seen: [] }
 const raise = action({ bit: range(1, 8) }, (s, { bit }) => !s.bits[bit] && { bits: { [bit]: true } })
 const flickers = (s: { readonly lamp: boolean }) => ({ lamp: !s.lamp })
 
@@ -135,7 +135,7 @@ it.each([
     what: "a deadlock in which only something may go wrong",
     violated: model({
       name: "late",
-      initial: begin,
+      initial: initialState,
       actions: { raise, flicker: fault(action(flickers)) },
       properties: { late: deadlockFree(() => false) },
     }),
@@ -144,7 +144,7 @@ it.each([
     what: "a step that is wrong in few states",
     violated: model({
       name: "late",
-      initial: begin,
+      initial: initialState,
       actions: { raise, flicker: action(flickers) },
       properties: { late: step((s, t) => s.lamp === t.lamp || count(s) !== 6 || s.bits[1] === true) },
     }),
@@ -153,7 +153,7 @@ it.each([
     what: "a step that is wrong for an element that turns up late",
     violated: model({
       name: "late",
-      initial: { ...begin, seen: [0] },
+      initial: { ...initialState, seen: [0] },
       actions: {
         raise,
         flicker: action(flickers),
@@ -164,32 +164,32 @@ it.each([
   },
 ])("finds $what", ({ violated }) => {
   lower({ CLUSTER_BITS: 0 })
-  const report = said(violated, {}, 0)
+  const report = reportOf(violated, {}, 0)
   expect(report).toMatchObject({ verdict: "violated" })
-  expect(report).toEqual(said(violated, {}, Infinity))
+  expect(report).toEqual(reportOf(violated, {}, Infinity))
 })
 
 it("does not expand a state before it is known to be within the constraint", () => {
   lower({ CLUSTER_BITS: 0 })
   const bounded = model({
     name: "few",
-    initial: begin,
+    initial: initialState,
     actions: { raise },
     properties: {},
     constraint: (s) => count(s) < 5,
   })
-  expect(said(bounded, {}, 0)).toMatchObject({ distinct: 1 + 8 + 28 + 56 + 70 + 56, outside: 56 })
+  expect(reportOf(bounded, {}, 0)).toMatchObject({ distinct: 1 + 8 + 28 + 56 + 70 + 56, outside: 56 })
 })
 
 slow("falls back to JavaScript if WebAssembly is unavailable", () => {
   lower({})
   const model = TwoPhase({ rms: 5 })
   const listed = vi.spyOn(Kernel.prototype, "list")
-  const withIt = said(model, {}, 0)
+  const withIt = reportOf(model, {}, 0)
   expect(listed).toHaveBeenCalled()
   listed.mockClear()
   vi.stubGlobal("WebAssembly", undefined)
-  expect(said(model, {}, 0)).toEqual(withIt)
+  expect(reportOf(model, {}, 0)).toEqual(withIt)
   vi.unstubAllGlobals()
   expect(listed).not.toHaveBeenCalled()
   listed.mockRestore()

@@ -40,7 +40,7 @@ describe("a refinement with liveness", () => {
         }),
         fc.record({ fairness: fc.constantFrom("weak", "strong"), steps: pairs(PHASES) }),
         fc.array(fc.constantFrom(...PHASES), { minLength: 3, maxLength: 3 }),
-        (given, owed, others) => {
+        (given, fairAction, others) => {
           const phases = [0, ...others]
           const actions = given.map((action, index): SmallAction => ({ ...action, name: `a${index}` }))
           const any: SmallAction = {
@@ -48,14 +48,14 @@ describe("a refinement with liveness", () => {
             fairness: "none",
             steps: PHASES.flatMap((from) => PHASES.map((to) => [from, to] as const)),
           }
-          const abstract = modelOf("abstract", PHASES, [{ ...owed, name: "owed" }, any])
+          const abstract = modelOf("abstract", PHASES, [{ ...fairAction, name: "owed" }, any])
           const { refines } = variables({ at: STATES })
           const seenAs = { at: (s: { readonly at: number }) => phases[s.at] as number }
           const refining = modelOf("refining", STATES, actions, {
             refines: refines(abstract, seenAs, { liveness: true }),
           })
           const { properties: [refined] } = Effect.runSync(check(refining))
-          const changing = owed.steps.filter(([from, to]) => from !== to)
+          const changing = fairAction.steps.filter(([from, to]) => from !== to)
           const length = shortestLasso({
             states: STATES.length,
             initial: [0],
@@ -64,7 +64,7 @@ describe("a refinement with liveness", () => {
             holds: [],
             after: [],
             promise: {
-              strength: owed.fairness as "weak",
+              strength: fairAction.fairness as "weak",
               isEnabled: (state) => changing.some(([from]) => from === phases[state]),
               isTaken: (from, to) => changing.some(([one, other]) => one === phases[from] && other === phases[to]),
             },

@@ -15,7 +15,7 @@ export interface SmallAction {
 }
 
 /** A fairness condition to check rather than assume: the states that enable it, and the steps that take it. */
-export interface SmallPromise {
+export interface FairnessCondition {
   readonly strength: "weak" | "strong"
   readonly isEnabled: (state: number) => boolean
   readonly isTaken: (from: number, to: number) => boolean
@@ -33,7 +33,7 @@ export interface SmallGraph {
   /** Whether faults occur only finitely often. */
   readonly faultsEnd?: boolean
   /** A fairness condition to check instead of the liveness property. */
-  readonly promise?: SmallPromise
+  readonly promise?: FairnessCondition
 }
 
 const bit = (number: number): number => 1 << number
@@ -72,7 +72,13 @@ export const shortestLasso = (
       return fairness === "weak" ? !here.every(isEnabled) : !here.some(isEnabled)
     })
   /** Whether a cycle violates the property, given whether its stem left a trigger pending or reached the goal. */
-  const isBroken = (visited: number, taken: number, isAsked: boolean, hasHappened: boolean, as = kind): boolean => {
+  const isViolated = (
+    visited: number,
+    taken: number,
+    isTriggered: boolean,
+    hasHappened: boolean,
+    as = kind,
+  ): boolean => {
     if (promise !== undefined) {
       const { isEnabled, strength } = promise
       const here = Array.from({ length: states }, (_, state) => state).filter((state) => (visited & bit(state)) !== 0)
@@ -87,26 +93,26 @@ export const shortestLasso = (
       case "eventuallyAlways":
         return (visited & ~holds.reduce<number>((all, state) => all | bit(state), 0)) !== 0
       case "leadsToAlways":
-        return (isAsked || some(after)) && isBroken(visited, taken, isAsked, hasHappened, "eventuallyAlways")
+        return (isTriggered || some(after)) && isViolated(visited, taken, isTriggered, hasHappened, "eventuallyAlways")
       case "leadsTo":
-        return !some(holds) && (isAsked || some(after))
+        return !some(holds) && (isTriggered || some(after))
     }
   }
-  const come = (state: number, isAsked: boolean, hasHappened: boolean) => {
+  const enter = (state: number, isTriggered: boolean, hasHappened: boolean) => {
     const isHere = holds.includes(state)
     // Nothing withdraws the trigger of `leadsToAlways`.
     return [
       state,
-      (!isHere || kind === "leadsToAlways") && (isAsked || after.includes(state)),
+      (!isHere || kind === "leadsToAlways") && (isTriggered || after.includes(state)),
       hasHappened || isHere,
     ] as const
   }
   let shortest: number | undefined
-  const ways = distances(
-    initial.map((state) => come(state, false, false)),
-    ([state, isAsked, hasHappened]) => next(state).map((to) => come(to, isAsked, hasHappened)),
+  const stems = distances(
+    initial.map((state) => enter(state, false, false)),
+    ([state, isTriggered, hasHappened]) => next(state).map((to) => enter(to, isTriggered, hasHappened)),
   )
-  for (const [[entry, isAsked, hasHappened], way] of ways.values()) {
+  for (const [[entry, isTriggered, hasHappened], stem] of stems.values()) {
     const rounds = distances<readonly [state: number, visited: number, taken: number, moved: boolean]>(
       [[entry, bit(entry), 0, false]],
       ([state, visited, taken]) =>
@@ -120,8 +126,8 @@ export const shortestLasso = (
         }),
     )
     for (const [[state, visited, taken], round] of rounds.values()) {
-      if (state !== entry || !isFair(visited, taken) || !isBroken(visited, taken, isAsked, hasHappened)) continue
-      const length = way + Math.max(1, round)
+      if (state !== entry || !isFair(visited, taken) || !isViolated(visited, taken, isTriggered, hasHappened)) continue
+      const length = stem + Math.max(1, round)
       if (shortest === undefined || length < shortest) shortest = length
     }
   }

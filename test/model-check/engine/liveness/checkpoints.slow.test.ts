@@ -71,9 +71,9 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
             : {}
           const search = open(limits, { kernel, page: how === "crash" ? 64 : page, rest: how === "crash" ? 0 : 1e6 })
           if (how !== "max-states" && how !== "max-depth") {
-            const isThere = ({ generated, phase } = search.progress()) =>
+            const isAtStopPoint = ({ generated, phase } = search.progress()) =>
               generated > share * whole.generated || (share > 1 && phase === "liveness cycles")
-            while (!search.run(0) && !isThere());
+            while (!search.run(0) && !isAtStopPoint());
             search.stop(how === "crash" ? "error" : how === "memory" ? how : "interrupted")
           }
           if (how === "abandoned") search.end()

@@ -6,21 +6,21 @@
 import { fair, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
 
 /** Each counter counts up to `max`, and eventually all have. */
-export const counters = (count: number, most: number): Model<any> => {
+export const counters = (count: number, max: number): Model<any> => {
   const all = symmetric(names("c", count))
-  const { action, always, eventually, model } = variables({ count: record(all, range(0, most)) })
+  const { action, always, eventually, model } = variables({ count: record(all, range(0, max)) })
   return model({
     name: "counters",
     initial: { count: () => 0 },
     actions: {
       increment: fair(
-        action({ c: all }, (s, { c }) => s.count[c]! < most && { count: { [c]: s.count[c]! + 1 } }),
+        action({ c: all }, (s, { c }) => s.count[c]! < max && { count: { [c]: s.count[c]! + 1 } }),
         "weak",
       ),
     },
     properties: {
-      bounded: always({ c: all }, (s, { c }) => s.count[c]! <= most),
-      completes: eventually({ c: all }, (s, { c }) => s.count[c] === most),
+      bounded: always({ c: all }, (s, { c }) => s.count[c]! <= max),
+      completes: eventually({ c: all }, (s, { c }) => s.count[c] === max),
     },
   })
 }

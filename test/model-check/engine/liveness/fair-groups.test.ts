@@ -5,10 +5,10 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { difference, identityOf } from "../../../../model-check/engine/threads/identity.ts"
-import { judgeLasso } from "../../../../model-check/engine/walk/lasso-judge.ts"
+import { validateLasso } from "../../../../model-check/engine/walk/lasso-judge.ts"
 import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { checkResult, outcomeText, plain } from "../../../../model-check/index.ts"
-import { foreverWords } from "../../../../model-check/report/forever.ts"
+import { lassoText } from "../../../../model-check/report/forever.ts"
 import {
   fair,
   type FairGroup,
@@ -82,13 +82,13 @@ describe("a fair group", () => {
       actions: { ifUp: action({ p: ps }, () => false), ifDown: action({ p: ps }, () => false) },
     }))
     const [result] = Effect.runSync(check(stopping, { search: "walk", walks: 5 })).properties
-    expect(foreverWords(result!)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
+    expect(lassoText(result!)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
   })
 
   it("rules out a lasso that is fair to each of its actions", () => {
     const { trace } = reportOf(apart).properties[0]!
-    expect(judgeLasso(apart, trace!).violation?.property).toBe("works")
-    expect(judgeLasso(perProcess, trace!).difference?.reason)
+    expect(validateLasso(apart, trace!).violation?.property).toBe("works")
+    expect(validateLasso(perProcess, trace!).difference?.reason)
       .toBe("it cannot repeat forever, because the group worker is fair and none of its actions is taken")
   })
 
@@ -100,7 +100,7 @@ describe("a fair group", () => {
     expect(verdictOf(refining(perProcess))).toBe("holds")
     const { parameters, trace } = reportOf(refining(apart)).properties[0]!
     expect(parameters).toEqual({ promise: "weak fairness of worker(p: p1)" })
-    expect(judgeLasso(refining(apart), trace!).violation?.property).toBe("refines")
+    expect(validateLasso(refining(apart), trace!).violation?.property).toBe("refines")
   })
 
   it("is assumed by the explorer", async () => {

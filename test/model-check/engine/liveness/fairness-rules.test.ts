@@ -68,7 +68,7 @@ const reached = (from: number, edges: ReadonlyArray<Edge>): ReadonlySet<number> 
 
 /** By definition: whether a fair behaviour takes some set of edges infinitely often, and never returns to the goal. */
 const isViolated = ({ doFaultsEnd, edges, goal, pending }: Graph): boolean => {
-  const owedIn = (at: number) => [
+  const enabledIn = (at: number) => [
     ...pending[at] ?? [],
     ...edges.flatMap(({ from, isFault, takes, to }) => from === at && to !== at && !isFault ? takes : []),
   ]
@@ -76,14 +76,16 @@ const isViolated = ({ doFaultsEnd, edges, goal, pending }: Graph): boolean => {
     const states = [...reached(start, taken)]
     const isCycle = taken.every(({ from }) => states.includes(from)) &&
       states.every((at) => reached(at, taken).has(start))
-    const keptBy = ({ isFault, resets, supplies, takes }: Edge) => [...isFault ? [] : takes, ...resets, ...supplies]
-    const kept = new Set(taken.flatMap(keptBy))
+    const fulfilledBy = (
+      { isFault, resets, supplies, takes }: Edge,
+    ) => [...isFault ? [] : takes, ...resets, ...supplies]
+    const fulfilled = new Set(taken.flatMap(fulfilledBy))
     const mayRecur = ({ isFault, needs, outlastsFaults }: Edge) =>
-      !(doFaultsEnd && isFault && !outlastsFaults) && needs.every((needed) => kept.has(needed))
-    const isOwed = (one: Obligation) =>
-      states[one.strength === "weak" ? "every" : "some"]((at) => owedIn(at).includes(one))
+      !(doFaultsEnd && isFault && !outlastsFaults) && needs.every((needed) => fulfilled.has(needed))
+    const isRequired = (one: Obligation) =>
+      states[one.strength === "weak" ? "every" : "some"]((at) => enabledIn(at).includes(one))
     return isCycle && !states.includes(goal) && taken.every(mayRecur) &&
-      OBLIGATIONS.every((one) => kept.has(one) || !isOwed(one))
+      OBLIGATIONS.every((one) => fulfilled.has(one) || !isRequired(one))
   }
   const subsets = Array.from({ length: 2 ** edges.length }, (_, bits) => edges.filter((_, at) => (bits >> at) & 1))
   return [...reached(0, edges)].some((start) => subsets.some((taken) => isFair(start, taken)))

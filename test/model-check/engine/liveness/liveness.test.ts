@@ -9,10 +9,10 @@ import { fair, type Fairness, fault, faultsEnd, type Model, range, variables, va
 import { models, replay } from "../../../replay.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
-const MOST = 5
+const MAX_STATES = 5
 
 const some = (states: number) => fc.subarray([...range(0, states - 1)])
-const graphs: fc.Arbitrary<SmallGraph & { readonly each: boolean }> = fc.integer({ min: 1, max: MOST }).chain(
+const graphs: fc.Arbitrary<SmallGraph & { readonly each: boolean }> = fc.integer({ min: 1, max: MAX_STATES }).chain(
   (states) => {
     const state = fc.nat({ max: states - 1 })
     return fc.record({
@@ -56,10 +56,10 @@ const modelOf = (graph: SmallGraph & { readonly each: boolean }) => {
   return graph.faultsEnd === true ? faultsEnd(model) : model
 }
 
-type Promise = Pick<SmallGraph, "after" | "holds" | "kind">
+type PropertySpec = Pick<SmallGraph, "after" | "holds" | "kind">
 
 /** Builds the liveness property for a model whose variable `at` is the graph state. */
-const propertyOf = ({ after, holds, kind }: Promise) => {
+const propertyOf = ({ after, holds, kind }: PropertySpec) => {
   const language = variables({ at: Schema.Int })
   const of = (labels: ReadonlyArray<number>) => (s: { readonly at: number }) => labels.includes(s.at)
   return kind === "leadsTo" || kind === "leadsToAlways"
@@ -68,14 +68,14 @@ const propertyOf = ({ after, holds, kind }: Promise) => {
 }
 
 /** The same graph, with each action split by target state. */
-const apart = (graph: SmallGraph): SmallGraph => ({
+const splitByTarget = (graph: SmallGraph): SmallGraph => ({
   ...graph,
   actions: graph.actions.flatMap((action) =>
     Array.from(Map.groupBy(action.steps, ([, to]) => to).values(), (steps) => ({ ...action, steps }))
   ),
 })
 
-const promiseOf = (model: Model<any>, options: CheckOptions = {}): PropertyResult =>
+const resultOf = (model: Model<any>, options: CheckOptions = {}): PropertyResult =>
   Effect.runSync(check(model, options)).properties[0] as PropertyResult
 
 const lengthOf = ({ trace }: PropertyResult): number | undefined =>
@@ -87,8 +87,8 @@ describe("liveness checking", () => {
     fc.assert(
       fc.property(graphs, (graph) => {
         const model = modelOf(graph)
-        const length = shortestLasso(graph.each ? apart(graph) : graph)
-        const found = promiseOf(model)
+        const length = shortestLasso(graph.each ? splitByTarget(graph) : graph)
+        const found = resultOf(model)
         expect([found.verdict, lengthOf(found)]).toEqual([length === undefined ? "holds" : "violated", length])
         seen[found.verdict as keyof typeof seen]++
         // Replay checks that the trace is a fair lasso of the model that violates the property.
@@ -101,22 +101,22 @@ describe("liveness checking", () => {
   })
 
   it("decides many properties in one search", () => {
-    const promises = fc.array(
+    const specs = fc.array(
       fc.record({
         kind: fc.constantFrom("eventually", "leadsTo", "infinitelyOften", "eventuallyAlways", "leadsToAlways"),
-        holds: some(MOST),
-        after: some(MOST),
+        holds: some(MAX_STATES),
+        after: some(MAX_STATES),
       }),
       { minLength: 12, maxLength: 20 },
     )
     fc.assert(
-      fc.property(graphs, promises, (graph, promises) => {
+      fc.property(graphs, specs, (graph, specs) => {
         const model = variant(modelOf(graph), "many", () => ({
-          properties: Object.fromEntries(promises.map((promise, index) => [`p${index}`, propertyOf(promise)])),
+          properties: Object.fromEntries(specs.map((spec, index) => [`p${index}`, propertyOf(spec)])),
         }))
         const found = Effect.runSync(check(model)).properties.map(lengthOf)
-        const small = graph.each ? apart(graph) : graph
-        expect(found).toEqual(promises.map((promise) => shortestLasso({ ...small, ...promise })))
+        const small = graph.each ? splitByTarget(graph) : graph
+        expect(found).toEqual(specs.map((spec) => shortestLasso({ ...small, ...spec })))
       }),
       { numRuns: models(50), ...replay },
     )
@@ -126,8 +126,8 @@ describe("liveness checking", () => {
     fc.assert(
       fc.property(graphs, fc.constantFrom("dfs", "dfid"), (graph, search) => {
         const model = modelOf(graph)
-        const { verdict } = promiseOf(model)
-        expect(promiseOf(model, { search }).verdict).toBe(verdict)
+        const { verdict } = resultOf(model)
+        expect(resultOf(model, { search }).verdict).toBe(verdict)
         const interrupted = new ExplicitSearch(model)
         while (!interrupted.run(0));
         expect(interrupted.report().properties[0]?.verdict).toBe(verdict)

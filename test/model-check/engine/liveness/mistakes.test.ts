@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
-import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
+import { naiveLasso, naiveLiveness } from "../../../naive-liveness.ts"
 
 const STATES = range(0, 4)
 const { action, eventually, eventuallyAlways, infinitelyOften, leadsTo, model } = variables({ at: STATES })
@@ -21,14 +21,14 @@ const steps = (fairness: Fairness | "none", ...pairs: ReadonlyArray<readonly [fr
 const around = steps("weak", [0, 1], [1, 0])
 
 /** A mistake, a property, the actions, and the length of a shortest lasso from state 0 (stopping counts as a step). */
-type Shown = readonly [
+type Case = readonly [
   mistake: string,
   promise: ReturnType<typeof eventually>,
   actions: ReadonlyArray<ReturnType<typeof steps>>,
   steps?: number,
 ]
 
-const shown: ReadonlyArray<Shown> = [
+const cases: ReadonlyArray<Case> = [
   ["a cycle that is not fair is reported", eventually(at(2)), [around, steps("strong", [0, 2])]],
   ["weak fairness is taken for strong", eventually(at(2)), [around, steps("weak", [0, 2])], 2],
   ["nothing is fair", eventually(at(1)), [steps("weak", [0, 1])]],
@@ -73,7 +73,7 @@ const shown: ReadonlyArray<Shown> = [
 ]
 
 describe("the checker avoids the mistake:", () => {
-  it.each(shown.map(([mistake, ...graph]) => ({ mistake, graph })))(
+  it.each(cases.map(([mistake, ...graph]) => ({ mistake, graph })))(
     "$mistake",
     ({ graph: [promise, actions, length] }) => {
       const graph = model({
@@ -85,7 +85,7 @@ describe("the checker avoids the mistake:", () => {
       const [result] = Effect.runSync(check(graph)).properties
       const { loop, steps = [] } = result?.trace ?? {}
       const verdict = length === undefined ? "holds" : "violated"
-      expect([result?.verdict, naivePromises(graph, { most: 5 })]).toEqual([verdict, { promise: verdict }])
+      expect([result?.verdict, naiveLiveness(graph, { most: 5 })]).toEqual([verdict, { promise: verdict }])
       if (result === undefined || length === undefined) return
       expect([naiveLasso(graph, result), steps.length - (loop === steps.length - 1 ? 0 : 1)]).toEqual([
         undefined,

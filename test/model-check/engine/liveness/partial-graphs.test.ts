@@ -12,7 +12,7 @@ import { FingerprintSet } from "../../../../model-check/engine/state/visited-set
 import { progressLine } from "../../../../model-check/report/text.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Model, range, variables, view } from "../../../../src/index.ts"
-import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
+import { naiveLasso, naiveLiveness } from "../../../naive-liveness.ts"
 import { naiveInitial, naiveSteps } from "../../../naive-twin.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
@@ -34,7 +34,7 @@ const levelsOf = (model: Model<any>): ReadonlyArray<ReadonlyArray<unknown>> => {
 
 /** By definition: the properties that have a lasso whose cycle stays in these states. */
 const violatedWithin = (model: Model<any>, expanded: ReadonlyArray<unknown>): ReadonlyArray<string> =>
-  Object.entries(naivePromises({ ...model, constraint: (s) => expanded.includes(s.at) }, { most: 9 }) ?? {})
+  Object.entries(naiveLiveness({ ...model, constraint: (s) => expanded.includes(s.at) }, { most: 9 }) ?? {})
     .flatMap(([name, verdict]) => verdict === "violated" ? [name] : [])
 
 /** The properties with a lasso. Each lasso is validated independently against the whole model. */
@@ -165,12 +165,12 @@ it.each([["graphs", paintedGraphs, 30], ["systems", liveSystems, 8]] as const)(
 const { action, always, eventually, model } = variables({ job: ["waits", "here", "there", "done"], count: Schema.Int })
 
 /** A job can be passed back and forth forever after one step. Beside that, a counter grows. */
-const endless = (most = Infinity) =>
+const endless = (max = Infinity) =>
   model({
     name: "endless",
     initial: { job: "waits", count: 0 },
     actions: {
-      count: fair(action((s) => s.job === "waits" && s.count < most && { count: s.count + 1 }), "weak"),
+      count: fair(action((s) => s.job === "waits" && s.count < max && { count: s.count + 1 }), "weak"),
       finish: fair(action((s) => s.job === "waits" && { job: "done" }), "weak"),
       start: action((s) => s.job === "waits" && s.count === 0 && { job: "here" }),
       pass: fair(
@@ -241,20 +241,20 @@ describe("a livelock in a search that never ends", () => {
 })
 
 describe("when only the search for fair cycles is cut short", () => {
-  const stoppedInCycles = (model: Model<any>, why: Stopped) => {
+  const stoppedInCycles = (model: Model<any>, reason: Stopped) => {
     const search = new ExplicitSearch(model)
     const phases = new Set<string>()
     while (search.progress().phase !== "liveness cycles" && !search.run(0)) {
       phases.add(progressLine("m", search.progress()).split(" · ")[0] as string)
     }
     expect([...phases]).toEqual(["liveness graph", "liveness cycles"])
-    search.stop(why)
+    search.stop(reason)
     return finished(search)
   }
 
-  it.each(["max-seconds", "memory", "interrupted"] as const)("by %s, the invariants keep their verdict", (why) => {
-    const report = stoppedInCycles(endless(30), why)
-    expect([report.stopped, report.vacuous, report.phase]).toEqual([why, [], undefined])
+  it.each(["max-seconds", "memory", "interrupted"] as const)("by %s, the invariants keep their verdict", (reason) => {
+    const report = stoppedInCycles(endless(30), reason)
+    expect([report.stopped, report.vacuous, report.phase]).toEqual([reason, [], undefined])
     expect(lengths(report)).toEqual({ ...LIVELOCK, counts: ["holds", undefined] })
   })
 

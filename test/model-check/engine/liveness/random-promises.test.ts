@@ -15,7 +15,7 @@ import {
   variables,
   variant,
 } from "../../../../src/index.ts"
-import { naiveLasso, naivePromises } from "../../../naive-liveness.ts"
+import { naiveLasso, naiveLiveness } from "../../../naive-liveness.ts"
 import { naiveInitial } from "../../../naive-twin.ts"
 import { constrained } from "../../../random-constraint.ts"
 import { condition, holds, randomModel, soundDescription } from "../../../random-model.ts"
@@ -23,7 +23,7 @@ import { inFull, models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 
 /** The largest state count for which brute force can try every subset. */
-const MOST = 9
+const MAX_STATES = 9
 
 const fairness = fc.record({
   strength: fc.constantFrom("weak" as const, "strong" as const, undefined),
@@ -50,7 +50,7 @@ const groupsAmong = (all: Actions<any>, given: Groups, prefix = "group"): FairGr
     return shared === undefined ? [] : [[`${prefix} ${index}`, { actions, strength, each: shared }]]
   }))
 
-const promising = fc.record({
+const liveDescription = fc.record({
   description: soundDescription,
   fairness: fc.array(fairness, { minLength: 5, maxLength: 5 }),
   groups,
@@ -62,10 +62,10 @@ const promising = fc.record({
   /** The states in which a process has exhausted its budget. */
   isSpent: fc.option(condition, { freq: 3 }),
 })
-type Promising = typeof promising extends fc.Arbitrary<infer A> ? A : never
+type LiveDescription = typeof liveDescription extends fc.Arbitrary<infer A> ? A : never
 
 const modelOf = (
-  { conditions, constraint, description, fairness, goesOn, isSpent, ...given }: Promising,
+  { conditions, constraint, description, fairness, goesOn, isSpent, ...given }: LiveDescription,
 ): Model<any> => {
   const random = randomModel(description)
   const is = (at: number) => (s: any): boolean => holds(s, conditions[at] as (typeof conditions)[number])
@@ -124,12 +124,12 @@ const orders = fc.constantFrom("bfs" as const, "bfs" as const, "bfs" as const, "
 it("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
   const seen = new Set<string>()
   fc.assert(
-    fc.property(promising, orders, (description, order) => {
+    fc.property(liveDescription, orders, (description, order) => {
       const model = modelOf(description)
-      const promised = naivePromises(model, { least: 2, most: MOST })
-      fc.pre(promised !== undefined)
-      expect(verdictsOf(model, order)).toEqual(promised)
-      for (const verdict of Object.values(promised)) seen.add(verdict)
+      const expected = naiveLiveness(model, { least: 2, most: MAX_STATES })
+      fc.pre(expected !== undefined)
+      expect(verdictsOf(model, order)).toEqual(expected)
+      for (const verdict of Object.values(expected)) seen.add(verdict)
     }),
     { numRuns: models(250), ...replay },
   )
@@ -186,11 +186,11 @@ const together = (graphs: ReadonlyMap<number, Graph>): Model<any> => {
     ),
     properties: each(({ promises }, g) =>
       promises.map(({ after, holds, kind }, index) => {
-        const isAsked = (s: { readonly at: number }) => after.includes(s.at)
+        const isTriggered = (s: { readonly at: number }) => after.includes(s.at)
         const isDone = (s: { readonly of: number; readonly at: number }) => s.of !== g || holds.includes(s.at)
         return [
           `${g}: ${index}`,
-          kind === "leadsTo" || kind === "leadsToAlways" ? language[kind](isAsked, isDone) : language[kind](isDone),
+          kind === "leadsTo" || kind === "leadsToAlways" ? language[kind](isTriggered, isDone) : language[kind](isDone),
         ]
       })
     ),
@@ -210,10 +210,10 @@ it("liveness verdicts agree with brute force on disjoint unions of random graphs
           return ends ? faultsEnd(model) : model
         }
         const parts = graphs.map((graph, g) => made([[g, graph]]))
-        const promised = parts.map((part) => naivePromises(part, { most: 7 }))
+        const expected = parts.map((part) => naiveLiveness(part, { most: 7 }))
         const verdicts = verdictsOf(made(graphs.entries()), order, (name) => parts[parseInt(name)] as Model<any>)
-        expect(verdicts).toEqual(Object.assign({}, ...promised))
-        for (const one of promised) for (const verdict of Object.values(one ?? {})) seen[verdict]++
+        expect(verdicts).toEqual(Object.assign({}, ...expected))
+        for (const one of expected) for (const verdict of Object.values(one ?? {})) seen[verdict]++
       },
     ),
     { numRuns: models(200), ...replay },
@@ -224,11 +224,11 @@ it("liveness verdicts agree with brute force on disjoint unions of random graphs
 slow("walks report only fair lassos that no bound causes, and find most violations", () => {
   const seen = { violated: 0, found: 0, holds: 0, incomplete: 0 }
   fc.assert(
-    fc.property(promising, (described) => {
+    fc.property(liveDescription, (described) => {
       const model = modelOf(described)
       const search = new WalkSearch(model, { walks: 30, depth: 30, keepGoing: true })
       while (!search.run(1_000));
-      const expected = naivePromises(model, { most: MOST })
+      const expected = naiveLiveness(model, { most: MAX_STATES })
       for (const result of search.report().properties) {
         const verdict = expected?.[result.name]
         if (verdict !== undefined) seen[verdict]++
@@ -320,7 +320,7 @@ slow("fair groups agree with brute force, even where per-action fairness gives a
   fc.assert(
     fc.property(grouped, orders, (described, order) => {
       const model = groupedModel(described, false)
-      const expected = naivePromises(model, { most: PLACES.length })!
+      const expected = naiveLiveness(model, { most: PLACES.length })!
       expect(verdictsOf(model, order)).toEqual(expected)
 
       const walks = new WalkSearch(model, { walks: 8, depth: 12, keepGoing: true })
@@ -333,7 +333,7 @@ slow("fair groups agree with brute force, even where per-action fairness gives a
         seen.walked++
       }
 
-      const apart = naivePromises(groupedModel(described, true), { most: PLACES.length })!
+      const apart = naiveLiveness(groupedModel(described, true), { most: PLACES.length })!
       for (const [name, verdict] of Object.entries(expected)) {
         if (verdict !== apart[name]) seen[verdict === "holds" ? "onlyTogether" : "onlyApart"]++
       }

@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
-import { add, fair, type Model, type Numbers, remove, set, variables, view } from "../../../../src/index.ts"
+import { add, type CounterAbstraction, fair, type Model, remove, set, variables, view } from "../../../../src/index.ts"
 import { slow } from "../../../slow.ts"
 
 const resultOf = (model: Model<any>) => {
@@ -28,7 +28,7 @@ describe("a step that changes only what the view hides", () => {
       properties: { passes: eventually((s) => s.door === "passed") },
     })
 
-  it.each<Numbers>([{ nothing: ["knocks"] }, { order: ["knocks"] }, { difference: ["knocks"] }])(
+  it.each<CounterAbstraction>([{ nothing: ["knocks"] }, { order: ["knocks"] }, { difference: ["knocks"] }])(
     "satisfies strong fairness, under %j",
     (numbers) => {
       const { fairness, trace, verdict } = resultOf(view(door((knocks) => knocks + 1), numbers)) ?? {}

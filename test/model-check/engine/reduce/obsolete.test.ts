@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { keepsObsolete } from "../../../../model-check/check/chosen-search.ts"
+import { obsoleteReductionObstacle } from "../../../../model-check/check/chosen-search.ts"
 import { ObsoleteReaders } from "../../../../model-check/engine/reduce/obsolete-readers.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import {
@@ -239,8 +239,8 @@ describe("the reduction is off, with the reason", () => {
   )
 
   it("if a search is split between processes", () => {
-    expect(keepsObsolete({ checkpoint: { folder: "any" } })).toContain("a checkpoint does not store")
-    expect(keepsObsolete({ cluster: {} as never })).toContain("no runner of a cluster")
+    expect(obsoleteReductionObstacle({ checkpoint: { folder: "any" } })).toContain("a checkpoint does not store")
+    expect(obsoleteReductionObstacle({ cluster: {} as never })).toContain("no runner of a cluster")
   })
 
   it("if a function without a decision tree reads a dropped message", () => {

@@ -6,16 +6,16 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { growingIn } from "../../../../model-check/report/growth.ts"
 import {
   bag,
+  type CounterAbstraction,
   fair,
   fifo,
   list,
   type Model,
   names,
-  type Numbers,
   record,
   set,
-  StatesToldApart,
   struct,
+  UnsoundView,
   variables,
   view,
 } from "../../../../src/index.ts"
@@ -129,7 +129,7 @@ slow("explores one state per class of renumberings, and rejects functions that m
       }
       if (isOwned && mistake !== undefined) {
         // oxlint-disable-next-line vitest/no-conditional-expect -- `seen` shows that both cases are reached
-        expect(explore).toThrow(StatesToldApart)
+        expect(explore).toThrow(UnsoundView)
         seen.rejected++
         return
       }
@@ -171,7 +171,7 @@ describe("a wrong declaration of owners", () => {
   const send = action({ client: C }, (s, { client }) => ({ sent: [{ client, id: s.id[client] as number }] }))
   const sending = model({ name: "sending", initial, actions: { count, send } })
 
-  it.each<readonly [Numbers["per"], string]>([
+  it.each<readonly [CounterAbstraction["per"], string]>([
     [{ owners: C }, "the view cannot tell which of c1, c2 owns the number at sent.id; list the field"],
     [{ ...per, owners: ["c1", "c3"] }, "the view cannot tell which of c1, c3 owns the number at id.c2"],
   ])("is reported with the number that has no owner: %j", (wrong, message) => {

@@ -22,7 +22,7 @@ import { type SystemDescription, systemDescription, systemOf } from "../../../ra
 import { inFull, models, replay } from "../../../replay.ts"
 
 /** Larger systems are skipped. */
-const MOST_STATES = 120
+const MAX_STATES = 120
 
 const bits = (length: number) => fc.array(fc.boolean(), { minLength: length, maxLength: length })
 
@@ -165,7 +165,7 @@ const modelOf = (given: Example): Model<any> => {
 const unreduced = (model: Model<any>) => {
   const states: Array<any> = []
   const { receivers } = model.obsolete!
-  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MOST_STATES }, {
+  const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES }, {
     observe: ({ layout }) => ({
       found: (_, __, ___, words, base) => void states.push(layout.plain(words, base)),
     }),

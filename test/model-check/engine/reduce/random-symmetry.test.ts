@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { isRefused } from "../../../orbits.ts"
+import { isRejected } from "../../../orbits.ts"
 import {
   type Description,
   nearlySymmetricDescription,
@@ -17,9 +17,9 @@ const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 it("agrees with brute force on symmetric models, with one state per orbit", () => {
   fc.assert(
     fc.property(symmetricDescription, order, (description, order) => {
-      const refused = isRefused(symmetricModel(description), processesOf(description), order)
-      fc.pre(refused !== undefined)
-      expect(refused).toBe(false)
+      const rejected = isRejected(symmetricModel(description), processesOf(description), order)
+      fc.pre(rejected !== undefined)
+      expect(rejected).toBe(false)
     }),
     { numRuns: models(100), ...replay },
   )
@@ -34,25 +34,25 @@ const isPlainlySpecial = ({ rules, starts }: Description): boolean =>
   )
 
 it("rejects models that single out a name, unless that makes no difference", () => {
-  let refused = 0
+  let rejected = 0
   fc.assert(
     fc.property(nearlySymmetricDescription, order, (description, order) => {
-      const isOdd = isRefused(symmetricModel(description), processesOf(description), order)
+      const isOdd = isRejected(symmetricModel(description), processesOf(description), order)
       fc.pre(isOdd !== undefined)
       expect(isOdd === true || !isPlainlySpecial(description)).toBe(true)
-      if (isOdd === true) refused++
+      if (isOdd === true) rejected++
     }),
     { numRuns: models(100, 10), ...replay },
   )
-  expect(refused).toBeGreaterThan(0)
+  expect(rejected).toBeGreaterThan(0)
 }, 7_200_000)
 
 slow("rejects parameters over the members of a set exactly if they single out a name", () => {
   fc.assert(
     fc.property(overMembersDescription, order, (description, order) => {
-      const refused = isRefused(symmetricModel(description), processesOf(description), order)
-      fc.pre(refused !== undefined)
-      expect(refused).toBe(!["inbox", "answer"].includes(description.rules[1]?.over as string))
+      const rejected = isRejected(symmetricModel(description), processesOf(description), order)
+      fc.pre(rejected !== undefined)
+      expect(rejected).toBe(!["inbox", "answer"].includes(description.rules[1]?.over as string))
     }),
     { numRuns: models(30), ...replay },
   )

@@ -7,21 +7,21 @@ import { namesOf, type SystemDescription, systemDescription, systemOf } from "..
 import { inFull, models, replay } from "../../../replay.ts"
 
 /** Removes sends to a fixed process from a description. In message handlers, they become replies to the sender. */
-const answering = (part: unknown, mayAnswer: boolean): unknown => {
+const repliesOnly = (part: unknown, mayReply: boolean): unknown => {
   if (typeof part !== "object" || part === null) return part
-  if (Array.isArray(part)) return part.map((item) => answering(item, mayAnswer))
+  if (Array.isArray(part)) return part.map((item) => repliesOnly(item, mayReply))
   const { commands, ...rest } = part as { readonly commands?: ReadonlyArray<{ readonly kind: string }> }
-  const others = Object.entries(rest).map(([name, item]) => [name, answering(item, mayAnswer || name === "onMessage")])
+  const others = Object.entries(rest).map(([name, item]) => [name, repliesOnly(item, mayReply || name === "onMessage")])
   const kept = commands?.flatMap((command) =>
-    command.kind !== "send" ? [command] : mayAnswer ? [{ ...command, to: "back" }] : []
+    command.kind !== "send" ? [command] : mayReply ? [{ ...command, to: "back" }] : []
   )
   return { ...Object.fromEntries(others) as object, ...(kept !== undefined && { commands: kept }) }
 }
 
 /** A system of identical processes. Faults, timers and ghosts may still single one out. */
-const alikeSystem = (description: SystemDescription): Model<any> => {
+const symmetricSystem = (description: SystemDescription): Model<any> => {
   const [first] = description.behaviours
-  const same = answering(first, false) as SystemDescription["behaviours"][number]
+  const same = repliesOnly(first, false) as SystemDescription["behaviours"][number]
   const all = { ...description, behaviours: description.behaviours.map(() => same) }
   const names = namesOf(all)
   const { always, deadlockFree, model, reachable, step } = system({
@@ -55,14 +55,14 @@ it(
     let counted = 0
     fc.assert(
       fc.property(systemDescription, (description) => {
-        const model = alikeSystem(description)
+        const model = symmetricSystem(description)
         const whole = explored(model, { symmetry: false })
         fc.pre(whole.stopped === undefined)
         try {
           const { depth, distinct, properties, symmetric } = explored(model, { symmetry: true })
-          const said = (of: typeof properties) =>
+          const results = (of: typeof properties) =>
             of.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])
-          expect(said(properties)).toEqual(said(whole.properties))
+          expect(results(properties)).toEqual(results(whole.properties))
           expect(depth).toBe(whole.depth)
           expect(distinct).toBeLessThanOrEqual(whole.distinct)
           if (symmetric !== undefined && distinct < whole.distinct) counted++

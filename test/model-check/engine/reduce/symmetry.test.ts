@@ -271,14 +271,14 @@ it("turns the reduction off where necessary, and reports the reason", () => {
   expect(all.symmetric).toBeUndefined()
   expect(explored(model(usual))).toMatchObject({ symmetric: [P] })
   for (
-    const [told, options, reason] of [
+    const [subject, options, reason] of [
       [ends, {}, "ends needs the whole state graph"],
       [view(model(usual), { order: ["term"] }), {}, "the model has a view"],
       [model(usual), { exact: true }, "the search needs concrete states"],
       [model(usual), { search: "dfs", maxDepth: 100 }, "the search needs concrete states"],
     ] as const
   ) {
-    const { distinct, remarks } = explored(told, options)
+    const { distinct, remarks } = explored(subject, options)
     expect(distinct).toBe(all.distinct)
     expect(remarks).toContain(`symmetry reduction is off: ${reason}`)
   }
@@ -290,9 +290,9 @@ slow("treats participants as symmetric on request, except those that a fault sin
     const { model } = twoPhaseCommit({ participants: 3, maxDecisionRequests: 0, network: unordered(), faults })
     return explored(model(), { symmetry })
   }
-  const [all, alike] = [states([], false), states([], true)]
-  expect(alike.symmetric).toEqual([["p1", "p2", "p3"]])
-  expect(alike.distinct).toBeLessThan(all.distinct / 3)
-  expect(alike.vacuous).toEqual(all.vacuous)
+  const [all, reduced] = [states([], false), states([], true)]
+  expect(reduced.symmetric).toEqual([["p1", "p2", "p3"]])
+  expect(reduced.distinct).toBeLessThan(all.distinct / 3)
+  expect(reduced.vacuous).toEqual(all.vacuous)
   expect(states(["p1"], true).symmetric).toEqual([["p2", "p3"]])
 })

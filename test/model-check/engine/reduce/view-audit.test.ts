@@ -6,13 +6,13 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import {
   add,
+  type CounterAbstraction,
   fair,
   type Model,
-  type Numbers,
   range,
   remove,
   set,
-  StatesToldApart,
+  UnsoundView,
   variables,
   view,
 } from "../../../../src/index.ts"
@@ -20,7 +20,7 @@ import { inFull, models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 
 /** The verdict, or the error that rejects the view. */
-const outcomeOf = (model: Model<any>, options: CheckOptions = {}): string | StatesToldApart =>
+const outcomeOf = (model: Model<any>, options: CheckOptions = {}): string | UnsoundView =>
   Effect.runSync(
     check(model, options).pipe(
       Effect.map(({ verdict }) => verdict),
@@ -42,22 +42,22 @@ const raise = action((s) => ({ a: s.a + 1 }))
 const raiseBoth = action((s) => ({ a: s.a + 1, b: s.b + 1 }))
 const copy = action((s) => ({ b: s.a }))
 const works = always((s) => !s.failed)
-const shifted: Numbers = { difference: ["a", "b", "id"] }
+const shifted: CounterAbstraction = { difference: ["a", "b", "id"] }
 
 describe("the renumberings of each call", () => {
-  it.each<readonly [string, Numbers, Definition]>([
+  it.each<readonly [string, CounterAbstraction, Definition]>([
     ["a gap", { order: ["a", "b"] }, { actions: { raise, copy }, properties: { p: always((s) => s.a - s.b <= 3) } }],
     ["an order", { nothing: ["a", "b"] }, { actions: { raise }, properties: { p: always((s) => s.a <= s.b) } }],
     ["the other order", { nothing: ["a", "b"] }, { actions: { raise }, properties: { p: always((s) => s.a >= s.b) } }],
     ["a residue", shifted, { actions: { raiseBoth }, properties: { p: always((s) => s.a % 9 !== 5) } }],
   ])("detect a function that depends on %s", (_, numbers, definition) => {
     const search = new ExplicitSearch(view(counters(definition), numbers))
-    expect(() => search.run(Infinity)).toThrow(StatesToldApart)
+    expect(() => search.run(Infinity)).toThrow(UnsoundView)
   })
 })
 
 describe("the search without the view", () => {
-  it.each<readonly [string, Numbers, Definition, string, number]>([
+  it.each<readonly [string, CounterAbstraction, Definition, string, number]>([
     [
       "an action",
       shifted,
@@ -119,7 +119,7 @@ describe("the search without the view", () => {
     ],
   ])("detects a difference in %s, with a trace of the real model", (_, numbers, definition, asked, steps) => {
     const plain = counters(definition)
-    const error = outcomeOf(view(plain, numbers)) as StatesToldApart
+    const error = outcomeOf(view(plain, numbers)) as UnsoundView
     expect(error.message).toMatch(new RegExp(`^${asked}.* without the view, the model reaches a state in which`))
     expect(error.trace.steps).toHaveLength(1 + steps)
     replayed({ ...plain, properties: {} }, error.trace)
@@ -133,7 +133,7 @@ describe("the search without the view", () => {
       actions: { next: action({ noise: range(0, 9) }, (s, { noise }) => ({ n: s.n + 1, noise })) },
       properties: { p: always((s) => s.n !== 100) },
     })
-    expect(outcomeOf(view(noisy, { difference: ["n"] }))).toBeInstanceOf(StatesToldApart)
+    expect(outcomeOf(view(noisy, { difference: ["n"] }))).toBeInstanceOf(UnsoundView)
   })
 
   it("leaves no verdict in the report of the failure", () => {
@@ -210,7 +210,7 @@ slow("never lets a random view hide a shallow violation, and never rejects a sou
         ...rules.flatMap(({ effect, guard }) => [GUARDS[guard], EFFECTS[effect]]),
       ]
       const isSound = pieces.every(([, sound]) => sound.includes(kind))
-      const isRejected = outcome instanceof StatesToldApart
+      const isRejected = outcome instanceof UnsoundView
       expect(isSound && isRejected).toBe(false)
       if (isSound) seen.sound++
       if (isRejected) seen.rejected++

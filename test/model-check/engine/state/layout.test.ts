@@ -89,9 +89,9 @@ describe("the layout", () => {
           expect(layout.get(words, 0, field)).toBe(known.get(field) ?? 0)
         }
         // Nothing else is left in the vector: exact mode compares whole words.
-        const anew = new Int32Array(layout.stride)
-        for (const [field, number] of known) layout.set(anew, 0, field, number)
-        expect(words).toEqual(anew)
+        const rebuilt = new Int32Array(layout.stride)
+        for (const [field, number] of known) layout.set(rebuilt, 0, field, number)
+        expect(words).toEqual(rebuilt)
 
         // A write XORs the fingerprint with the keys of the old and the new value.
         const [before, after] = [new Int32Array(2), new Int32Array(2)]
@@ -216,7 +216,7 @@ describe("the layout", () => {
 
   it("rejects values outside a domain, and describes the expected ones", () => {
     const layout = new Layout(slots({ ...variables, none: Schema.Literals([]), large: Schema.Literals([1n, 2n]) }), 0)
-    const refusal = (name: string, value: unknown): string => {
+    const rejection = (name: string, value: unknown): string => {
       try {
         layout.number(layout.valueField[layout.slots.findIndex((slot) => slot.name === name)] as number, value)
         return "taken"
@@ -224,12 +224,12 @@ describe("the layout", () => {
         return error instanceof OutsideDomain ? error.message : "another error"
       }
     }
-    expect(refusal("phase", "a")).toBe("taken")
-    expect(refusal("phase", "d")).toBe("one of \"a\", \"b\", \"c\"")
-    expect(refusal("big", 100)).toBe("one of its 100 values")
-    expect(refusal("n", "1")).toBe("Expected number")
-    expect(refusal("none", 0)).toBe("it has no values")
-    expect(refusal("large", 3n)).toBe("one of 1n, 2n")
+    expect(rejection("phase", "a")).toBe("taken")
+    expect(rejection("phase", "d")).toBe("one of \"a\", \"b\", \"c\"")
+    expect(rejection("big", 100)).toBe("one of its 100 values")
+    expect(rejection("n", "1")).toBe("Expected number")
+    expect(rejection("none", 0)).toBe("it has no values")
+    expect(rejection("large", 3n)).toBe("one of 1n, 2n")
     expect(() => layout.element(at("point.seen"), "one")).toThrow(OutsideDomain)
   })
 

@@ -40,19 +40,19 @@ it("freezes plain data at any depth, sets, maps and dates too", () => {
 it("copies even shallowly frozen data, and leaves the original mutable", () => {
   const inner = { n: 1, list: [1], set: new Set([1]), date: new Date(0) }
   const outer = Object.freeze({ inner })
-  const kept = snapshot(outer)
+  const copy = snapshot(outer)
   inner.n = 2
   inner.list.push(2)
   inner.set.add(2)
   inner.date.setTime(1)
-  expect(kept).toEqual({ inner: { n: 1, list: [1], set: new Set([1]), date: new Date(0) } })
-  expect(snapshot(kept)).toBe(kept)
-  expect(snapshot({ again: kept.inner }).again).toBe(kept.inner)
+  expect(copy).toEqual({ inner: { n: 1, list: [1], set: new Set([1]), date: new Date(0) } })
+  expect(snapshot(copy)).toBe(copy)
+  expect(snapshot({ again: copy.inner }).again).toBe(copy.inner)
 })
 
 it("preserves any key, evaluates getters, and normalises -0", () => {
   let n = 0
-  const kept = snapshot({
+  const copy = snapshot({
     get live() {
       return n
     },
@@ -60,22 +60,22 @@ it("preserves any key, evaluates getters, and normalises -0", () => {
     zeros: [-0, new Map([["a", -0]])],
   })
   n = 1
-  expect(kept.live).toBe(0)
-  expect(Object.keys(kept)).toEqual(["live", "__proto__", "zeros"])
-  expect(Object.getPrototypeOf(kept)).toBe(Object.prototype)
-  expect(Object.is((kept.zeros[1] as Map<string, number>).get("a"), 0) && Object.is(kept.zeros[0], 0)).toBe(true)
+  expect(copy.live).toBe(0)
+  expect(Object.keys(copy)).toEqual(["live", "__proto__", "zeros"])
+  expect(Object.getPrototypeOf(copy)).toBe(Object.prototype)
+  expect(Object.is((copy.zeros[1] as Map<string, number>).get("a"), 0) && Object.is(copy.zeros[0], 0)).toBe(true)
 })
 
 it("rebuilds a class instance, and freezes neither the copy nor the original", () => {
   const some = Option.some([1])
-  const kept = snapshot({ some })
-  expect(kept.some).not.toBe(some)
-  expect(kept.some).toEqual(some)
-  expect([some, kept.some, Option.getOrThrow(some)].map(Object.isFrozen)).toEqual([false, false, false])
-  expect(Object.isFrozen(Option.getOrThrow(kept.some))).toBe(true)
-  expect(isUnchanged(kept)).toBe(true)
-  ;(kept.some as { value?: unknown }).value = [2]
-  expect(isUnchanged(kept)).toBe(false)
+  const copy = snapshot({ some })
+  expect(copy.some).not.toBe(some)
+  expect(copy.some).toEqual(some)
+  expect([some, copy.some, Option.getOrThrow(some)].map(Object.isFrozen)).toEqual([false, false, false])
+  expect(Object.isFrozen(Option.getOrThrow(copy.some))).toBe(true)
+  expect(isUnchanged(copy)).toBe(true)
+  ;(copy.some as { value?: unknown }).value = [2]
+  expect(isUnchanged(copy)).toBe(false)
 })
 
 it("returns primitives unchanged", () => {

@@ -17,9 +17,9 @@ it("binds each combination of arguments once, however late an element is discove
   fc.assert(
     fc.property(seen, seen, (before, after) => {
       const layout = new Layout(slots(domains), 0)
-      const turnUp = ([slot, element]: readonly ["low" | "high", number]) =>
+      const discover = ([slot, element]: readonly ["low" | "high", number]) =>
         layout.element(layout.slots.findIndex(({ name }) => name === slot), element)
-      before.forEach(turnUp)
+      before.forEach(discover)
       const bound: Array<string> = []
       const parameters = { a: each("low"), b: [1, 2], c: ({ a }: { a: number }) => a > 5 ? [a] : each("high") }
       bind(layout, "a test", parameters, (args, members) => {
@@ -28,7 +28,7 @@ it("binds each combination of arguments once, however late an element is discove
         // The required elements, in parameter order.
         expect(members.map((field) => layout.elementOf(field))).toEqual(a > 5 ? [a] : [a, c])
       })
-      after.forEach(turnUp)
+      after.forEach(discover)
       const all = [...before, ...after]
       const elementsOf = (
         name: "low" | "high",

@@ -12,7 +12,7 @@ import { lower } from "../../../thresholds.ts"
 // Every new value relocates vectors, which must not affect retained states.
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1 }))
 
-const MOST = 150
+const MAX_STATES = 150
 
 describe("a compiled model", () => {
   it.each(slowRows([
@@ -22,8 +22,8 @@ describe("a compiled model", () => {
     fc.assert(
       fc.property(described, (modelOf) => {
         const model = modelOf()
-        const twin = naiveTwin(model, { maxStates: MOST })
-        fc.pre(twin.distinct <= MOST)
+        const twin = naiveTwin(model, { maxStates: MAX_STATES })
+        fc.pre(twin.distinct <= MAX_STATES)
         const compiled = new CompiledModel(model)
         const states = new Map<string, CompiledState>()
         let generated = 0

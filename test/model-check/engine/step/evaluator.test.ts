@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { evaluator, reads, seenThrough } from "../../../../model-check/engine/step/evaluator.ts"
+import { abstractionOf, evaluator, reads } from "../../../../model-check/engine/step/evaluator.ts"
 import { range, set, UndeclaredRead, variables } from "../../../../src/index.ts"
 
 const { model, refines } = variables({ n: range(0, 9), sent: set(range(0, 9)) })
@@ -29,6 +29,6 @@ it("reports the reads of a function, including absent elements", () => {
 it("maps a state to the abstract model", () => {
   const parity = variables({ isOdd: [false, true] })
   const abstract = parity.model({ name: "parity", initial: { isOdd: false }, actions: {} })
-  const seen = seenThrough(counting, refines(abstract, { isOdd: (s) => s.n % 2 === 1 }))
+  const seen = abstractionOf(counting, refines(abstract, { isOdd: (s) => s.n % 2 === 1 }))
   expect([seen(state), seen({ n: 4, sent: [] })]).toEqual([{ isOdd: true }, { isOdd: false }])
 })

@@ -7,7 +7,7 @@ import { bag, range, set } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/slot.ts"
 
 /** A sequence of operations, each of which adds an instance or scans a state. */
-const doing = fc.array(
+const operations = fc.array(
   fc.oneof(
     fc.record({ add: fc.option(fc.nat(60), { nil: undefined }) }),
     fc.record({
@@ -21,7 +21,7 @@ const doing = fc.array(
 
 it.each(["set", "bag"] as const)("selects the instances whose element of a %s is present", (kind) => {
   fc.assert(
-    fc.property(doing, (steps) => {
+    fc.property(operations, (steps) => {
       const layout = new Layout(slots({ n: Schema.Int, sent: kind === "set" ? set(Schema.Int) : bag(Schema.Int) }), 0)
       const gates = new Gates(layout)
       const gateOf = new Map<number, number | undefined>()

@@ -17,7 +17,7 @@ const SMALL = {
   KERNEL_AFTER: 0,
   SMALLEST_HEAP: 2 ** 18,
   BUILT: 8,
-  STABLE_LEAST: 3,
+  STABLE_MIN: 3,
   REST: 0,
 }
 let now = SMALL

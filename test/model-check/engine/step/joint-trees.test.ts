@@ -17,7 +17,7 @@ it("finds the enabled instances, and flags those whose decision tree misses", ()
   })
   const transitions = compile(steps)
   const joint = new JointTrees(transitions)
-  const tree = joint.plant()
+  const tree = joint.addTree()
   transitions.instances.forEach((_, instance) => joint.add(tree, instance))
   const asked = (words: Int32Array) =>
     transitions.instances.flatMap((_, instance) => {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { type AnyState, type Follower, type Model, variables } from "../../../../src/index.ts"
+import { type AnyState, type GraphObserver, type Model, variables } from "../../../../src/index.ts"
 import { explore } from "../../../explore.ts"
 import { naiveInitial, naiveSteps, naiveTwin, text } from "../../../naive-twin.ts"
 import { staysPossible } from "../../../own-property.ts"
@@ -12,10 +12,10 @@ import { lower } from "../../../thresholds.ts"
 
 // Steps come from tables and from loose instances, in small batches, while vectors move.
 beforeEach(() =>
-  lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1, STABLE_LEAST: 2, STABLE_MOST: 4, BATCH: 3, FRONTIER_PAGE: 2 })
+  lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1, STABLE_MIN: 2, STABLE_MAX: 4, BATCH: 3, FRONTIER_PAGE: 2 })
 )
 
-const MOST = 150
+const MAX_STATES = 150
 
 /** All steps as strings, and the number of states from which no goal state is reachable. */
 const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
@@ -51,7 +51,7 @@ describe("an observer", () => {
     fc.assert(
       fc.property(described, (modelOf) => {
         const { constraint: _, ...model } = modelOf() as Model<any>
-        fc.pre(naiveTwin(model, { maxStates: MOST }).distinct <= MOST)
+        fc.pre(naiveTwin(model, { maxStates: MAX_STATES }).distinct <= MAX_STATES)
         const goal = Object.values(model.properties).find((property) =>
           property.about === "states" && Object.keys(property.parameters).length === 0
         )
@@ -61,10 +61,10 @@ describe("an observer", () => {
         const { edges, states } = explore(model, Infinity)
         const names = naiveInitial({ ...model, initial: states }).map(text)
         expect(new Set(names).size).toBe(names.length)
-        const told = edges.map(({ action, from, parameters, to }) =>
+        const observed = edges.map(({ action, from, parameters, to }) =>
           `${names[from]} ${action} ${text(parameters)} ${names[to]}`
         )
-        expect(told.toSorted()).toEqual(steps)
+        expect(observed.toSorted()).toEqual(steps)
 
         const followed = { ...model, properties: { possible: staysPossible(isGoal) } }
         for (const options of [{}, { exact: true }, { search: "dfs" }] as const) {
@@ -84,28 +84,28 @@ describe("an observer", () => {
 
 describe("the error of a graph observer names its property", () => {
   const { action, model } = variables({ n: [0, 1] })
-  const following = (follower: object) =>
+  const withObserver = (observer: object) =>
     model({
       name: "followed",
       initial: { n: 0 },
       actions: { turn: action((s) => ({ n: s.n === 0 ? 1 : 0 })) },
       properties: {
-        possible: { ...staysPossible((s) => s.n === 1), follow: () => ({ ...none, ...follower }) },
+        possible: { ...staysPossible((s) => s.n === 1), follow: () => ({ ...none, ...observer }) },
       },
     })
-  const none: Follower = { state: () => {}, step: () => {}, expanded: () => {}, violatedIn: () => undefined }
+  const none: GraphObserver = { state: () => {}, step: () => {}, expanded: () => {}, violatedIn: () => undefined }
   const fail = () => {
     throw new Error("oops")
   }
 
   it.each(["state", "step", "expanded", "violatedIn"])("if %s throws", (name) => {
-    expect(() => search(following({ [name]: fail }), {})).toThrow("property possible threw: oops")
+    expect(() => search(withObserver({ [name]: fail }), {})).toThrow("property possible threw: oops")
   })
 
   it("if it reports an unknown state", () => {
-    expect(search(following({ violatedIn: () => 1 }), {}).verdict).toBe("violated")
+    expect(search(withObserver({ violatedIn: () => 1 }), {}).verdict).toBe("violated")
     for (const state of [2, -1, 0.5]) {
-      expect(() => search(following({ violatedIn: () => state }), {})).toThrow(
+      expect(() => search(withObserver({ violatedIn: () => state }), {})).toThrow(
         `possible is violated in ${state}, which`,
       )
     }

@@ -6,7 +6,7 @@ import { compile, type Instance } from "../../../../model-check/engine/step/tran
 import { range, set, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { goThrough } from "../../../random-way.ts"
+import { walkVectors } from "../../../random-way.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { lower } from "../../../thresholds.ts"
 
@@ -25,26 +25,26 @@ it.each([
       numbers,
       fc.integer({ min: 1, max: 20 }),
       fc.constantFrom(0, 2, 6, 31),
-      (make, choices, often, bits) => {
+      (make, choices, period, bits) => {
         narrow(bits)
         const model = make()
         const transitions = compile(model)
         const { instances, layout } = transitions
         const tables = new OutcomeTables(transitions)
-        goThrough(model, transitions, choices, (words, state) => {
+        walkVectors(model, transitions, choices, (words, state) => {
           const behindGates = [...instances.keys()].filter((number) =>
             (instances[number] as Instance).members.length > 0
           )
-          if (state % often === 0) tables.build(behindGates)
+          if (state % period === 0) tables.build(behindGates)
           else tables.revalidate()
           tables.enter(words, 0)
           for (const instance of behindGates) {
             const copies = layout.get(words, 0, (instances[instance] as Instance).members[0] as number)
             if (copies === 0) continue
-            const told = tables.outcome(instance, copies)
+            const cached = tables.outcome(instance, copies)
             const outcome = transitions.outcome(instance, words, 0)
-            expect([-1, outcome]).toContain(told)
-            if (told >= 0) known++
+            expect([-1, outcome]).toContain(cached)
+            if (cached >= 0) known++
             else tables.learn(instance, copies, outcome)
           }
         })
@@ -68,19 +68,19 @@ it("invalidates a disabled outcome when an element that the instance searched fo
   })
   const transitions = compile(looking)
   const tables = new OutcomeTables(transitions)
-  const told: Array<ReadonlyArray<number>> = []
-  goThrough(looking, transitions, Array<number>(9).fill(0), (words, state) => {
+  const cached: Array<ReadonlyArray<number>> = []
+  walkVectors(looking, transitions, Array<number>(9).fill(0), (words, state) => {
     // Instance 0 is `count`.
     const takes = [1, 2, 3]
     if (state === 1) tables.build(takes)
     else tables.revalidate()
     tables.enter(words, 0)
-    told.push(takes.map((instance) => {
+    cached.push(takes.map((instance) => {
       const known = tables.outcome(instance, 1)
       if (known < 0) tables.learn(instance, 1, transitions.outcome(instance, words, 0))
       return known
     }))
   })
-  expect(told.slice(2, 5)).toEqual([[0, 0, 0], [0, 0, 0], [0, 0, 0]])
-  expect(told.slice(6).flat()).not.toContain(0)
+  expect(cached.slice(2, 5)).toEqual([[0, 0, 0], [0, 0, 0], [0, 0, 0]])
+  expect(cached.slice(6).flat()).not.toContain(0)
 })

@@ -7,7 +7,7 @@ import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { TwoPCwithBTM } from "../../../../spec/tla/two-phase-backup.ts"
 import type { Model } from "../../../../src/index.ts"
-import { Children } from "../../../../src/model/children.ts"
+import { ChildTable } from "../../../../src/model/children.ts"
 import { dimensions } from "../../../bench/scaling-models.ts"
 
 afterEach(() => void vi.restoreAllMocks())
@@ -53,7 +53,7 @@ it("does not let the kernel sort thousands of steps by insertion", () => {
 
 it("sweeps the entries of all trees only a few times while many trees are abandoned", () => {
   const forget = vi.spyOn(DecisionTrees.prototype, "forget")
-  const sweep = vi.spyOn(Children.prototype, "keep")
+  const sweep = vi.spyOn(ChildTable.prototype, "keep")
   report(modelOf("abandoned trees", 100))
   expect(forget).toHaveBeenCalledTimes(100)
   expect(sweep.mock.calls.length).toBeLessThan(30)

@@ -14,12 +14,12 @@ const narrow = (bits: number, bytes: number, states: number): void =>
     WORD_BITS: 8,
     INTERNED_BITS: 1,
     COUNT_BITS: 1,
-    WORTHWHILE: 1 / 2,
+    MAX_MISS_RATE: 1 / 2,
     FEW_BYTES: bytes,
     CLUSTER_BITS: bits,
     OUTCOME_BITS: bits,
-    STABLE_LEAST: states,
-    STABLE_MOST: states,
+    STABLE_MIN: states,
+    STABLE_MAX: states,
   })
 
 it.each([
@@ -70,8 +70,8 @@ it.each([
           expect([enabled, idle.size]).toEqual([known.length, known.length - count])
           const kinds = known.flatMap(([instance, outcome]) => {
             const isFault = transitions.faults[outcome as number] as boolean
-            const isOwed = !idle.has(instance) && !isFault && instances[instance as number]?.isFair === true
-            return [2 ** (Number(!idle.has(instance)) + 2 * Number(isFault)), isOwed ? OWED : 0]
+            const isFairStep = !idle.has(instance) && !isFault && instances[instance as number]?.isFair === true
+            return [2 ** (Number(!idle.has(instance)) + 2 * Number(isFault)), isFairStep ? OWED : 0]
           })
           expect(successors.kinds).toBe([...new Set(kinds)].reduce((sum, kind) => sum + kind, 0))
           expect(steps.toSorted(([one], [other]) => (one as number) - (other as number))).toEqual(changing)

@@ -97,7 +97,7 @@ export const withoutLiveness = (model: Model<any>): Model<any> => ({
  *
  * @returns false if the model has more than `sizeLimit` states, and was not compared.
  */
-export const agree = (given: Model<any>, limits: Limits, most: number, reached: Reached): boolean => {
+export const agree = (given: Model<any>, limits: Limits, sizeLimit: number, reached: Reached): boolean => {
   const model = withoutLiveness(given)
   const explicit = (options: SymbolicOptions) =>
     outcomeOf(() => new ExplicitSearch(model, { symmetry: false, ...options }))
@@ -114,15 +114,15 @@ export const agree = (given: Model<any>, limits: Limits, most: number, reached: 
     return outcome
   }
 
-  const whole = explicit({ keepGoing: true, maxStates: most })
+  const whole = explicit({ keepGoing: true, maxStates: sizeLimit })
   if (isModelError(whole)) {
     // Within one level the searches may meet different errors. The twin lists them all.
-    const refusals = new Set<string>()
-    const twin = naiveTwin(model, { maxStates: most, onRefused: ({ message }) => refusals.add(message) })
-    if (twin.distinct >= most) return false
+    const rejections = new Set<string>()
+    const twin = naiveTwin(model, { maxStates: sizeLimit, onRefused: ({ message }) => rejections.add(message) })
+    if (twin.distinct >= sizeLimit) return false
     const error = symbolic({ keepGoing: true }) as ModelError & { readonly variable?: string }
     expect(isModelError(error)).toBe(true)
-    expect(refusals).toContain(error.variable === undefined ? error._tag : `${error._tag}: ${error.variable}`)
+    expect(rejections).toContain(error.variable === undefined ? error._tag : `${error._tag}: ${error.variable}`)
     if ("trace" in whole && "trace" in error) expect(error.trace.steps).toHaveLength(whole.trace.steps.length)
     reached.add("errors")
     return true

@@ -13,7 +13,7 @@ import type { Model } from "../../../../src/index.ts"
 import { counts, verdicts, withoutLiveness } from "./agreement.ts"
 
 /** Explicit search is not run on more states than this. */
-const MOST_EXPLICIT = 20_000
+const MAX_EXPLICIT = 20_000
 
 /** The reference with which symbolic search was compared, or the reason why it was not. */
 export type Comparison = "pinned results" | "explicit search" | "verdict only" | "has a view" | "unfinished"
@@ -59,7 +59,7 @@ export const compareWithPinned = (
     expect(differences(found, { ...expected, undecided: found.undecided ?? [] })).toEqual([])
     if ((expected.verdict === "holds" ? expected.distinct : expected.steps) !== undefined) return "pinned results"
   }
-  if (found.distinct > MOST_EXPLICIT) return "verdict only"
+  if (found.distinct > MAX_EXPLICIT) return "verdict only"
   expectAsExplicit(model, found)
   return "explicit search"
 }

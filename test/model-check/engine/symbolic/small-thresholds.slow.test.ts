@@ -13,7 +13,7 @@ import { agree, generators, limits, Reached } from "./agreement.ts"
 beforeEach(() => lower({}))
 
 /** Symbolic search cannot do without its trees. */
-const KEEP_TREES = { MAX_TREE_BYTES: undefined, ALL_TREES_BYTES: undefined, WORTHWHILE: undefined }
+const KEEP_TREES = { MAX_TREE_BYTES: undefined, ALL_TREES_BYTES: undefined, MAX_MISS_RATE: undefined }
 
 it("leaves a property undecided when it exhausts its budget, and decides the others", () => {
   lower({ PROPERTY_CALLS: 5 })

@@ -4,7 +4,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { statusOf } from "../../../../model-check/report/judgement.ts"
 import { junit } from "../../../../model-check/report/junit.ts"
-import { inWords } from "../../../../model-check/report/outcome-text.ts"
+import { textRenderer } from "../../../../model-check/report/outcome-text.ts"
 import { renderOutcome } from "../../../../model-check/report/rendered.ts"
 import type { Expected } from "../../../../model-check/suite-definition/expected.ts"
 import { type Model, names, record, variables } from "../../../../src/index.ts"
@@ -41,7 +41,7 @@ it("exits with 0 after an exhaustive search only if every property is decided, o
       const isOpen = kept.some((name) => LIVENESS.includes(name) && (!named.includes(name) || name === property))
       const status = !isMet && (wrong.length > 0 || !isOpen) ? 1 : isOpen ? 2 : 0
       expect(statusOf(outcome)).toBe(status)
-      const xml = junit([{ outcome: renderOutcome(outcome, inWords) }], [])
+      const xml = junit([{ outcome: renderOutcome(outcome, textRenderer) }], [])
       expect(/<(failure|error) /.test(xml)).toBe(status !== 0)
       expect(xml.includes("<system-out>undecided: ")).toBe(status === 0 && undecided.length > 0)
       if (status === 2) seen.unnamed++

@@ -19,7 +19,7 @@ import {
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../naive-twin.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { runnersInMemory, searched } from "../cluster/runners-in-memory.ts"
+import { runnersInMemory, searchAsRunner } from "../cluster/runners-in-memory.ts"
 import { graphDescription, load } from "./random-source.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 import { verdicts } from "./said.ts"
@@ -78,15 +78,15 @@ it("accepts a model that differs only beyond the stored states", async () => {
 
 it("rejects a new successor in a cluster", async () => {
   fs.rmSync(root, { recursive: true, force: true })
-  const together = (model: Model<any>, maxDepth: number) =>
+  const runCluster = (model: Model<any>, maxDepth: number) =>
     Promise.all(
-      runnersInMemory(3).map((runners) => searched(model, { maxDepth }, runners, join(root, `${runners.self}`))),
+      runnersInMemory(3).map((runners) => searchAsRunner(model, { maxDepth }, runners, join(root, `${runners.self}`))),
     )
-  await together(batch(), 6)
-  for (const error of await together(batch({ skipsLog: true }), Infinity)) {
+  await runCluster(batch(), 6)
+  for (const error of await runCluster(batch({ skipsLog: true }), Infinity)) {
     expect(String(error)).toContain("a stored state has a new successor")
   }
-  expect(await together(batch(), Infinity)).toMatchObject(range(1, 3).map(() => ({ verdict: "holds", distinct: 22 })))
+  expect(await runCluster(batch(), Infinity)).toMatchObject(range(1, 3).map(() => ({ verdict: "holds", distinct: 22 })))
 })
 
 const { input, next, process } = machine({ durable: { n: Schema.Int }, messages: Schema.TaggedStruct("None", {}) })
@@ -96,12 +96,15 @@ const counters = [
   process({ initial: { n: 0 }, inputs: { up: input(({ n }) => next({ n: Math.min(n + 1, 21) })) } }),
 ]
 const alone = (one: any) => system({ name: "alone", processes: [named("p", one)], network: unordered() }).model()
-const claiming = (holds: (s: any) => boolean) => ({ ...batch(), properties: { low: language.always(holds) } })
+const withInvariant = (holds: (s: any) => boolean) => ({ ...batch(), properties: { low: language.always(holds) } })
 
 it.each<readonly [string, ReadonlyArray<Model<any>>]>([
   ["p.inputs.up", counters.map(alone)],
   ["p.roles.counter.inputs.up", counters.map((counter) => alone(composedProcess({ counter })))],
-  ["low.conclusion", [claiming(implies(() => true, (s) => s.n < 30)), claiming(implies(() => true, (s) => s.n < 19))]],
+  ["low.conclusion", [
+    withInvariant(implies(() => true, (s) => s.n < 30)),
+    withInvariant(implies(() => true, (s) => s.n < 19)),
+  ]],
 ])("rejects a model whose function %s was edited", async (name, [before, after]) => {
   expect(await resumed(before!, after!)).toContain(`the function ${name} has changed`)
 })
@@ -123,18 +126,18 @@ it("gives the twin's result for a randomly changed graph, or rejects it", async 
   })
   await fc.assert(
     fc.asyncProperty(graphDescription, change, fc.integer({ min: 2, max: 6 }), async (graph, change, depth) => {
-      const { node, to, ...claims } = change
+      const { node, to, ...targets } = change
       const edges = graph.edges.with(node % graph.edges.length, to)
-      const after = load({ kind: "graphs", described: { ...graph, ...claims, edges } })
+      const after = load({ kind: "graphs", described: { ...graph, ...targets, edges } })
       const report = await resumed(load({ kind: "graphs", described: graph }), after, depth)
       outcomes[typeof report === "string" ? "rejected" : "accepted"]++
-      const said = (
+      const summary = (
         { distinct, properties }: Pick<ReturnType<typeof naiveTwin>, "distinct" | "properties">,
       ) => [distinct, Object.values(properties).map(({ verdict }) => verdict)]
       const actual = typeof report === "string"
         ? report.includes("behaves differently")
-        : said({ ...report, properties: verdicts(report) as never })
-      expect(actual).toEqual(typeof report === "string" || said(naiveTwin(after)))
+        : summary({ ...report, properties: verdicts(report) as never })
+      expect(actual).toEqual(typeof report === "string" || summary(naiveTwin(after)))
     }),
     { numRuns: models(100), ...replay },
   )

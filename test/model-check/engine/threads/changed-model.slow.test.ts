@@ -12,7 +12,7 @@ import { ResumableSearch } from "../../../../model-check/engine/threads/resumabl
 import { fair, implies, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../naive-twin.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { runnersInMemory, searched, TINY } from "../cluster/runners-in-memory.ts"
+import { runnersInMemory, searchAsRunner, TINY } from "../cluster/runners-in-memory.ts"
 import { finished, lengths } from "../liveness/live-models.ts"
 
 const folder = fs.mkdtempSync(join(tmpdir(), "touchstone-changed-"))
@@ -75,7 +75,10 @@ const alone = (audit?: number): Run => async (model, maxStates) => {
 const inCluster: Run = async (model, maxStates) => {
   const [first] = await Promise.all(
     runnersInMemory(2).map((runners) =>
-      searched(model, { keepGoing: true, maxStates }, runners, join(folder, `${runners.self}`), { ...TINY, audit: 100 })
+      searchAsRunner(model, { keepGoing: true, maxStates }, runners, join(folder, `${runners.self}`), {
+        ...TINY,
+        audit: 100,
+      })
     ),
   )
   return first!

@@ -11,7 +11,7 @@
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
-export type CheckpointMistake =
+export type CheckpointBug =
   | "none"
   /** A thread overwrites one file instead of alternating between two. */
   | "has one file"
@@ -37,7 +37,7 @@ export const checkpointProtocol = (
   { levels, mistake = "none", threads }: {
     readonly threads: number
     readonly levels: number
-    readonly mistake?: CheckpointMistake
+    readonly mistake?: CheckpointBug
   },
 ): Model<any> => {
   const all = range(0, threads - 1)
@@ -54,7 +54,7 @@ export const checkpointProtocol = (
   })
   const fileOf = (level: number): "even" | "odd" => mistake !== "has one file" && level % 2 === 1 ? "odd" : "even"
   /** The level from which a new process would resume; 0 if it would start over. */
-  const lastWhole = (s: Disk): number =>
+  const lastComplete = (s: Disk): number =>
     Math.max(
       0,
       ...(["even", "odd"] as const).map((file) => {
@@ -101,10 +101,10 @@ export const checkpointProtocol = (
     },
     properties: {
       /** Whenever the process is killed, no more than one level is lost. */
-      survives: always((s) => lastWhole(s) >= s.level - 1),
+      survives: always((s) => lastComplete(s) >= s.level - 1),
       /** A complete checkpoint includes every thread that found states of its level. */
-      whole: always((s) => lastWhole(s) < s.level || all.every((w) => !s.finders[w] || s.named[fileOf(s.level)][w])),
-      together: reachable((s) => lastWhole(s) === levels && all.every((w) => s.finders[w])),
+      whole: always((s) => lastComplete(s) < s.level || all.every((w) => !s.finders[w] || s.named[fileOf(s.level)][w])),
+      together: reachable((s) => lastComplete(s) === levels && all.every((w) => s.finders[w])),
     },
   })
 }

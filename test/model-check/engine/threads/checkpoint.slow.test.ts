@@ -9,9 +9,9 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type OpenFolder, openFolder } from "../../../../model-check/engine/threads/checkpoint-folder.ts"
-import { lastOf, Part } from "../../../../model-check/engine/threads/checkpoint.ts"
+import { latestCheckpoint, Part } from "../../../../model-check/engine/threads/checkpoint.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/threads/identity.ts"
-import { onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { parallelismObstacle, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import {
   add,
@@ -30,14 +30,14 @@ import { replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { everyKind, listsInstances, load, options } from "./random-source.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
-import { ended, outcome, said, until, verdicts } from "./said.ts"
+import { outcome, reportSummary, runToEnd, until, verdicts } from "./said.ts"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-checkpoint-"))
 afterAll(releaseReservedMemory)
 afterAll(() => fs.rmSync(root, { recursive: true }))
 
 /** The naive twin is too slow for larger models. */
-const MOST = 200
+const MAX_STATES = 200
 
 /** A checkpoint at the end of each level, and pages of one state. */
 const sizes = {
@@ -54,13 +54,13 @@ const sizes = {
   audit: 8,
 }
 
-const alone = new Threads(0)
+const noWorkers = new Threads(0)
 
 /** A search with checkpoints. */
-const kept = (
+const checkpointed = (
   model: Model<any>,
   options: SearchOptions,
-  { folder = join(root, "kept"), given, threads = alone }: {
+  { folder = join(root, "kept"), given, threads = noWorkers }: {
     readonly folder?: string
     readonly threads?: Threads | undefined
     readonly given?: unknown
@@ -100,18 +100,18 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks())
 
 /** Runs a search that crashes after each of these byte counts in turn, and then resumes it to completion. */
-const survived = (model: Model<any>, options: SearchOptions, kills: ReadonlyArray<number>) => {
+const runWithCrashes = (model: Model<any>, options: SearchOptions, kills: ReadonlyArray<number>) => {
   fs.rmSync(join(root, "kept"), { recursive: true, force: true })
   for (const bytes of kills) {
     left = bytes
     try {
-      return ended(kept(model, options))
+      return runToEnd(checkpointed(model, options))
     } catch (error) {
       if (!(error instanceof Killed)) throw error
     }
   }
   left = Infinity
-  return ended(kept(model, options))
+  return runToEnd(checkpointed(model, options))
 }
 
 const kills = fc.array(fc.oneof(fc.nat(3_000), fc.nat(30_000)), { maxLength: 4 })
@@ -127,7 +127,7 @@ const countedByTwin = (model: Model<any>, report: Report) => {
 
 /** The results of an uninterrupted single-threaded search; `undefined` if the model is too large or invalid. */
 const whole = (model: Model<any>, options: SearchOptions): unknown => {
-  const search = new ExplicitSearch(model, { ...options, maxStates: MOST })
+  const search = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
   const one = outcome(search)
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
 }
@@ -138,11 +138,11 @@ it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmet
     fc.assert(
       fc.property(described, options, kills, (described, options, kills) => {
         const model: Model<any> = load({ kind, described })
-        fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+        fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
         const one = whole(model, options)
         fc.pre(one !== undefined)
-        const report = survived(model, options, kills)
-        expect(said(report)).toEqual(one)
+        const report = runWithCrashes(model, options, kills)
+        expect(reportSummary(report)).toEqual(one)
         expect(counted(report)).toEqual(countedByTwin(model, report))
       }),
       { numRuns: runs, ...replay },
@@ -152,8 +152,8 @@ it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmet
 )
 
 /** Pools of zero, one and two workers. */
-const helpers = [alone, new Threads(1), new Threads(2)]
-afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
+const pools = [noWorkers, new Threads(1), new Threads(2)]
+afterAll(() => Promise.all(pools.map((threads) => threads.end())))
 
 /** Removes a part of the last checkpoint, as if its thread had been killed before it could write it. */
 const tear = (): void => {
@@ -187,19 +187,19 @@ it.each(
     fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
       const given = { kind, described }
       const model: Model<any> = load(given)
-      fc.pre(onlyAlone(model, options) === undefined && !listsInstances(described))
+      fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
       const one = whole(model, options)
       fc.pre(one !== undefined)
       fs.rmSync(join(root, "kept"), { recursive: true, force: true })
       for (const [threads, states, isTorn] of interrupts) {
-        const search = kept(model, options, { threads: helpers[threads], given })
+        const search = checkpointed(model, options, { threads: pools[threads], given })
         until(() => search.run(0) || search.progress().distinct >= states)
         search.stop("interrupted")
-        ended(search)
+        runToEnd(search)
         if (isTorn) tear()
       }
-      const report = ended(kept(model, options, { threads: helpers[last], given }))
-      expect(said(report)).toEqual(one)
+      const report = runToEnd(checkpointed(model, options, { threads: pools[last], given }))
+      expect(reportSummary(report)).toEqual(one)
       expect(counted(report)).toEqual(countedByTwin(model, report))
     }),
     { numRuns: runs, ...replay },
@@ -213,12 +213,12 @@ const GRAPH = {
 
 it("falls back to the previous checkpoint if a thread's part of the last one is missing", () => {
   const folder = join(root, "missing-part")
-  const search = kept(load(GRAPH), {}, { folder, threads: helpers[1], given: GRAPH })
+  const search = checkpointed(load(GRAPH), {}, { folder, threads: pools[1], given: GRAPH })
   until(() => search.run(0) || search.progress().distinct >= 50)
   search.stop("interrupted")
-  ended(search)
+  runToEnd(search)
   const place = { folder, run: "run-1" }
-  const numbers = () => lastOf(place)!.map((part) => (part.close(), part.header.number))
+  const numbers = () => latestCheckpoint(place)!.map((part) => (part.close(), part.header.number))
   const [last] = numbers() as [number]
   expect(numbers()).toEqual([last, last])
   fs.rmSync(join(folder, "run-1", `1.${last % 2}`))
@@ -237,7 +237,7 @@ slow("loses no state if a level ends just as an idle thread's wait times out", (
   const one = whole(model, {})
   for (let round = 0; round < 8; round++) {
     fs.rmSync(join(root, "kept"), { recursive: true, force: true })
-    const search = kept(model, {}, { threads: helpers[2], given: GRAPH })
+    const search = checkpointed(model, {}, { threads: pools[2], given: GRAPH })
     until(() => search.run(0) || search.progress().distinct >= 10 + 5 * round)
     wakeUps = 0
     until(() => search.run(0) || wakeUps > 0)
@@ -246,8 +246,8 @@ slow("loses no state if a level ends just as an idle thread's wait times out", (
     wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20)
     // Not an interrupt, which would write one more checkpoint.
     search.stop("error")
-    ended(search)
-    expect(said(ended(kept(model, {})))).toEqual(one)
+    runToEnd(search)
+    expect(reportSummary(runToEnd(checkpointed(model, {})))).toEqual(one)
   }
 }, 600_000)
 
@@ -269,19 +269,19 @@ const counter = (
   })
 
 /** Checkpoints the first levels of the counter. */
-const keptAt = (name: string) => {
+const checkpointAt = (name: string) => {
   const checkpoint = { folder: join(root, name) }
-  ended(kept(counter(), { maxDepth: 9 }, { folder: checkpoint.folder }))
+  runToEnd(checkpointed(counter(), { maxDepth: 9 }, { folder: checkpoint.folder }))
   return checkpoint
 }
 
-const refusal = async (model: Model<any>, options: CheckOptions) => {
+const rejection = async (model: Model<any>, options: CheckOptions) => {
   const { reason } = await Effect.runPromise(Effect.flip(check(model, options)))
   return reason.message
 }
 
 it("resumes with different limits, and again after the search has finished", async () => {
-  const checkpoint = keptAt("limits")
+  const checkpoint = checkpointAt("limits")
   for (const _ of [1, 2]) {
     expect(await Effect.runPromise(check(counter(), { checkpoint }))).toMatchObject({ verdict: "holds", distinct: 91 })
   }
@@ -296,30 +296,30 @@ it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly 
   { other: counter({ first: 1 }), reason: "the initial states have changed" },
   { other: counter({ step: 2 }), reason: "the model behaves differently now (it no longer reaches a stored state)" },
 ])("rejects a checkpoint if $reason", async ({ options, other, reason }) => {
-  const checkpoint = keptAt("other")
-  expect(await refusal(other, { ...options, checkpoint })).toContain(`belongs to a different search: ${reason}; `)
+  const checkpoint = checkpointAt("other")
+  expect(await rejection(other, { ...options, checkpoint })).toContain(`belongs to a different search: ${reason}; `)
 })
 
 it("rejects a checkpoint with different inputs or an unsupported format", async () => {
-  const checkpoint = { ...keptAt("given"), given: { "the region": "eu" } }
-  expect(await refusal(counter(), { checkpoint })).toContain("belongs to a different search: the region is new; ")
+  const checkpoint = { ...checkpointAt("given"), given: { "the region": "eu" } }
+  expect(await rejection(counter(), { checkpoint })).toContain("belongs to a different search: the region is new; ")
   fs.writeFileSync(join(checkpoint.folder, "search.json"), `{ "format": 1, "search": {} }`)
-  expect(await refusal(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 to 4")
+  expect(await rejection(counter(), { checkpoint })).toContain("has format 1, but this version reads 2 to 4")
 })
 
 it("reports a corrupt state journal", async () => {
-  const { folder } = keptAt("damaged")
+  const { folder } = checkpointAt("damaged")
   const path = join(folder, "run-1", "0.states")
   const bytes = fs.readFileSync(path)
   bytes[20] = 1 ^ (bytes[20] as number)
   fs.writeFileSync(path, bytes)
-  expect(await refusal(counter(), { checkpoint: { folder } })).toBe(
+  expect(await rejection(counter(), { checkpoint: { folder } })).toBe(
     `the checkpoint in ${folder} is damaged; delete it to start over`,
   )
 })
 
 it("falls back to the previous run if a checkpoint was partly deleted", async () => {
-  const checkpoint = keptAt("removed")
+  const checkpoint = checkpointAt("removed")
   const [run, half] = ["run-1", "run-2"].map((name) => join(checkpoint.folder, name)) as [string, string]
   fs.cpSync(run, half, { recursive: true })
   fs.rmSync(join(half, "0.states"))
@@ -349,7 +349,7 @@ it.each<{ readonly options: CheckOptions; readonly properties?: Properties; read
   },
 ])("rejects the checkpoint option if $reason", async ({ options, properties, reason }) => {
   const checkpoint = { folder: join(root, "none") }
-  expect(await refusal(counter({}, properties), { ...options, checkpoint })).toBe(
+  expect(await rejection(counter({}, properties), { ...options, checkpoint })).toBe(
     `this search does not support checkpoints: ${reason}`,
   )
   expect(fs.existsSync(checkpoint.folder)).toBe(false)
@@ -366,9 +366,9 @@ slow("reads traces from disk when memory is short", () => {
     properties: { corner: reachable((s) => s.a === 63 && s.b === 63 && s.c === 127) },
   })
   const searched = (memory: number, checkpoint?: OpenFolder) =>
-    ended(
+    runToEnd(
       new ParallelSearch(cube, { memory }, {
-        threads: alone,
+        threads: noWorkers,
         source: { module: "", model: "" },
         ...checkpoint && { folder: checkpoint },
       }),
@@ -380,7 +380,7 @@ slow("reads traces from disk when memory is short", () => {
   const memory = all.memoryBytes - 2 ** 21
   expect(searched(memory).stopped).toBe("memory")
   const report = searched(memory, openFolder(join(root, "cube"), {}))
-  expect(said(report)).toEqual(said(all))
+  expect(reportSummary(report)).toEqual(reportSummary(all))
   expect(report.properties[0]?.trace?.steps.at(-1)?.state).toEqual({ a: 63, b: 63, c: 127 })
 })
 
@@ -402,12 +402,12 @@ slow("restores set-valued lists and the permutation of a witness under symmetry 
     },
     properties: { lastIsServed: reachable((s) => s.served.p3 > 0) },
   })
-  const whole = said(ended(new ExplicitSearch(queue)))
+  const whole = reportSummary(runToEnd(new ExplicitSearch(queue)))
   for (let depth = 2; depth < whole.depth; depth++) {
     const given = { folder: join(root, `queue-${depth}`) }
-    ended(kept(queue, { maxDepth: depth }, given))
-    const report = ended(kept(queue, {}, given))
-    expect(said(report)).toEqual(whole)
+    runToEnd(checkpointed(queue, { maxDepth: depth }, given))
+    const report = runToEnd(checkpointed(queue, {}, given))
+    expect(reportSummary(report)).toEqual(whole)
     expect(report.properties[0]?.trace?.steps.at(-1)?.state["served"]).toEqual({ p1: 0, p2: 0, p3: 1 })
   }
 })
@@ -430,11 +430,11 @@ const moving = (point: typeof Point | typeof Schema.Any): Model<any> => {
 }
 
 it("restores class instances through the Schemas of their variables", async () => {
-  const whole = said(ended(new ExplicitSearch(moving(Point))))
+  const whole = reportSummary(runToEnd(new ExplicitSearch(moving(Point))))
   const given = { folder: join(root, "instances") }
-  ended(kept(moving(Point), { maxDepth: 5 }, given))
-  expect(said(ended(kept(moving(Point), {}, given)))).toEqual(whole)
-  expect(await refusal(moving(Schema.Any), { checkpoint: { folder: join(root, "any") } })).toContain(
+  runToEnd(checkpointed(moving(Point), { maxDepth: 5 }, given))
+  expect(reportSummary(runToEnd(checkpointed(moving(Point), {}, given)))).toEqual(whole)
+  expect(await rejection(moving(Schema.Any), { checkpoint: { folder: join(root, "any") } })).toContain(
     "cannot store class instances that are not described by a Schema of the model's variables",
   )
 })

@@ -11,7 +11,7 @@
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
-export type Mistake =
+export type BarrierBug =
   | "none"
   /** The sender decrements the idle count only after handing over the pieces. */
   | "counts too late"
@@ -41,7 +41,7 @@ export const levelProtocol = (
     readonly late?: number
     readonly pieces: number
     readonly maySuspend?: boolean
-    readonly mistake?: Mistake
+    readonly mistake?: BarrierBug
   },
 ): Model<any> => {
   const all = range(0, workers + late - 1)
@@ -186,11 +186,11 @@ export const levelProtocol = (
         if (other === all.length) {
           return { worker: { [w]: { does: "sleeps" } }, ...(mistake === "wakes too early" && { resting: 0 }) }
         }
-        const isLetIn = s.word[other] === WAITS && s.over === "no"
+        const isAdmitted = s.word[other] === WAITS && s.over === "no"
         return {
           worker: { [w]: { other: other + 1 } },
-          ...(isLetIn && { members: s.members + 1 }),
-          ...((isLetIn || s.word[other] === level) && { word: { [other]: BUSY } }),
+          ...(isAdmitted && { members: s.members + 1 }),
+          ...((isAdmitted || s.word[other] === level) && { word: { [other]: BUSY } }),
         }
       }),
 

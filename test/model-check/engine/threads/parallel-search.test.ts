@@ -3,25 +3,29 @@ import { isDeepStrictEqual } from "node:util"
 import { afterAll, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { type Help, onlyAlone, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import {
+  parallelismObstacle,
+  type ParallelOptions,
+  ParallelSearch,
+} from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { Model } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
 import { inFull, isSlice, replay } from "../../../replay.ts"
 import { everyKind, load, options } from "./random-source.ts"
-import { ended, outcome, verdicts } from "./said.ts"
+import { outcome, runToEnd, verdicts } from "./said.ts"
 
 /** Pools of one and two workers, reused by all searches. */
-const helpers = [new Threads(1), new Threads(2)]
-afterAll(() => Promise.all(helpers.map((threads) => threads.end())))
+const pools = [new Threads(1), new Threads(2)]
+afterAll(() => Promise.all(pools.map((threads) => threads.end())))
 
 const SOURCE = new URL("random-source.ts", import.meta.url).href
 
 /** The naive twin is too slow for larger models. */
-const MOST = 200
+const MAX_STATES = 200
 
 /** One state per page and a minimal table, so that even the smallest model transfers states and resizes the table. */
-const help = (threads: Threads, model: Model<any>, given: unknown, again = 0): Help => ({
+const parallelOptions = (threads: Threads, model: Model<any>, given: unknown, again = 0): ParallelOptions => ({
   threads,
   source: { module: SOURCE, model: model.name, given },
   sizes: { alone: 0, again, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0, probe: 4 },
@@ -45,12 +49,12 @@ it.each(
         (described, options, more, maxStates, again) => {
           const given = { kind, described }
           const model: Model<any> = load(given)
-          fc.pre(onlyAlone(model, options) === undefined)
-          const alone = new ExplicitSearch(model, { ...options, maxStates: MOST })
+          fc.pre(parallelismObstacle(model, options) === undefined)
+          const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)
           fc.pre(alone.stopped !== "max-states")
-          const threads = helpers[more] as Threads
-          const search = new ParallelSearch(model, options, help(threads, model, given, again))
+          const threads = pools[more] as Threads
+          const search = new ParallelSearch(model, options, parallelOptions(threads, model, given, again))
           const all = outcome(search)
           // Without the single-threaded rerun, a remark says that the counterexample may vary.
           const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
@@ -73,8 +77,10 @@ it.each(
           })
 
           // A limit never produces a wrong verdict, whichever thread reaches it.
-          const part = ended(new ParallelSearch(model, { ...options, maxStates }, help(threads, model, given)))
-          expect(part.distinct).toBe(ended(new ExplicitSearch(model, { ...options, maxStates })).distinct)
+          const part = runToEnd(
+            new ParallelSearch(model, { ...options, maxStates }, parallelOptions(threads, model, given)),
+          )
+          expect(part.distinct).toBe(runToEnd(new ExplicitSearch(model, { ...options, maxStates })).distinct)
           expect(part.verdict === "holds" && part.distinct < one.distinct).toBe(false)
           const known = new Map(one.properties.map(([name, verdict]) => [name, verdict]))
           for (const { name, verdict } of part.properties) expect(["incomplete", known.get(name)]).toContain(verdict)
@@ -97,19 +103,19 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
         const options = { ...given, keepGoing: false, symmetry: false }
         const source = { kind, described }
         const model: Model<any> = load(source)
-        fc.pre(onlyAlone(model, options) === undefined)
-        const single = new ExplicitSearch(model, { ...options, maxStates: MOST })
+        fc.pre(parallelismObstacle(model, options) === undefined)
+        const single = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
         const one = outcome(single)
         fc.pre(single.stopped !== "max-states")
-        const [first, ...others] = [new Threads(0), ...helpers].map((threads) => {
-          const { sizes, ...rest } = help(threads, model, source)
+        const [first, ...others] = [new Threads(0), ...pools].map((threads) => {
+          const { sizes, ...rest } = parallelOptions(threads, model, source)
           const search = new ParallelSearch(model, options, { ...rest, sizes: { ...sizes!, alone, canonical: true } })
           expect(outcome(search)).toEqual(one)
           return typeof one === "string" ? [] : counterexamples(model, search.report())
         })
         expect(others).toEqual([first, first])
         // The twin does not stop at a violation, so it needs a model that is small and valid beyond it.
-        const whole = outcome(new ExplicitSearch(model, { keepGoing: true, symmetry: false, maxStates: MOST }))
+        const whole = outcome(new ExplicitSearch(model, { keepGoing: true, symmetry: false, maxStates: MAX_STATES }))
         const twin = typeof whole !== "string" && whole.stopped === undefined ? naiveTwin(model) : undefined
         for (const { name, parameters, trace } of first ?? []) {
           expect(naiveReplay(model, trace!, name, parameters)).toBeUndefined()
@@ -137,9 +143,9 @@ it("reports a canonical counterexample that does not depend on the order in whic
   const advance = model.actions["advance"]!
   const reversed = { ...model, actions: { advance: { ...advance, parameters: { name: ["z", "y", "x"] } } } }
   const lastState = (model: Model<any>, canonical: boolean) => {
-    const { sizes, ...rest } = help(new Threads(0), model, GRID)
+    const { sizes, ...rest } = parallelOptions(new Threads(0), model, GRID)
     const search = new ParallelSearch(model, {}, { ...rest, sizes: { ...sizes!, canonical } })
-    return ended(search).properties[0]!.trace!.steps.at(-1)!.state
+    return runToEnd(search).properties[0]!.trace!.steps.at(-1)!.state
   }
   expect(lastState(reversed, false)).not.toEqual(lastState(model, false))
   expect(lastState(reversed, true)).toEqual(lastState(model, true))
@@ -147,7 +153,8 @@ it("reports a canonical counterexample that does not depend on the order in whic
 
 it("says that a counterexample may vary, if several threads found it and the search is too large to repeat", () => {
   const model = load(GRID)
-  const remarks = (again: number) => ended(new ParallelSearch(model, {}, help(helpers[0]!, model, GRID, again))).remarks
+  const remarks = (again: number) =>
+    runToEnd(new ParallelSearch(model, {}, parallelOptions(pools[0]!, model, GRID, again))).remarks
   expect(remarks(0)).toEqual([expect.stringContaining("the next run may show a different one")])
   expect(remarks(Infinity)).toBeUndefined()
 })

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../../src/index.ts"
-import { type CheckpointMistake, checkpointProtocol } from "./checkpoint-protocol.ts"
-import { levelProtocol, type Mistake } from "./level-protocol.ts"
-import { type TableMistake, tableProtocol } from "./table-protocol.ts"
+import { type CheckpointBug, checkpointProtocol } from "./checkpoint-protocol.ts"
+import { type BarrierBug, levelProtocol } from "./level-protocol.ts"
+import { type TableBug, tableProtocol } from "./table-protocol.ts"
 
 const checked = (model: Model<any>) => {
   const search = new ExplicitSearch(model, { maxStates: 200_000 })
@@ -26,7 +26,7 @@ it.each([
   expect(checked(levelProtocol(given))).toMatchObject({ verdict: "holds" })
 })
 
-it.each<{ readonly mistake: Mistake; readonly violates: string; readonly steps: number }>([
+it.each<{ readonly mistake: BarrierBug; readonly violates: string; readonly steps: number }>([
   { mistake: "counts too late", violates: "complete", steps: 25 },
   { mistake: "rests in any level", violates: "barrier", steps: 13 },
   { mistake: "wakes too early", violates: "complete", steps: 17 },
@@ -45,7 +45,7 @@ it("the shared table reports a state as new to exactly one thread", () => {
   expect(checked(tableProtocol())).toMatchObject({ verdict: "holds" })
 })
 
-it.each<{ readonly mistake: TableMistake; readonly steps: number }>([
+it.each<{ readonly mistake: TableBug; readonly steps: number }>([
   { mistake: "looks before it enters", steps: 19 },
   { mistake: "does not wait for the second lane", steps: 18 },
   { mistake: "takes a place without compare-and-swap", steps: 18 },
@@ -60,7 +60,7 @@ it.each([{ threads: 1, levels: 5 }, { threads: 3, levels: 5 }])(
   },
 )
 
-it.each<{ readonly mistake: CheckpointMistake; readonly violates: string; readonly steps: number }>([
+it.each<{ readonly mistake: CheckpointBug; readonly violates: string; readonly steps: number }>([
   { mistake: "has one file", violates: "survives", steps: 4 },
   { mistake: "writes nothing when it comes late", violates: "survives", steps: 6 },
   { mistake: "names itself alone", violates: "whole", steps: 8 },

@@ -9,13 +9,13 @@ import type { ParallelSearch } from "../../../../model-check/engine/threads/para
 import { isModelError } from "../../../../src/model/errors.ts"
 
 /** Milliseconds after which threads on a small model count as deadlocked. No timer can end a test that never yields. */
-const PATIENCE = 60_000
+const DEADLOCK_TIMEOUT = 60_000
 /** Deadlocked workers cannot join later searches, so those fail immediately. */
 let areStuck = false
 
 /** Calls `isDone` until it returns true, or throws at the timeout. */
 export const until = (isDone: () => boolean): void => {
-  const deadline = Date.now() + PATIENCE
+  const deadline = Date.now() + DEADLOCK_TIMEOUT
   while (!isDone()) {
     areStuck ||= Date.now() > deadline
     if (areStuck) throw new Error("the search does not end")
@@ -23,13 +23,13 @@ export const until = (isDone: () => boolean): void => {
 }
 
 /** Searches to the end. */
-export const ended = (search: ExplicitSearch | ParallelSearch): Report => {
+export const runToEnd = (search: ExplicitSearch | ParallelSearch): Report => {
   until(() => search.run(Infinity))
   return search.report()
 }
 
 /** The parts of a report that depend neither on scheduling nor on caching. */
-export const said = (
+export const reportSummary = (
   { coverage, depth, distinct, generated, outside, properties, stuttering, verdict, ...report }: Report,
 ) => ({
   ...{ verdict, distinct, generated, depth, stuttering, outside },
@@ -45,7 +45,7 @@ export const said = (
 /** The summary of a search, or the tag of its model error. */
 export const outcome = (search: ExplicitSearch | ParallelSearch) => {
   try {
-    return said(ended(search))
+    return reportSummary(runToEnd(search))
   } catch (error) {
     if (!isModelError(error)) throw error
     return error._tag

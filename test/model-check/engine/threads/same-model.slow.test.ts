@@ -3,8 +3,8 @@ import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { load } from "../../fixtures/closed-over.ts"
 import { touchstone } from "../../touchstone.ts"
-import { runnersInMemory, searched } from "../cluster/runners-in-memory.ts"
-import { ended } from "./said.ts"
+import { runnersInMemory, searchAsRunner } from "../cluster/runners-in-memory.ts"
+import { runToEnd } from "./said.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())
@@ -12,7 +12,7 @@ afterAll(() => threads.end())
 const sizes = { alone: 1, again: Infinity, page: 1, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0 }
 
 /** Searches with a worker that loads a fixture, after waiting for it to arrive or decline. */
-const helped = async (fixture: string, given?: unknown) => {
+const searchWithWorker = async (fixture: string, given?: unknown) => {
   const module = new URL(`../../fixtures/${fixture}.ts`, import.meta.url).href
   const help = vi.spyOn(threads, "help")
   const search = new ParallelSearch(load(), {}, { threads, source: { module, model: "count", given }, sizes })
@@ -21,7 +21,7 @@ const helped = async (fixture: string, given?: unknown) => {
   let result: ReturnType<Threads["result"]>
   await vi.waitUntil(() => (result = threads.result(1)) ?? words.at(-1) !== 0, { timeout: 300_000 })
   if (result !== undefined) vi.spyOn(threads, "result").mockReturnValue(result)
-  const { remarks, verdict } = ended(search)
+  const { remarks, verdict } = runToEnd(search)
   vi.restoreAllMocks()
   return { remarks, verdict, threads: search.threads }
 }
@@ -34,16 +34,16 @@ const OTHERS = [
 
 describe("a worker thread", () => {
   it("joins if it loads the same model", async () => {
-    expect(await helped("closed-over")).toEqual({ verdict: "violated", threads: 2 })
+    expect(await searchWithWorker("closed-over")).toEqual({ verdict: "violated", threads: 2 })
   })
 
   it.each(OTHERS)("does not join if its functions close over %j", async (given, what) => {
     const remark = `the search ran on a single thread: when the model is loaded again, ${what} has changed`
-    expect(await helped("closed-over", given)).toEqual({ verdict: "violated", threads: 1, remarks: [remark] })
+    expect(await searchWithWorker("closed-over", given)).toEqual({ verdict: "violated", threads: 1, remarks: [remark] })
   })
 
   it("does not join if loading draws a random number", async () => {
-    expect(await helped("by-chance")).toEqual({
+    expect(await searchWithWorker("by-chance")).toEqual({
       verdict: "violated",
       threads: 1,
       remarks: [expect.stringContaining("loading the model calls crypto.randomInt() in by-chance.ts:9")],
@@ -54,7 +54,7 @@ describe("a worker thread", () => {
 describe("a cluster", () => {
   it.each([OTHERS[0], OTHERS[2]])("rejects a runner whose functions close over %j", async (given, what) => {
     const [first, second] = runnersInMemory(2)
-    const [error] = await Promise.all([searched(load(), {}, first!), searched(load(given), {}, second!)])
+    const [error] = await Promise.all([searchAsRunner(load(), {}, first!), searchAsRunner(load(given), {}, second!)])
     expect(String(error)).toContain(`r2 is running a different search: ${what} differs`)
   })
 

@@ -13,7 +13,7 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { range } from "../../../../src/index.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
-import { ended, said } from "./said.ts"
+import { reportSummary, runToEnd } from "./said.ts"
 
 const folder = join(fs.mkdtempSync(join(tmpdir(), "touchstone-suspension-")), "checkpoint")
 afterAll(releaseReservedMemory)
@@ -25,7 +25,7 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks())
 
 const model = TwoPhase({ rms: 3 })
-const whole = said(ended(new ExplicitSearch(model)))
+const whole = reportSummary(runToEnd(new ExplicitSearch(model)))
 
 const checking = (options: CheckOptions) => check(model, { ...options, checkpoint: { folder } })
 const checked = (options: CheckOptions = {}) => Effect.runPromise(checking(options))
@@ -54,7 +54,7 @@ it.each<readonly [string, () => CheckOptions]>([
   expect(report).toMatchObject({ verdict: "incomplete", stopped })
   expect(report.distinct).toBeGreaterThan(50)
   expect(await stored()).toBe(report.distinct)
-  expect(said(await checked())).toEqual(whole)
+  expect(reportSummary(await checked())).toEqual(whole)
 })
 
 it("writes a checkpoint when its fiber is interrupted", async () => {
@@ -63,14 +63,14 @@ it("writes a checkpoint when its fiber is interrupted", async () => {
   await promise
   await Effect.runPromise(Fiber.interrupt(fiber))
   expect(await stored()).toBeGreaterThanOrEqual(100)
-  expect(said(await checked())).toEqual(whole)
+  expect(reportSummary(await checked())).toEqual(whole)
 })
 
 /** Pages of two states, and no regular checkpoint after the first. */
 const sizes = { alone: 0, again: 0, page: 2, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 1e6, audit: 16 }
 
 const search = (options: { maxStates?: number; maxDepth?: number }, most = sizes.most) =>
-  ended(
+  runToEnd(
     new ParallelSearch(model, options, {
       threads: new Threads(0),
       source: { module: "", model: "" },
@@ -88,7 +88,7 @@ it("makes progress within a level, even if a resumed search has a lower depth bo
     ;({ distinct } = report)
   }
   expect(new Set(depths).size).toBeLessThan(depths.length / 2)
-  expect(said(search({}))).toEqual(whole)
+  expect(reportSummary(search({}))).toEqual(whole)
 })
 
 it("finishes a suspended level before it starts the next, so that threads keep paths shortest", () => {
@@ -106,5 +106,5 @@ it("finishes a suspended level before it starts the next, so that threads keep p
 it("writes a checkpoint before the table of fingerprints is full", () => {
   const { distinct, stopped } = search({}, 8)
   expect([stopped, search({ maxDepth: 1 }).distinct]).toEqual(["memory", distinct])
-  expect(said(search({}))).toEqual(whole)
+  expect(reportSummary(search({}))).toEqual(whole)
 })

@@ -10,7 +10,7 @@
 import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
-export type TableMistake =
+export type TableBug =
   | "none"
   /** A thread checks for a resize before it registers as a user of the table. */
   | "looks before it enters"
@@ -23,7 +23,7 @@ export type TableMistake =
 const FINGERPRINTS = [[1, 1], [1, 1], [1, 2]] as const
 
 /** Threads that insert one fingerprint each, and one that resizes the table. */
-export const tableProtocol = (mistake: TableMistake = "none"): Model<any> => {
+export const tableProtocol = (mistake: TableBug = "none"): Model<any> => {
   const threads = range(0, FINGERPRINTS.length - 1)
   const places = range(0, FINGERPRINTS.length - 1)
   const lane = [0, 1, 2]

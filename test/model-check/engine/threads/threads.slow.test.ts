@@ -4,12 +4,12 @@ import { KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
 import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
-import { SharedDecisions, Undecidable } from "../../../../model-check/engine/threads/shared-decisions.ts"
-import { share, tableBytes } from "../../../../model-check/engine/threads/shared-memory.ts"
+import { DecisionConflict, SharedDecisions } from "../../../../model-check/engine/threads/shared-decisions.ts"
+import { createSharedMemory, tableBytes } from "../../../../model-check/engine/threads/shared-memory.ts"
 import { SharedSet } from "../../../../model-check/engine/threads/shared-set.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { ended } from "./said.ts"
+import { runToEnd } from "./said.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())
@@ -23,7 +23,7 @@ it("a worker declines if it loads a different model of the same name", async () 
     source: { ...source, given: 4 },
     identity: identityOf(model, {}),
     options: {},
-    shared: share(2, sizes),
+    shared: createSharedMemory(2, sizes),
   }
   threads.help(task)
   const { reason } = await vi.waitUntil(() => threads.result(1), { timeout: 60_000 })
@@ -33,11 +33,11 @@ it("a worker declines if it loads a different model of the same name", async () 
 it("repeats the search on one thread if a worker returns no results", () => {
   const result = threads.result.bind(threads)
   const silent = vi.spyOn(threads, "result").mockImplementation((thread) => {
-    const said = result(thread)
-    return said && { search: said.search }
+    const response = result(thread)
+    return response && { search: response.search }
   })
   const search = new ParallelSearch(model, {}, { threads, source, sizes })
-  expect(ended(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect(runToEnd(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
   expect(search.threads).toBe(1)
   silent.mockRestore()
 })
@@ -46,28 +46,35 @@ it("times out if a worker does not respond to a path request", async () => {
   const impatient = new Threads(1, 20)
   // The worker loads a different model, so it has no search and never responds.
   const other = { ...source, given: 4 }
-  impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: share(2, sizes) })
+  impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: createSharedMemory(2, sizes) })
   expect([impatient.path(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
   await impatient.end()
 })
 
 it("repeats the search on one thread if a worker that holds part of a trace is lost", () => {
   const result = threads.result.bind(threads)
-  const far = { property: "consistent", depth: 2, parameters: {}, path: { start: { thread: 1, state: 0 }, steps: [] } }
+  const remote = {
+    property: "consistent",
+    depth: 2,
+    parameters: {},
+    path: { start: { thread: 1, state: 0 }, steps: [] },
+  }
   vi.spyOn(threads, "result").mockImplementation((thread) => {
-    const said = result(thread)
-    return said?.partial === undefined ? said : { ...said, partial: { ...said.partial, found: [far] } }
+    const response = result(thread)
+    return response?.partial === undefined
+      ? response
+      : { ...response, partial: { ...response.partial, found: [remote] } }
   })
   const path = vi.spyOn(threads, "path").mockReturnValue(undefined)
   const search = new ParallelSearch(model, {}, { threads, source, sizes })
-  expect(ended(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect(runToEnd(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
   expect([search.threads, path.mock.calls.length]).toEqual([1, 1])
   vi.restoreAllMocks()
 })
 
 it("presizes the shared table from the expected number of states", () => {
-  const placesAfter = (count: number, expected: number) => {
-    const shared = share(1, { ...sizes, log2: 6, most: 20 })
+  const capacityAfter = (count: number, expected: number) => {
+    const shared = createSharedMemory(1, { ...sizes, log2: 6, most: 20 })
     const set = new SharedSet(shared, new LevelBarrier(shared, 0), expected)
     const lanes = Int32Array.from({ length: count }, (_, index) => Math.imul(index + 1, 0x9e3779b1))
     const found = new Int32Array(1)
@@ -79,8 +86,8 @@ it("presizes the shared table from the expected number of states", () => {
     expect([answers(), answers()]).toEqual([new Set([FRESH]), new Set([KNOWN])])
     return tableBytes(shared) / 8
   }
-  expect([placesAfter(200, 0), placesAfter(200, 1e9)]).toEqual([1_024, 1_024])
-  expect([placesAfter(200, 10_000), placesAfter(10_000, 10_000)]).toEqual([16_384, 16_384])
+  expect([capacityAfter(200, 0), capacityAfter(200, 1e9)]).toEqual([1_024, 1_024])
+  expect([capacityAfter(200, 10_000), capacityAfter(10_000, 10_000)]).toEqual([16_384, 16_384])
 })
 
 it("shares the first thread's decision on whether a list of names is a set", () => {
@@ -88,7 +95,7 @@ it("shares the first thread's decision on whether a list of names is a set", () 
   const [one, other] = [new SharedDecisions(words), new SharedDecisions(words)]
   one.set("voters", true)
   other.set("queue", false)
-  expect(() => other.set("voters", false)).toThrow(Undecidable)
-  expect(() => other.set("no room", false)).toThrow(Undecidable)
+  expect(() => other.set("voters", false)).toThrow(DecisionConflict)
+  expect(() => other.set("no room", false)).toThrow(DecisionConflict)
   expect([one.get("queue"), other.get("voters"), other.get("unseen")]).toEqual([false, true, undefined])
 })

@@ -42,7 +42,7 @@ describe("a guided walk", () => {
 
   it("with slow instances is reproduced by its segments, whose seeds encode the slowness", () => {
     let slow = 0
-    const walksAlike = fc.property(systemDescription.map(randomSystem), many, (model, choices) => {
+    const isReproduced = fc.property(systemDescription.map(randomSystem), many, (model, choices) => {
       const [walk, again] = [guidedWalks(model, { slows: true }), walks(model)]
       for (const segment of choices) {
         const { segments, trace } = walk(segment)
@@ -50,7 +50,7 @@ describe("a guided walk", () => {
         if (segments.some(([seed = 0]) => seed >= 2 ** 32)) slow++
       }
     })
-    fc.assert(walksAlike, { numRuns: models(30), ...replay })
+    fc.assert(isReproduced, { numRuns: models(30), ...replay })
     expect(slow).toBeGreaterThan(inFull(10))
   })
 
@@ -60,14 +60,14 @@ describe("a guided walk", () => {
     "in bursts of %s is reproduced by its segments, even if they are read after later walks",
     (_, described) => {
       const seen = ({ length, reached, trace, violation }: Walk) => [length, reached, encode(trace), violation]
-      const walksAlike = fc.property(described, many, (model, choices) => {
+      const isReproduced = fc.property(described, many, (model, choices) => {
         const [walk, again] = [guidedWalks(model, { bursts: true }), walks(model)]
         for (const [index, walked] of choices.map(walk).entries()) {
           expect(walked.length).toBeLessThanOrEqual(Math.max(0, choices[index]!.length - 1))
           expect(seen(again(...walked.segments))).toEqual(seen(walked))
         }
       })
-      fc.assert(walksAlike, { numRuns: models(50), ...replay })
+      fc.assert(isReproduced, { numRuns: models(50), ...replay })
     },
   )
 
@@ -102,13 +102,13 @@ describe("a guided walk", () => {
     },
     properties: { shut: always((s) => s.digits.length < digits) },
   })
-  const opensWithin = (most: number, walk: (numbers: ReadonlyArray<number>) => { readonly violation: unknown }) =>
+  const opensWithin = (runs: number, walk: (numbers: ReadonlyArray<number>) => { readonly violation: unknown }) =>
     fc.check(
       fc.property(
         fc.array(fc.nat(), { minLength: 9, maxLength: 9 }),
         (segment) => walk(segment).violation === undefined,
       ),
-      { seed: 1, numRuns: most },
+      { seed: 1, numRuns: runs },
     ).failed
 
   it("finds a bug that needs many unlikely steps in a row", () => {

@@ -30,7 +30,7 @@ const isShorterWithout = (model: Model<any>, { steps }: Trace, decides: (trace: 
   })
 
 /** Expects every verdict to be correct, and every trace to be a minimal, replayable behaviour of the model. */
-const expectTruth = (model: Model<any>): number => {
+const expectSound = (model: Model<any>): number => {
   const report = walked(model, { walks: 30, depth: 20, keepGoing: true, seed: 5 })
   expect(report.verdict).not.toBe("holds")
   expect(report.walks).toBe(30)
@@ -67,9 +67,9 @@ describe("a search by walks", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
-        decided += expectTruth(model)
+        decided += expectSound(model)
         for (const [name, property] of Object.entries(model.properties)) {
-          expectTruth({ ...model, properties: { [name]: property } })
+          expectSound({ ...model, properties: { [name]: property } })
         }
       }),
       { numRuns: models(20), ...replay },
@@ -81,7 +81,7 @@ describe("a search by walks", () => {
     let decided = 0
     fc.assert(
       fc.property(systemDescription, (description) => {
-        decided += expectTruth(randomSystem(description))
+        decided += expectSound(randomSystem(description))
       }),
       { numRuns: models(15), ...replay },
     )
@@ -130,8 +130,8 @@ describe("a search by walks", () => {
     const sliced = new WalkSearch(paxosRegister({ clients: 3 }), options)
     while (!sliced.run(0));
     const whole = walked(paxosRegister({ clients: 3 }), options)
-    const lasting = (report: Report) => ({ ...report, seconds: 0 })
-    expect(lasting(sliced.report())).toEqual(lasting(whole))
+    const untimed = (report: Report) => ({ ...report, seconds: 0 })
+    expect(untimed(sliced.report())).toEqual(untimed(whole))
     expect(walked(paxosRegister({ clients: 3 }), { ...options, seed: 4 }).generated).not.toBe(whole.generated)
   })
 

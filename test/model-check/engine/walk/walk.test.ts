@@ -125,17 +125,17 @@ describe("a walk", () => {
     { what: "little", most: 7 },
   ])("checks new steps against a step property that reads $what", ({ most }) => {
     const { action, model, step } = variables({ one: range(0, most), other: range(0, most), n: [0, 1] })
-    const begins = range(0, 7).map((one) => ({ one, other: 0, n: 0 }) as const)
+    const starts = range(0, 7).map((one) => ({ one, other: 0, n: 0 }) as const)
     const walk = walks(model({
       name: "begins",
-      initial: begins,
+      initial: starts,
       actions: { go: action((s) => s.n === 0 && { n: 1 }) },
       properties: { few: step((before) => before.one + before.other < 4) },
     }))
     const walked = range(1, 50).map((number) => walk([number, 0]))
-    const begun = walked.map(({ trace }) => Number(trace.steps[0]?.state["one"]))
-    expect(new Set(begun).size).toBe(8)
-    expect(walked.map(({ violation }) => violation !== undefined)).toEqual(begun.map((one) => one >= 4))
+    const started = walked.map(({ trace }) => Number(trace.steps[0]?.state["one"]))
+    expect(new Set(started).size).toBe(8)
+    expect(walked.map(({ violation }) => violation !== undefined)).toEqual(started.map((one) => one >= 4))
   })
 
   it("takes one step per number after the first, and keeps its trace after later walks", () => {
@@ -160,7 +160,7 @@ describe("a walk", () => {
   })
 
   slow("is unchanged by a segment without steps", () => {
-    const walksAlike = fc.property(
+    const isUnchanged = fc.property(
       systemDescription.map(randomSystem),
       numbers,
       fc.nat(),
@@ -170,7 +170,7 @@ describe("a walk", () => {
         expect(encode(walk(one, [seed], other).trace)).toBe(encode(walk(one, other).trace))
       },
     )
-    fc.assert(walksAlike, { numRuns: models(30), ...replay })
+    fc.assert(isUnchanged, { numRuns: models(30), ...replay })
   })
 
   it("keeps its other steps when an independent step is removed", () => {
@@ -208,8 +208,8 @@ describe("a walk", () => {
 
   it("starts in an initial state that the first number chooses", () => {
     const walk = walks(counting)
-    const begins = new Set(Array.from({ length: 50 }, (_, number) => walk([number]).trace.steps[0]?.state["n"]))
-    expect(begins).toEqual(new Set([0, 1]))
+    const starts = new Set(Array.from({ length: 50 }, (_, number) => walk([number]).trace.steps[0]?.state["n"]))
+    expect(starts).toEqual(new Set([0, 1]))
   })
 
   it("ends when no step is enabled, and reports the deadlock", () => {

@@ -13,7 +13,7 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { replay } from "../../../replay.ts"
 import { randomHistory, subjects } from "../histories/random-history.ts"
-import { refusalOf } from "../histories/refusal.ts"
+import { parseErrorOf } from "../histories/refusal.ts"
 
 const read = (lines: ReadonlyArray<string>, object: RecordableName = "register", options?: ReadingOptions) => {
   const reader = new HistoryReader(object, options)
@@ -21,10 +21,10 @@ const read = (lines: ReadonlyArray<string>, object: RecordableName = "register",
   return reader.end()
 }
 
-const refusal = (...given: Parameters<typeof read>): string => refusalOf(() => read(...given))
+const errorOf = (...given: Parameters<typeof read>): string => parseErrorOf(() => read(...given))
 
-const asked = `{"process":"a","_tag":"Invoked","operation":{"_tag":"Read"}}`
-const told = `{"process":"a","_tag":"Ok","result":{"_tag":"ReadOk","value":1}}`
+const invocation = `{"process":"a","_tag":"Invoked","operation":{"_tag":"Read"}}`
+const response = `{"process":"a","_tag":"Ok","result":{"_tag":"ReadOk","value":1}}`
 
 describe("JSON Lines histories", () => {
   const names: { readonly [subject: string]: RecordableName } = {
@@ -66,62 +66,62 @@ describe("JSON Lines histories", () => {
   })
 
   it("may have blank lines, a byte order mark and CRLF line endings", () => {
-    expect(read([`\uFEFF${asked}\r`, "", `${told}\r`])).toHaveLength(1)
+    expect(read([`\uFEFF${invocation}\r`, "", `${response}\r`])).toHaveLength(1)
   })
 
   it("report the line of each invocation", () => {
     const reader = new HistoryReader("register")
-    for (const line of ["", asked, told, "", asked]) reader.read(line)
+    for (const line of ["", invocation, response, "", invocation]) reader.read(line)
     expect(reader.end()).toHaveLength(2)
     expect(reader.lines).toEqual([2, 5])
   })
 
   it.each([
-    [[asked, told.slice(0, 30)], "line 2, column 28: Unterminated string"],
+    [[invocation, response.slice(0, 30)], "line 2, column 28: Unterminated string"],
     [["{'process': 1}"], "line 1, column 2: Expected property name or '}'"],
     [["3"], "line 1, column 1: an event must be an object with a _tag: Invoked, Ok, Failed, Unknown"],
     [
-      [asked.replace("Invoked", "Invoke")],
+      [invocation.replace("Invoked", "Invoke")],
       "line 1, column 23: an event must be one of Invoked, Ok, Failed, Unknown, not Invoke, at _tag",
     ],
     [
-      [asked.replace("Read", "Reed")],
+      [invocation.replace("Read", "Reed")],
       "line 1, column 53: an operation must be one of Read, Write, not Reed, at operation._tag",
     ],
-    [[asked.replace(`"Read"`, `"Write"`)], "line 1, column 45: Missing key, at operation.value"],
-    [[asked.replace(`"a"`, "true")], "line 1, column 12: Expected string | number, at process"],
+    [[invocation.replace(`"Read"`, `"Write"`)], "line 1, column 45: Missing key, at operation.value"],
+    [[invocation.replace(`"a"`, "true")], "line 1, column 12: Expected string | number, at process"],
     [
-      [asked.replace(`"Read"`, `"Read","value":1`)],
+      [invocation.replace(`"Read"`, `"Read","value":1`)],
       "line 1, column 68: Expected no excess property, at operation.value",
     ],
     [
-      [asked, told.replace(":1", `:${"[".repeat(50_000)}${"]".repeat(50_000)}`)],
+      [invocation, response.replace(":1", `:${"[".repeat(50_000)}${"]".repeat(50_000)}`)],
       "line 2, column 560: this value is nested more than 500 levels deep",
     ],
     [
-      [asked.replace("operation", "opertion")],
+      [invocation.replace("operation", "opertion")],
       "line 1, column 44: unknown field opertion; did you mean operation?",
     ],
-    [[told], "line 1, column 1: a gets the outcome Ok, but has no pending operation"],
+    [[response], "line 1, column 1: a gets the outcome Ok, but has no pending operation"],
     [
-      [asked, asked],
+      [invocation, invocation],
       "line 2, column 1: a invokes an operation while another is pending; use a separate process for each",
     ],
     [[], "line 1, column 1: no operations found; is the file in another format?"],
   ])("are rejected with the position of the error: %#", (lines, message) => {
-    expect(refusal(lines)).toBe(message)
+    expect(errorOf(lines)).toBe(message)
   })
 
   it("are rejected if times go backwards, or timed operations are mixed with events", () => {
     const whole = (invoked: number, at: number) =>
       `{"process":"a","operation":{"_tag":"Read"},"invoked":${invoked},"outcome":{"_tag":"Failed","at":${at}}}`
-    expect(refusal([whole(0, 1), whole(3, 2)])).toBe(
+    expect(errorOf([whole(0, 1), whole(3, 2)])).toBe(
       "line 2, column 1: a invoked it at 3, but it completed earlier, at 2",
     )
-    expect(refusal([whole(0, 1), asked])).toContain(
+    expect(errorOf([whole(0, 1), invocation])).toContain(
       "line 2, column 1: events and operations cannot be mixed",
     )
-    expect(refusal([asked, whole(0, 1)])).toContain(
+    expect(errorOf([invocation, whole(0, 1)])).toContain(
       "line 2, column 1: events and operations cannot be mixed",
     )
   })
@@ -219,7 +219,9 @@ describe("Jepsen's histories", () => {
       ["mutex", [["acquire", "nil", "nil"], ["release", "nil", "nil"]]],
     ] as const,
   )("translate to valid operations of a %s", (object, functions) => {
-    const lines = functions.flatMap(([f, asked, told]) => [ednOf("invoke", f, asked), ednOf("ok", f, told)])
+    const lines = functions.flatMap((
+      [f, invocation, response],
+    ) => [ednOf("invoke", f, invocation), ednOf("ok", f, response)])
     const operations = jepsen(lines, object)
     expect(operations).toHaveLength(functions.length)
     // As JSON they pass the object's schemas.
@@ -241,25 +243,25 @@ describe("Jepsen's histories", () => {
     [["{:process 0]}"], "line 1, column 12: unmatched ]"],
     [[ednOf("ok", "read", "nil")], "line 1, column 1: 0 gets the outcome Ok, but has no pending operation"],
   ])("are rejected with the position of the error: %#", (lines, message) => {
-    expect(refusal(lines, "register", { format: "jepsen" })).toContain(message)
+    expect(errorOf(lines, "register", { format: "jepsen" })).toContain(message)
   })
 
   it("are rejected if a value is invalid for the object", () => {
     const cas = ednOf("invoke", "cas", "3")
-    expect(refusal([cas], "compare-and-set-register", { format: "jepsen" })).toContain("invalid value for :cas")
-    expect(refusal([ednOf("invoke", "read", "nil")], "key-value-store", { format: "jepsen" })).toContain(
+    expect(errorOf([cas], "compare-and-set-register", { format: "jepsen" })).toContain("invalid value for :cas")
+    expect(errorOf([ednOf("invoke", "read", "nil")], "key-value-store", { format: "jepsen" })).toContain(
       "expected a :key, or",
     )
-    expect(refusal([ednOf("invoke", "read", "nil")], "semaphore", { format: "jepsen" })).toContain(
+    expect(errorOf([ednOf("invoke", "read", "nil")], "semaphore", { format: "jepsen" })).toContain(
       "Jepsen histories of a semaphore are not supported",
     )
-    expect(refusal([ednOf("invoke", "transfer", "5")], "bank", { format: "jepsen" })).toContain(
+    expect(errorOf([ednOf("invoke", "transfer", "5")], "bank", { format: "jepsen" })).toContain(
       "invalid value for :transfer",
     )
-    expect(refusal([ednOf("invoke", "read", "nil")], "register", { format: "jepsen", independent: true })).toContain(
+    expect(errorOf([ednOf("invoke", "read", "nil")], "register", { format: "jepsen", independent: true })).toContain(
       "each :value must be a [key value] pair, like [3 nil]",
     )
-    expect(refusal(["INFO jepsen.util - 0 :invoke :read"], "register", { format: "jepsen-log" })).toContain(
+    expect(errorOf(["INFO jepsen.util - 0 :invoke :read"], "register", { format: "jepsen-log" })).toContain(
       "line 1, column 20: four fields",
     )
   })

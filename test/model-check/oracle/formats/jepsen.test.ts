@@ -11,7 +11,7 @@ import {
   recordableObjects,
 } from "../../../../model-check/oracle/index.ts"
 import { models, replay } from "../../../replay.ts"
-import { refusalOf } from "../histories/refusal.ts"
+import { parseErrorOf } from "../histories/refusal.ts"
 
 const readerOf = (text: string, as: RecordableName, options: ReadingOptions) => {
   const reader = new HistoryReader(as, options)
@@ -25,10 +25,10 @@ const read = (text: string, as: RecordableName = "register", options: ReadingOpt
 const verdict = (text: string, as: RecordableName = "register", options: ReadingOptions = {}) =>
   judge(recordableObjects[as].make({}), read(text, as, options)).verdict
 
-const refusal = (...given: Parameters<typeof read>): string => refusalOf(() => read(...given))
+const errorOf = (...given: Parameters<typeof read>): string => parseErrorOf(() => read(...given))
 
 /** A history of one write, followed by a read from another process. */
-const seen = (written: string, found: string) =>
+const writeThenRead = (written: string, found: string) =>
   [
     `{:process 0, :type :invoke, :f :write, :value ${written}}`,
     `{:process 0, :type :ok, :f :write, :value ${written}}`,
@@ -81,11 +81,11 @@ describe("Jepsen's operations", () => {
   it("are parsed wherever the chunks are split", () => {
     const text = `#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value "a \\"b\\" {"} #inst "2024-01-01"`
       .slice(0, -19)
-    const told = "\n{:process 0, :type :ok, :f :write, :value \\{}"
+    const response = "\n{:process 0, :type :ok, :f :write, :value \\{}"
     for (let cut = 0; cut < text.length; cut++) {
       const reader = new HistoryReader("register", { format: "jepsen" })
       reader.readText(text.slice(0, cut))
-      reader.readText(text.slice(cut) + told)
+      reader.readText(text.slice(cut) + response)
       expect(reader.end()).toMatchObject([{ operation: { value: `a "b" {` }, outcome: { _tag: "Ok" } }])
     }
   })
@@ -122,7 +122,7 @@ describe("EDN values", () => {
     ["\"\\u0041\\n\"", "\"A\n\""],
     ["#inst \"2024-01-01\"", "#inst  \"2024-01-01\""],
   ])("%s is equal to %s", (one, other) => {
-    expect(verdict(seen(one, other))).toBe("consistent")
+    expect(verdict(writeThenRead(one, other))).toBe("consistent")
   })
 
   it.each([
@@ -137,7 +137,7 @@ describe("EDN values", () => {
     ["1/2", "1/3"],
     ["#inst \"2024-01-01\"", "\"2024-01-01\""],
   ])("%s is not equal to %s", (one, other) => {
-    expect(verdict(seen(one, other))).toBe("inconsistent")
+    expect(verdict(writeThenRead(one, other))).toBe("inconsistent")
   })
 
   it.each([
@@ -145,7 +145,7 @@ describe("EDN values", () => {
     ["[1 2", "unmatched }"],
     ["\"\\q\"", "unknown escape sequence \\q in an EDN string"],
   ])("%s is rejected", (value, reason) => {
-    expect(refusal(seen(value, "nil"))).toContain(reason)
+    expect(errorOf(writeThenRead(value, "nil"))).toContain(reason)
   })
 })
 
@@ -182,8 +182,8 @@ describe("Jepsen's objects", () => {
       ["counter", "add", "\"1\"", "nil", "line 1, column 38: invalid value for :add. Expected number"],
       ["bank", "transfer", "{:from 1, :to 2}", "nil", "invalid value for :transfer. "],
     ] as const,
-  )("reject ill-typed values: %s, %s", (as, f, asked, told, reason) => {
-    expect(refusal(`${event(0, "invoke", f, asked)}\n${event(0, "ok", f, told)}`, as)).toContain(reason)
+  )("reject ill-typed values: %s, %s", (as, f, request, response, reason) => {
+    expect(errorOf(`${event(0, "invoke", f, request)}\n${event(0, "ok", f, response)}`, as)).toContain(reason)
   })
 
   it("map distinct EDN keys to distinct names", () => {
@@ -288,10 +288,10 @@ describe("a drained queue", () => {
 
   it("is rejected if a drain's result is unknown or malformed", () => {
     const lines = [...put(1), event(1, "invoke", "drain"), event(1, "info", "drain")]
-    expect(refusal(lines.join("\n"), "queue")).toContain(
+    expect(errorOf(lines.join("\n"), "queue")).toContain(
       "line 3, column 1: the outcome of this :drain is unknown",
     )
-    expect(refusal([event(1, "invoke", "drain"), event(1, "ok", "drain", 3)].join("\n"), "queue")).toContain(
+    expect(errorOf([event(1, "invoke", "drain"), event(1, "ok", "drain", 3)].join("\n"), "queue")).toContain(
       "the value of :drain must be a list, not 3",
     )
   })

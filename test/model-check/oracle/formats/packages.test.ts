@@ -95,22 +95,22 @@ describe("async-mutex", () => {
 
 describe("p-limit", () => {
   /** Checks a limiter with the given concurrency against a semaphore with two permits. */
-  const judged = async (most: number, all: Parameters<typeof run>[0]) => {
-    const limit = pLimit(most)
+  const judged = async (concurrency: number, all: Parameters<typeof run>[0]) => {
+    const limit = pLimit(concurrency)
     const done = new Map<string, () => void>()
     const system = recorded(countingSemaphore(2), {
       Acquire: async () => ({ _tag: "AcquireOk" }),
       Release: () => ({ _tag: "ReleaseOk" }),
     })
-    const begins = (client: string) =>
-      new Promise<void>((begun) => {
+    const start = (client: string) =>
+      new Promise<void>((started) => {
         void limit(() => {
-          begun()
+          started()
           return new Promise<void>((end) => done.set(client, end))
         })
       })
     await run(all, async (client) => {
-      await begins(client)
+      await start(client)
       await system.call(client, { _tag: "Acquire", permits: 1 })
     }, async (client) => {
       await system.call(client, { _tag: "Release", permits: 1 })

@@ -37,7 +37,7 @@ const read = (text: string, as: RecordableName = "register", format: HistoryForm
 }
 
 describe("JSON Lines histories", () => {
-  const meant = read(lines.join("\n"))
+  const expected = read(lines.join("\n"))
 
   it.each<[string, string]>([
     ["with the line ends of Windows, and a byte order mark", `\uFEFF${lines.join("\r\n")}\r\n`],
@@ -56,7 +56,7 @@ describe("JSON Lines histories", () => {
       lines.map((line) => `{"time":1797813596485950789,"level":"info",${line.slice(1)}`).join("\n"),
     ],
   ])("are read %s", (_, text) => {
-    expect(read(text)).toEqual(meant)
+    expect(read(text)).toEqual(expected)
   })
 
   it("may have times in nanoseconds, as numbers or strings", () => {
@@ -160,7 +160,7 @@ const transactions = (text: string, format: HistoryFormat): string => {
 }
 
 /** A random corruption: part of the text is deleted, duplicated or replaced. */
-const accident = fc.record({
+const corruption = fc.record({
   at: fc.double({ min: 0, max: 1, noNaN: true }),
   length: fc.constantFrom(0, 1, 1, 2, 5, 30),
   becomes: fc.oneof(
@@ -215,8 +215,8 @@ describe("a corrupted history", () => {
   it.each(samples)("gets a verdict or a parse error with a position: %#", (sample, judged) => {
     expect(judged(sample)).toMatch(/^(in)?consistent$/)
     fc.assert(
-      fc.property(fc.array(accident, { minLength: 1, maxLength: 4 }), (accidents) => {
-        const text = accidents.reduce((text, { at, becomes, length }) => {
+      fc.property(fc.array(corruption, { minLength: 1, maxLength: 4 }), (corruptions) => {
+        const text = corruptions.reduce((text, { at, becomes, length }) => {
           const from = Math.floor(at * text.length)
           const other = typeof becomes === "string"
             ? becomes

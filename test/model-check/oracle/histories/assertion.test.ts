@@ -64,14 +64,14 @@ it("explains a stale read, and accepts it under weaker consistency models", asyn
   const { store } = replicated()
   await store.call("a", { _tag: "Write", value: 1 })
   await store.call("b", { _tag: "Read" })
-  let said = new NotConsistent({ verdict: "unknown", message: "" })
+  let failure = new NotConsistent({ verdict: "unknown", message: "" })
   try {
     assertConsistent(register(0), store)
   } catch (error) {
-    said = error as NotConsistent
+    failure = error as NotConsistent
   }
-  const [, why, file = ""] = /^([^]*)\n {2}diagram: (.+)$/.exec(said.message) ?? []
-  expect([said.verdict, why]).toEqual(["inconsistent", STALE])
+  const [, why, file = ""] = /^([^]*)\n {2}diagram: (.+)$/.exec(failure.message) ?? []
+  expect([failure.verdict, why]).toEqual(["inconsistent", STALE])
   expect(readFileSync(file, "utf8")).toContain("<g class=\"op ok core stuck\"><title>b: Read → 0\n")
   expect(() => expect(store).toBeLinearizable(register(0))).toThrow(STALE)
   expect(store).not.toBeLinearizable(register(0))
@@ -112,11 +112,11 @@ it("fails on an unknown verdict, even if the matcher is negated", () => {
       outcome: { _tag: "Ok", result: { _tag: "ReadOk", value: 2 }, at: 3 },
     },
   ] as const
-  const said = "No verdict: the memory limit was reached"
+  const failure = "No verdict: the memory limit was reached"
   const limits = { bytes: 100_000 }
-  expect(() => assertConsistent<any, any>(compareAndSetRegister(0), history, limits)).toThrow(said)
-  expect(() => expect(history).toBeLinearizable(compareAndSetRegister(0), limits)).toThrow(said)
-  expect(() => expect(history).not.toBeLinearizable(compareAndSetRegister(0), limits)).toThrow(said)
+  expect(() => assertConsistent<any, any>(compareAndSetRegister(0), history, limits)).toThrow(failure)
+  expect(() => expect(history).toBeLinearizable(compareAndSetRegister(0), limits)).toThrow(failure)
+  expect(() => expect(history).not.toBeLinearizable(compareAndSetRegister(0), limits)).toThrow(failure)
   expect(() => expect(3).toBeLinearizable(register(0))).toThrow("expect(…) was not given a history")
 })
 
@@ -139,10 +139,10 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
     ],
   ])("%s", async (_, record, reason) => {
     const history = await record()
-    const said = `${reason}; to accept that, pass { allowEmpty: true }`
-    expect(() => assertConsistent(keyValueStore(), history)).toThrow(said)
-    expect(() => expect(history).toBeLinearizable(keyValueStore())).toThrow(said)
-    expect(() => expect(history).not.toBeLinearizable(keyValueStore())).toThrow(said)
+    const failure = `${reason}; to accept that, pass { allowEmpty: true }`
+    expect(() => assertConsistent(keyValueStore(), history)).toThrow(failure)
+    expect(() => expect(history).toBeLinearizable(keyValueStore())).toThrow(failure)
+    expect(() => expect(history).not.toBeLinearizable(keyValueStore())).toThrow(failure)
     expect(assertConsistent(keyValueStore(), history, { allowEmpty: true }).verdict).toBe("consistent")
     expect(history).toBeLinearizable(keyValueStore(), { allowEmpty: true })
     expect(history).toBeConsistent(keyValueStore(), { consistency: "causal", allowEmpty: true })
@@ -198,26 +198,26 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
       { _tag: "ChooseOk", backend: "b2" },
       "b2 is not one of b1; either the recording or the result is wrong",
     ],
-  ])("%s", (_, object, operation, result, said) => {
+  ])("%s", (_, object, operation, result, failure) => {
     const history = [{ process: "a", operation, invoked: 0, outcome: { _tag: "Ok", result, at: 1 } as const }]
     // `judge` gives the same hint, since its caller might otherwise blame the system.
     expect(explain(judge(object, history))).toContain(`The recording may be at fault, rather than the system:\n  a  `)
     expect(judge(object, history).verdict).toBe("inconsistent")
-    expect(() => expect(history).toBeLinearizable(object)).toThrow(said)
-    expect(() => expect(history).not.toBeLinearizable(object)).toThrow(said)
-    expect(() => assertConsistent(object, history)).toThrow(said)
+    expect(() => expect(history).toBeLinearizable(object)).toThrow(failure)
+    expect(() => expect(history).not.toBeLinearizable(object)).toThrow(failure)
+    expect(() => assertConsistent(object, history)).toThrow(failure)
   })
 
   it("an operation that the object does not have", () => {
     const history = (
       operation: object,
     ) => [{ process: "a", operation, invoked: 0, outcome: { _tag: "Unknown" } as const }]
-    const told = (operation: object) => () => judge<any, any>(keyValueStore(), history(operation))
-    expect(told({ _tag: "get", key: "a" })).toThrow("operation 0: unknown tag get; did you mean Get?")
-    expect(told({ _tag: "Get", kye: "a" })).toThrow(
+    const checking = (operation: object) => () => judge<any, any>(keyValueStore(), history(operation))
+    expect(checking({ _tag: "get", key: "a" })).toThrow("operation 0: unknown tag get; did you mean Get?")
+    expect(checking({ _tag: "Get", kye: "a" })).toThrow(
       "operation 0: Get has no field key (it has kye): {\"_tag\":\"Get\",\"kye\":\"a\"}",
     )
-    expect(told({ _tag: "Increment" })).toThrow("unknown tag Increment; expected one of: Get, Put, Append, Delete")
+    expect(checking({ _tag: "Increment" })).toThrow("unknown tag Increment; expected one of: Get, Put, Append, Delete")
     const online = new OnlineJudge<any, any>(register(0))
     expect(() => online.record({ process: "a", _tag: "Invoked", operation: { _tag: "read" } })).toThrow(
       "event 0: unknown tag read; did you mean Read?",
@@ -228,8 +228,8 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
       apply: (state: number, { _tag }: { readonly _tag: string }) =>
         _tag === "Read" ? [state, state] as const : undefined as never,
     }
-    const asked = { process: "a", operation: { _tag: "read" }, invoked: 0 }
-    expect(() => judge(own, [{ ...asked, outcome: { _tag: "Ok", result: 0, at: 1 } }])).toThrow(
+    const invocation = { process: "a", operation: { _tag: "read" }, invoked: 0 }
+    expect(() => judge(own, [{ ...invocation, outcome: { _tag: "Ok", result: 0, at: 1 } }])).toThrow(
       "the object's apply returns undefined for {\"_tag\":\"read\"}; it must return [state, result]",
     )
   })

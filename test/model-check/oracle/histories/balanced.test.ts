@@ -29,23 +29,23 @@ const steps = fc.array(fc.record({ what: fc.nat(9), who: fc.nat(2), dice: fc.nat
 const logOf = (
   chosenBy: any,
   weights: { readonly [name: string]: number },
-  happenings: ReadonlyArray<{ what: number; who: number; dice: number }>,
+  events: ReadonlyArray<{ what: number; who: number; dice: number }>,
 ) => {
   const history = new HistoryRecorder<BalancedOperation, BalancedResult>()
   const all = backends(weights)
   const [dead, leftOut] = [new Set<string>(), new Set<string>()]
   const open = new Map<string, string | null | undefined>()
   let state = chosenBy.start(all)
-  const choose = (dice: number, tried: ReadonlyArray<string> = []): string | null => {
+  const choose = (random: number, tried: ReadonlyArray<string> = []): string | null => {
     const candidates = all.filter(({ name }) => !leftOut.has(name) && !tried.includes(name))
     const request = { key: "", candidates }
     const chances = chosenBy.chances(state, request)
     if (chances.length === 0) return null
-    const chosen = chosenBy.choose(state, request, thrown(chances, dice / 100))
+    const chosen = chosenBy.choose(state, request, thrown(chances, random / 100))
     state = chosen.state
-    return dead.has(chosen.backend) ? choose(dice, [...tried, chosen.backend]) : chosen.backend
+    return dead.has(chosen.backend) ? choose(random, [...tried, chosen.backend]) : chosen.backend
   }
-  for (const { dice, what, who } of happenings) {
+  for (const { dice, what, who } of events) {
     const client = `c${who}`
     const backend = all[who % all.length]?.name as string
     if (what === 0) {
@@ -73,7 +73,7 @@ const logOf = (
 }
 
 /** A history of sequential requests. */
-const inTurn = (chosen: string) => {
+const sequential = (chosen: string) => {
   const history = new HistoryRecorder<BalancedOperation, BalancedResult>()
   for (const backend of chosen) {
     history.record({ process: "c", _tag: "Invoked", operation: { _tag: "Choose" } })
@@ -88,8 +88,8 @@ describe("balanced", () => {
     "accepts the histories of a balancer with failing backends: $name",
     (balancer) => {
       fc.assert(
-        fc.property(steps, (happenings) => {
-          const found = judge(balanced<any, any>(balancer, weights), logOf(balancer, weights, happenings))
+        fc.property(steps, (events) => {
+          const found = judge(balanced<any, any>(balancer, weights), logOf(balancer, weights, events))
           expect(found.verdict).toBe("consistent")
         }),
         { numRuns: models(100), ...replay },
@@ -99,7 +99,7 @@ describe("balanced", () => {
 
   it("distinguishes nginx's order from HAProxy's", () => {
     const verdict = (balancer: any, chosen: string) =>
-      judge(balanced<any, any>(balancer, { a: 5, b: 1, c: 1 }), inTurn(chosen)).verdict
+      judge(balanced<any, any>(balancer, { a: 5, b: 1, c: 1 }), sequential(chosen)).verdict
     const [nginx, haproxy] = ["aabacaaaabacaa", "aaabaacaaabaac"]
     expect([nginx, haproxy].map((log) => verdict(smoothWeightedRoundRobin, log))).toEqual([
       "consistent",
@@ -109,7 +109,7 @@ describe("balanced", () => {
   })
 
   it("names the expected backend", () => {
-    const found = judge(balanced(roundRobin, { a: 1, b: 1, c: 1 }), inTurn("abcac"))
+    const found = judge(balanced(roundRobin, { a: 1, b: 1, c: 1 }), sequential("abcac"))
     expect(explain(found)).toContain(`Choose → "c", but expected "b"`)
   })
 

@@ -16,13 +16,13 @@ import type { SequentialObject } from "../../../../src/index.ts"
 type Call = readonly [process: string, operation: object, result: object]
 
 /** A history of sequential calls. */
-const inTurn = (...calls: ReadonlyArray<Call>) =>
+const sequential = (...calls: ReadonlyArray<Call>) =>
   operationsOf<any, any>(calls.flatMap(([process, operation, result]) => [
     { process, _tag: "Invoked", operation },
     { process, _tag: "Ok", result },
   ]))
 
-const isWrong = (object: JudgedObject, history: ReturnType<typeof inTurn>, options = {}) => {
+const violationOf = (object: JudgedObject, history: ReturnType<typeof sequential>, options = {}) => {
   const verdict = judge(object, history, options)
   if (verdict.verdict !== "inconsistent") throw new Error(`it is ${verdict.verdict}`)
   return verdict
@@ -30,12 +30,12 @@ const isWrong = (object: JudgedObject, history: ReturnType<typeof inTurn>, optio
 
 describe("the core of conflicting results", () => {
   it("conflicts whatever the other operations returned", () => {
-    const history = inTurn(
+    const history = sequential(
       ["b", { _tag: "Lock", owner: "b" }, { _tag: "LockOk" }],
       ["a", { _tag: "TryLock", owner: "a" }, { _tag: "TryLockOk", locked: false }],
       ["a", { _tag: "Unlock", owner: "a" }, { _tag: "UnlockOk", unlocked: true }],
     )
-    expect(isWrong(mutex(), history).core).toEqual(history.slice(1))
+    expect(violationOf(mutex(), history).core).toEqual(history.slice(1))
   })
 
   it("is a single impossible result, even under high concurrency", () => {
@@ -50,7 +50,7 @@ describe("the core of conflicting results", () => {
       invoked: put / 100,
       outcome: { _tag: "Ok", result: put === count - 1 ? count + 1 : put + 1, at: 1 + put } as const,
     }))
-    expect(isWrong(revisions, history)).toMatchObject({ core: history.slice(-1), isCoreMinimal: true })
+    expect(violationOf(revisions, history)).toMatchObject({ core: history.slice(-1), isCoreMinimal: true })
   })
 
   it("is reported as non-minimal if shrinking hits its limit", () => {
@@ -65,7 +65,7 @@ describe("the core of conflicting results", () => {
       invoked: member / 100,
       outcome: { _tag: "Ok", result: member === count - 1 ? count + 1 : member + 1, at: 1 + member } as const,
     }))
-    const verdict = isWrong(members, history)
+    const verdict = violationOf(members, history)
     expect(verdict.isCoreMinimal).toBe(false)
     expect(explain(verdict)).toContain("The conflicting results are among these (shrinking hit its limit)")
   })
@@ -80,7 +80,7 @@ describe("the core of conflicting results", () => {
       { process: "a", _tag: "Invoked", operation: append(3) },
       { process: "a", _tag: "Ok", result: { _tag: "AppendOk", offset: 0 } },
     ])
-    expect(explain(isWrong(appendLog(), history))).toMatch(
+    expect(explain(violationOf(appendLog(), history))).toMatch(
       /None of these can come next:\n {2}a {2}Append 3 → 0, but expected 1$/,
     )
   })
@@ -107,22 +107,22 @@ describe("a queue history", () => {
     const [process, operation, result] = take("q", "nobody put it in")
     const wrong = { process, operation, invoked: 0, outcome: { _tag: "Ok", result, at: 1 } as const }
     for (const consistency of ["linearizable", "sequential", "causal"]) {
-      const verdict = isWrong(queue(), [...busy, wrong], { consistency, milliseconds: 60_000 })
+      const verdict = violationOf(queue(), [...busy, wrong], { consistency, milliseconds: 60_000 })
       expect(verdict).toMatchObject({ core: [wrong], longest: [], stuck: [] })
       expect(explain(verdict)).toMatch(/whatever the others were:\n {2}q {2}Dequeue → "nobody put it in"$/)
     }
   })
 
   it("may dequeue a value twice under causal but not sequential consistency", () => {
-    const history = inTurn(put("a", 1), take("a", 1), take("b", 1))
+    const history = sequential(put("a", 1), take("a", 1), take("b", 1))
     expect(judge(queue(), history, { consistency: "causal" }).verdict).toBe("consistent")
-    expect(isWrong(queue(), history, { consistency: "sequential" }).core).toEqual(history.slice(1))
+    expect(violationOf(queue(), history, { consistency: "sequential" }).core).toEqual(history.slice(1))
   })
 
   it("may not dequeue a value that was enqueued to another queue", () => {
-    const history = inTurn(put("a", 1, { object: "x" }), take("a", 1, { object: "y" }))
+    const history = sequential(put("a", 1, { object: "x" }), take("a", 1, { object: "y" }))
     for (const consistency of ["linearizable", "sequential", "causal"]) {
-      expect(isWrong(independentObjects(queue()), history, { consistency }).core).toEqual(history.slice(1))
+      expect(violationOf(independentObjects(queue()), history, { consistency }).core).toEqual(history.slice(1))
     }
   })
 })
@@ -133,16 +133,18 @@ describe.each(["sequential", "causal", "monotonic-writes"])(
     it("consensus", () => {
       const proposed: Call = ["a", { _tag: "Propose", instance: "i", value: 1 }, { _tag: "ProposeOk", value: 1 }]
       const learned = (value: unknown): Call => ["b", { _tag: "Learn", instance: "j" }, { _tag: "LearnOk", value }]
-      expect(judge(consensus(), inTurn(proposed, learned(null)), { consistency } as object).verdict).toBe("consistent")
-      expect(isWrong(consensus(), inTurn(proposed, learned(1)), { consistency }).core).toHaveLength(1)
+      expect(judge(consensus(), sequential(proposed, learned(null)), { consistency } as object).verdict).toBe(
+        "consistent",
+      )
+      expect(violationOf(consensus(), sequential(proposed, learned(1)), { consistency }).core).toHaveLength(1)
     })
 
     it("atomic commit", () => {
-      const history = inTurn(
+      const history = sequential(
         ["a", { _tag: "Vote", transaction: "t1", participant: "a", yes: true }, { _tag: "VoteOk" }],
         ["a", { _tag: "Decide", transaction: "t2", participant: "a" }, { _tag: "DecideOk", committed: true }],
       )
-      expect(isWrong(atomicCommit(["a"]), history, { consistency }).core).toEqual(history.slice(1))
+      expect(violationOf(atomicCommit(["a"]), history, { consistency }).core).toEqual(history.slice(1))
     })
   },
 )

@@ -21,8 +21,8 @@ import { encode, register, type RegisterOperation, type RegisterResult } from ".
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow, slowRows } from "../../../slow.ts"
 import {
-  type Asked,
   bruteForce,
+  type BruteForceOptions,
   randomHistory,
   staleHistory,
   type Subject,
@@ -39,7 +39,7 @@ const consistencies = [
   "monotonic-writes",
   "convergent",
 ] as const
-const asked: ReadonlyArray<Asked> = [
+const request: ReadonlyArray<BruteForceOptions> = [
   ...consistencies.map((consistency) => ({ consistency })),
   { consistency: "linearizable", versions: 2 },
   { consistency: "linearizable", time: 3 },
@@ -49,7 +49,7 @@ const historyOf = (subject: Subject) => fc.oneof(randomHistory(subject), staleHi
 
 describe.each(subjects)("$name", (subject) => {
   // Convergence is vacuous for an object without queries.
-  const decidable = asked.filter(({ consistency }) =>
+  const decidable = request.filter(({ consistency }) =>
     consistency !== "convergent" || subject.object.isQuery !== undefined
   )
 
@@ -73,12 +73,12 @@ describe.each(subjects)("$name", (subject) => {
     )
   })
 
-  it.each(slowRows(decidable))("agrees with brute force on random histories: %o", (asked) => {
-    const { consistency, ...staleness } = asked
+  it.each(slowRows(decidable))("agrees with brute force on random histories: %o", (request) => {
+    const { consistency, ...staleness } = request
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(historyOf(subject), (history) => {
-        const explained = bruteForce(subject, history, asked)
+        const explained = bruteForce(subject, history, request)
         if (explained === true) yes++
         if (explained === false) no++
         const expected = explained === undefined ? "unknown" : explained ? "consistent" : "inconsistent"
@@ -119,10 +119,10 @@ describe.each(subjects)("$name", (subject) => {
                 ? recorded
                 : { ...recorded, outcome: { _tag: "Unknown" as const } }
             )
-          const isRight = (known: ReadonlyArray<unknown>) =>
+          const isConsistent = (known: ReadonlyArray<unknown>) =>
             bruteForce(subject, reduced(known), { consistency, process })
-          return isCoreMinimal === true && !isRight(core) &&
-            core.every((one) => isRight(core.filter((other) => other !== one)))
+          return isCoreMinimal === true && !isConsistent(core) &&
+            core.every((one) => isConsistent(core.filter((other) => other !== one)))
         }),
         { numRuns: models(100), ...replay },
       )
@@ -173,10 +173,10 @@ describe("a history", () => {
 
   slow("is rejected for a violation after thousands of correct results", () => {
     const reads = Array.from({ length: 6_000 }, () => [{ _tag: "Read" }, { _tag: "ReadOk", value: 0 }] as const)
-    const inTurn = [...reads, [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const, ...reads.slice(0, 1)]
+    const sequential = [...reads, [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const, ...reads.slice(0, 1)]
     const history = operationsOf<CounterOperation, CounterResult>([
       { process: "b", _tag: "Invoked", operation: { _tag: "Read" } },
-      ...inTurn.flatMap(([operation, result]) => [
+      ...sequential.flatMap(([operation, result]) => [
         { process: "a", _tag: "Invoked", operation } as const,
         { process: "a", _tag: "Ok", result } as const,
       ]),
@@ -248,14 +248,14 @@ describe("a history", () => {
 
   it("treats failed operations as no-ops, and lets indeterminate ones take effect at any later time", () => {
     const seen = ok("b", 9, 10, read, { _tag: "ReadOk", value: 1 })
-    const asked = { process: "a", operation: write, invoked: 0 } as const
-    expect(judge(register(0), [{ ...asked, outcome: { _tag: "Failed", at: 1 } }, seen]).verdict).toBe("inconsistent")
-    expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, seen]).verdict).toBe("consistent")
+    const request = { process: "a", operation: write, invoked: 0 } as const
+    expect(judge(register(0), [{ ...request, outcome: { _tag: "Failed", at: 1 } }, seen]).verdict).toBe("inconsistent")
+    expect(judge(register(0), [{ ...request, outcome: { _tag: "Unknown" } }, seen]).verdict).toBe("consistent")
     const before = ok("b", 4, 5, read, { _tag: "ReadOk", value: 0 })
-    expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, before, seen]).verdict).toBe("consistent")
+    expect(judge(register(0), [{ ...request, outcome: { _tag: "Unknown" } }, before, seen]).verdict).toBe("consistent")
     // Even after later operations of the same process.
     const own = [before, seen].map((one) => ({ ...one, process: "a" }))
-    expect(judge(register(0), [{ ...asked, outcome: { _tag: "Unknown" } }, ...own]).verdict).toBe("consistent")
+    expect(judge(register(0), [{ ...request, outcome: { _tag: "Unknown" } }, ...own]).verdict).toBe("consistent")
     const add = {
       process: "a",
       operation: { _tag: "Add", amount: 1 },
@@ -338,7 +338,7 @@ describe("a history", () => {
 })
 
 describe("judge rejects", () => {
-  const refusal = (judged: () => unknown): string => {
+  const errorOf = (judged: () => unknown): string => {
     try {
       judged()
     } catch (error) {
@@ -350,14 +350,14 @@ describe("judge rejects", () => {
   const a = { process: "a" } as const
 
   it("a response without an invocation, and overlapping operations of one process", () => {
-    expect(refusal(() => operationsOf([{ ...a, _tag: "Ok", result: 1 }]))).toBe(
+    expect(errorOf(() => operationsOf([{ ...a, _tag: "Ok", result: 1 }]))).toBe(
       "event 0: a gets the outcome Ok, but has no pending operation",
     )
     expect(
-      refusal(() => operationsOf([{ ...a, _tag: "Invoked", operation: 1 }, { ...a, _tag: "Invoked", operation: 2 }])),
+      errorOf(() => operationsOf([{ ...a, _tag: "Invoked", operation: 1 }, { ...a, _tag: "Invoked", operation: 2 }])),
     )
       .toBe("event 1: a invokes an operation while another is pending; use a separate process for each")
-    expect(refusal(() =>
+    expect(errorOf(() =>
       judge(register(0), [
         ok("a", 0, 5, write, { _tag: "WriteOk" }),
         ok("a", 3, 6, read, { _tag: "ReadOk", value: 1 }),
@@ -368,28 +368,28 @@ describe("judge rejects", () => {
   })
 
   it("a time that is NaN or goes backwards", () => {
-    expect(refusal(() => judge(register(0), [ok("a", 3, 2, write, { _tag: "WriteOk" })])))
+    expect(errorOf(() => judge(register(0), [ok("a", 3, 2, write, { _tag: "WriteOk" })])))
       .toBe("operation 0: a invoked it at 3, but it completed earlier, at 2")
-    expect(refusal(() => judge(register(0), [ok("a", Number.NaN, 2, write, { _tag: "WriteOk" })])))
+    expect(errorOf(() => judge(register(0), [ok("a", Number.NaN, 2, write, { _tag: "WriteOk" })])))
       .toContain("operation 0: a timestamp of a is not a number: invoked is NaN; give a number")
   })
 
   it.each([0, -1, Number.NaN])("a limit of %s", (value) => {
-    expect(refusal(() => judge(register(0), [], { milliseconds: value }))).toBe(
+    expect(errorOf(() => judge(register(0), [], { milliseconds: value }))).toBe(
       `the limit milliseconds is ${value}; expected a positive number`,
     )
   })
 
   it("an unknown consistency model or option", () => {
     const history = [ok("a", 0, 1, read, { _tag: "ReadOk", value: 9 })]
-    const told = (options: object) => () => judge(register(0), history, options)
-    expect(told({ consistency: "linearisable" })).toThrow(
+    const checking = (options: object) => () => judge(register(0), history, options)
+    expect(checking({ consistency: "linearisable" })).toThrow(
       `unknown consistency "linearisable"; expected one of: linearizable,`,
     )
-    expect(told({ consistancy: "causal" })).toThrow(
+    expect(checking({ consistancy: "causal" })).toThrow(
       "unknown key consistancy in the options of judge; expected one of: ",
     )
-    expect(told({ staleness: { version: 2 } })).toThrow(
+    expect(checking({ staleness: { version: 2 } })).toThrow(
       "unknown key version in staleness; expected one of: versions, time",
     )
   })

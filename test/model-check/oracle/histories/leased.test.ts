@@ -25,13 +25,13 @@ const LEASE = 3
 const byTime = leased(mutex(), { milliseconds: LEASE, unit: "milliseconds" })
 
 /** An operation with these invocation and response times. Without `at`, it is indeterminate. */
-const asked = (owner: string, _tag: string, invoked: number, at = Infinity, said: object = {}, process = owner) => ({
+const call = (owner: string, _tag: string, invoked: number, at = Infinity, output: object = {}, process = owner) => ({
   process,
   operation: { _tag, owner },
   invoked,
   outcome: at === Infinity
     ? { _tag: "Unknown" as const }
-    : { _tag: "Ok" as const, result: { _tag: `${_tag}Ok`, ...said }, at },
+    : { _tag: "Ok" as const, result: { _tag: `${_tag}Ok`, ...output }, at },
 })
 
 const verdict = (history: History, object: any = byTime) => judge(object, history).verdict
@@ -43,18 +43,18 @@ const verdict = (history: History, object: any = byTime) => judge(object, histor
  * result.
  */
 const isExplained = (history: History, known: ReadonlySet<unknown> = new Set(history)): boolean => {
-  const overAt = ({ outcome }: RecordedOperation) => outcome._tag === "Ok" ? outcome.at : Infinity
-  const last = Math.max(...history.flatMap((one) => [one.invoked, overAt(one)]).filter((time) => time < Infinity))
+  const completedAt = ({ outcome }: RecordedOperation) => outcome._tag === "Ok" ? outcome.at : Infinity
+  const last = Math.max(...history.flatMap((one) => [one.invoked, completedAt(one)]).filter((time) => time < Infinity))
   const mustBe = (one: RecordedOperation) => known.has(one) && one.outcome._tag === "Ok"
   const go = (now: number, owner: string | null, since: number, left: History): boolean => {
     if (!left.some(mustBe)) return true
-    if (now > last || left.some((one) => mustBe(one) && overAt(one) < now)) return false
+    if (now > last || left.some((one) => mustBe(one) && completedAt(one) < now)) return false
     return left.some((one) => {
-      if (one.invoked > now || overAt(one) < now) return false
+      if (one.invoked > now || completedAt(one) < now) return false
       const { operation: { _tag, owner: who }, outcome } = one
-      const said = outcome._tag === "Ok" && mustBe(one) ? Object.values(outcome.result)[1] : undefined
+      const output = outcome._tag === "Ok" && mustBe(one) ? Object.values(outcome.result)[1] : undefined
       const isDone = _tag === "Unlock" || _tag === "Extend" ? owner === who : owner === null
-      if (_tag === "Lock" ? !isDone : said !== undefined && said !== isDone) return false
+      if (_tag === "Lock" ? !isDone : output !== undefined && output !== isDone) return false
       const others = left.filter((other) => other !== one)
       if (!isDone) return go(now, owner, since, others)
       return _tag === "Unlock" ? go(now, null, 0, others) : go(now, who, now, others)
@@ -84,10 +84,10 @@ const histories = fc.array(
       const _tag = isHeld && what !== "Extend" ? "Unlock" : what
       if (!isRefused || _tag === "Lock") isHeld = _tag !== "Unlock"
       const field = { Lock: undefined, TryLock: "locked", Unlock: "unlocked", Extend: "extended" }[_tag]
-      const said = field === undefined || (!isSaid && _tag !== "TryLock") ? {} : { [field]: !isRefused }
+      const output = field === undefined || (!isSaid && _tag !== "TryLock") ? {} : { [field]: !isRefused }
       const invoked = time + pause
       time = invoked + lasts
-      return asked(`o${place}`, _tag, invoked, isAnswered ? time : Infinity, said)
+      return call(`o${place}`, _tag, invoked, isAnswered ? time : Infinity, output)
     })
   })
 )
@@ -137,10 +137,10 @@ describe("leased", () => {
 
   it("reports no overlap if an owner unlocked before locking again", () => {
     const history = [
-      asked("a", "Lock", 2, 4),
-      asked("b", "Lock", 2, 2),
-      asked("b", "Unlock", 3, 4, { unlocked: true }),
-      asked("b", "Lock", 7, 8),
+      call("a", "Lock", 2, 4),
+      call("b", "Lock", 2, 2),
+      call("b", "Unlock", 3, 4, { unlocked: true }),
+      call("b", "Lock", 7, 8),
     ]
     expect(isExplained(history)).toBe(true)
     expect(hasTwoHolders(history, byTime, timesOf(history, "milliseconds"))).toBe(false)
@@ -168,29 +168,29 @@ describe("leased", () => {
   })
 
   it("gives each owner the whole lease, however long it has waited", () => {
-    const waited = [asked("a", "Lock", 0, 1), asked("b", "Lock", 0, 11), asked("c", "Lock", 0, 12)]
-    expect(verdict([...waited, asked("a", "Unlock", 10, 11, { unlocked: true })])).toBe("inconsistent")
+    const waited = [call("a", "Lock", 0, 1), call("b", "Lock", 0, 11), call("c", "Lock", 0, 12)]
+    expect(verdict([...waited, call("a", "Unlock", 10, 11, { unlocked: true })])).toBe("inconsistent")
     expect(
-      verdict([...waited.slice(0, 2), asked("c", "Lock", 0, 13), asked("a", "Unlock", 10, 11, { unlocked: true })]),
+      verdict([...waited.slice(0, 2), call("c", "Lock", 0, 13), call("a", "Unlock", 10, 11, { unlocked: true })]),
     ).toBe("consistent")
   })
 
   it("lets an owner keep an expired lock until another owner takes it", () => {
-    const late = [asked("a", "Lock", 0, 1), asked("a", "Unlock", 20, 21, { unlocked: true })]
+    const late = [call("a", "Lock", 0, 1), call("a", "Unlock", 20, 21, { unlocked: true })]
     expect(verdict(late)).toBe("consistent")
-    expect(verdict([...late, asked("b", "Lock", 10, 11)])).toBe("inconsistent")
-    const told = (
-      said: object,
-    ) => [asked("a", "Lock", 0, 1), asked("b", "Lock", 10, 11), asked("a", "Unlock", 12, 13, said)]
-    expect(verdict(told({ unlocked: false }))).toBe("consistent")
-    expect(verdict(told({}))).toBe("consistent")
+    expect(verdict([...late, call("b", "Lock", 10, 11)])).toBe("inconsistent")
+    const lateUnlock = (
+      output: object,
+    ) => [call("a", "Lock", 0, 1), call("b", "Lock", 10, 11), call("a", "Unlock", 12, 13, output)]
+    expect(verdict(lateUnlock({ unlocked: false }))).toBe("consistent")
+    expect(verdict(lateUnlock({}))).toBe("consistent")
     // Owner a has deleted b's lock.
-    expect(verdict([...told({}), asked("c", "Lock", 12, 12)])).toBe("inconsistent")
+    expect(verdict([...lateUnlock({}), call("c", "Lock", 12, 12)])).toBe("inconsistent")
   })
 
   it("expires the lease of an indeterminate acquisition", () => {
-    expect(verdict([asked("a", "Lock", 0), asked("b", "Lock", 0, 1), asked("c", "Lock", 0, 7)])).toBe("consistent")
-    expect(verdict([asked("b", "Lock", 0, 1), asked("c", "Lock", 0, 2)])).toBe("inconsistent")
+    expect(verdict([call("a", "Lock", 0), call("b", "Lock", 0, 1), call("c", "Lock", 0, 7)])).toBe("consistent")
+    expect(verdict([call("b", "Lock", 0, 1), call("c", "Lock", 0, 2)])).toBe("inconsistent")
   })
 
   it("accepts times in any unit, and ordered events with clock readings", () => {
@@ -198,8 +198,8 @@ describe("leased", () => {
       [199, 200].map((at) =>
         verdict(
           [
-            asked("a", "Lock", 0.7 * factor, 0.701 * factor),
-            asked("b", "Lock", 0.75 * factor, (0.7 + at / 1_000) * factor),
+            call("a", "Lock", 0.7 * factor, 0.701 * factor),
+            call("b", "Lock", 0.75 * factor, (0.7 + at / 1_000) * factor),
           ],
           leased(mutex(), { milliseconds: 200, unit }),
         )
@@ -221,7 +221,7 @@ describe("leased", () => {
 
   it("tolerates a delay between reading the clock and logging the event", () => {
     const note = (owner: string, invoked: number, at: number, milliseconds: { invoked: number; at: number }) => ({
-      ...asked(owner, "Lock", invoked, at),
+      ...call(owner, "Lock", invoked, at),
       milliseconds,
     })
     // In log order a completes before b, but by the clock b completes before a starts.
@@ -234,16 +234,16 @@ describe("leased", () => {
 
   it("requires increasing fencing tokens after a lease expires", () => {
     const lease = leased(fencedLock(), { milliseconds: LEASE, unit: "milliseconds" })
-    const tokens = (token: number) => [asked("a", "Lock", 0, 1, { token: 7 }), asked("b", "Lock", 4, 5, { token })]
+    const tokens = (token: number) => [call("a", "Lock", 0, 1, { token: 7 }), call("b", "Lock", 4, 5, { token })]
     expect(verdict(tokens(8), lease)).toBe("consistent")
     expect(verdict(tokens(7), lease)).toBe("inconsistent")
   })
 
   it("composes with independentObjects", () => {
-    const on = (object: string, one: ReturnType<typeof asked>) => ({ ...one, operation: { ...one.operation, object } })
+    const on = (object: string, one: ReturnType<typeof call>) => ({ ...one, operation: { ...one.operation, object } })
     const locks = independentObjects(byTime)
-    expect(verdict([on("x", asked("a", "Lock", 0, 1)), on("y", asked("b", "Lock", 0, 1))], locks)).toBe("consistent")
-    expect(verdict([on("x", asked("a", "Lock", 0, 1)), on("x", asked("b", "Lock", 0, 1))], locks)).toBe("inconsistent")
+    expect(verdict([on("x", call("a", "Lock", 0, 1)), on("y", call("b", "Lock", 0, 1))], locks)).toBe("consistent")
+    expect(verdict([on("x", call("a", "Lock", 0, 1)), on("x", call("b", "Lock", 0, 1))], locks)).toBe("inconsistent")
   })
 
   it("is recorded with its times", async () => {
@@ -260,14 +260,14 @@ describe("leased", () => {
 
   it("finds overlapping holders in a long history, even if both waited a whole lease", () => {
     const turn = (owner: string, at: number) => [
-      asked(owner, "Lock", at, at + 1),
-      asked(owner, "Unlock", at + 2, at + 2),
+      call(owner, "Lock", at, at + 1),
+      call(owner, "Unlock", at + 2, at + 2),
     ]
     const turns = Array.from({ length: 500 }, (_, index) => turn(`o${index % 3}`, 3 * index)).flat()
     const two = [
-      asked("o0", "Lock", 1_500, 1_501),
-      asked("o1", "Lock", 1_501, 1_504),
-      asked("o2", "Lock", 1_501, 1_505),
+      call("o0", "Lock", 1_500, 1_501),
+      call("o1", "Lock", 1_501, 1_504),
+      call("o2", "Lock", 1_501, 1_505),
     ]
     const found = judge<any, any>(byTime, [...turns, ...two])
     expect(found).toMatchObject({
@@ -275,21 +275,21 @@ describe("leased", () => {
       core: two,
       held: { by: { process: "o1" }, recorded: { process: "o2" } },
     })
-    expect(verdict([...turns, ...two.slice(0, 2), asked("o2", "Lock", 1_501, 1_506)])).toBe("consistent")
+    expect(verdict([...turns, ...two.slice(0, 2), call("o2", "Lock", 1_501, 1_506)])).toBe("consistent")
     const alone = judge<any, any>(mutex(), [...turns, ...two.slice(0, 2)])
     expect(alone).toMatchObject({ verdict: "inconsistent", core: two.slice(0, 2) })
   })
 
   it("reports the holder, its acquisition and how long it held the lock", () => {
-    const others = [asked("c", "Lock", 20, 21), asked("c", "Unlock", 22, 23, { unlocked: true })]
-    const history: History = [asked("a", "Lock", 0, 1), asked("b", "Lock", 1, 2), ...others]
-    const said = explain(judge(byTime, history), ({ invoked }) => ` (at ${invoked})`)
-    expect(said).toContain(`b  Lock "b" → ok (at 1), but a held the lock, for at most 2 ms: Lock "a" → ok (at 0)`)
+    const others = [call("c", "Lock", 20, 21), call("c", "Unlock", 22, 23, { unlocked: true })]
+    const history: History = [call("a", "Lock", 0, 1), call("b", "Lock", 1, 2), ...others]
+    const output = explain(judge(byTime, history), ({ invoked }) => ` (at ${invoked})`)
+    expect(output).toContain(`b  Lock "b" → ok (at 1), but a held the lock, for at most 2 ms: Lock "a" → ok (at 0)`)
     expect(explain(judge<any, any>(mutex(), history))).toContain(
       `b  Lock "b" → ok, but a held the lock: Lock "a" → ok\n`,
     )
     // The lock was free.
-    const free = explain(judge<any, any>(mutex(), [asked("a", "TryLock", 0, 1, { locked: false })]))
+    const free = explain(judge<any, any>(mutex(), [call("a", "TryLock", 0, 1, { locked: false })]))
     expect(free).not.toContain("held the lock")
   })
 
@@ -303,7 +303,7 @@ describe("leased", () => {
       "unknown key seconds in a lease; expected one of: milliseconds, unit",
     )
     expect(() => leased(mutex(), { milliseconds: 1, unit: "ms" as any })).toThrow(`unknown unit of time "ms"`)
-    const history: History = [asked("a", "Lock", 0, 1)]
+    const history: History = [call("a", "Lock", 0, 1)]
     expect(() => judge(leased(mutex(), { milliseconds: 1 }), history)).toThrow(
       "operation 0: the object is timed",
     )

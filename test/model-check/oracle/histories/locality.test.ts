@@ -1,10 +1,10 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
-import { isAnswered } from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { isCompleted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { explain, judge, keyValueStore, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
 import { linearizeJointly } from "../../../../src/history/joint-registers.ts"
-import { sourcesOf } from "../../../../src/history/sources.ts"
+import { readsFrom } from "../../../../src/history/sources.ts"
 import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
 import { bruteForce, type Subject } from "./random-history.ts"
@@ -69,13 +69,13 @@ it("agrees with brute force across keys, and linearizable implies sequentially c
 
 it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts, with staleness %o", (staleness) => {
   let decidedByProgramOrder = 0
-  const asked = { consistency: "linearizable", ...staleness } as const
+  const criterion = { consistency: "linearizable", ...staleness } as const
   fc.assert(
     fc.property(histories(4), (history) => {
-      const isLinearizable = bruteForce(subject, history, asked)
+      const isLinearizable = bruteForce(subject, history, criterion)
       expect(judge(store, history, { staleness }).verdict).toBe(isLinearizable ? "consistent" : "inconsistent")
       const apart = history.map((one, at) => one.outcome._tag === "Ok" ? one : { ...one, process: `alone${at}` })
-      if (!isLinearizable && bruteForce(subject, apart, asked)) decidedByProgramOrder++
+      if (!isLinearizable && bruteForce(subject, apart, criterion)) decidedByProgramOrder++
     }),
     { ...replay, numRuns: models(1_500) },
   )
@@ -88,8 +88,8 @@ it.each([0, 1])("the fast path for registers agrees with brute force, with reads
     fc.property(histories(2), (history) => {
       const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
       const { threadsOf } = criterionOf(store, inOrder, "linearizable", time)
-      const { threads } = threadsOf(inOrder, new Set(history.filter(isAnswered)), undefined)
-      fc.pre(sourcesOf(store, threads.flat()) !== undefined)
+      const { threads } = threadsOf(inOrder, new Set(history.filter(isCompleted)), undefined)
+      fc.pre(readsFrom(store, threads.flat()) !== undefined)
       const isFound = linearizeJointly(store, threads) !== undefined
       expect(isFound).toBe(bruteForce(subject, history, { consistency: "linearizable", time }))
       verdicts.add(isFound)

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { LONG_HISTORY, registerWitnesses } from "../../../../model-check/oracle/histories/long-registers.ts"
-import { inInvocationOrder, overAt } from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { completedAt, inInvocationOrder } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import {
   compareAndSetRegister,
   explain,
@@ -50,7 +50,7 @@ const subjects: ReadonlyArray<Subject> = [
 
 /** Whether `one` must come before `other`: by real time, or at equal times by the order of their process. */
 const precedes = (history: History, one: History[number], other: History[number]): boolean =>
-  overAt(one) < other.invoked ||
+  completedAt(one) < other.invoked ||
   (one.process === other.process && one.outcome._tag === "Ok" && history.indexOf(one) < history.indexOf(other))
 
 const after = (object: Spec, state: unknown, { operation, outcome }: History[number]): ReadonlyArray<unknown> => {
@@ -72,7 +72,7 @@ const isWitness = (object: Spec, history: History, order: History): boolean => {
   let [states, latest]: [ReadonlyArray<unknown>, number] = [[object.initial], -Infinity]
   for (const recorded of order) {
     latest = Math.max(latest, recorded.invoked)
-    states = overAt(recorded) < latest ? [] : states.flatMap((state) => after(object, state, recorded))
+    states = completedAt(recorded) < latest ? [] : states.flatMap((state) => after(object, state, recorded))
   }
   return states.length === 1 && included.size === order.length &&
     history.every((one) => one.outcome._tag !== "Ok" || included.has(one))
@@ -166,7 +166,7 @@ describe.each(subjects)("for $name", (subject) => {
           const index = history.findIndex(({ operation }, at) => at >= fault && object.isQuery!(operation))
           if (index < 0) continue
           const result = { _tag: `${read("")._tag}Ok`, value: 2 }
-          history[index] = { ...history[index], outcome: { _tag: "Ok", result, at: overAt(history[index]) } }
+          history[index] = { ...history[index], outcome: { _tag: "Ok", result, at: completedAt(history[index]) } }
         }
         // A copy of an object has no description of its registers.
         const [fast, general] = [judge(object, history), judge({ ...object }, history)]
@@ -204,7 +204,7 @@ it("linearizes a process that invokes each operation at the time of its previous
   const last = new Map<string, number>()
   const history = readsAndWrites(500, 5, 3).map((recorded) => {
     const invoked = last.get(recorded.process) ?? 0
-    last.set(recorded.process, overAt(recorded))
+    last.set(recorded.process, completedAt(recorded))
     return { ...recorded, invoked }
   })
   expect(registerWitnesses(register(0), inInvocationOrder(history)).get(undefined)).toBeDefined()

@@ -51,8 +51,8 @@ describe("OnlineJudge", () => {
       online.record({ process: "b", _tag: "Ok", result: { _tag: "ReadOk", value } })
     }
     online.record({ process: "b", _tag: "Invoked", operation: { _tag: "Read" } })
-    const told = { process: "b", _tag: "Ok", result: { _tag: "ReadOk", value: 5 } } as const
-    expect(online.record(told)).toMatchObject({ verdict: "inconsistent", process: "b", result: told.result })
+    const response = { process: "b", _tag: "Ok", result: { _tag: "ReadOk", value: 5 } } as const
+    expect(online.record(response)).toMatchObject({ verdict: "inconsistent", process: "b", result: response.result })
   })
 
   it("returns unknown if the number of configurations exceeds the limit", () => {

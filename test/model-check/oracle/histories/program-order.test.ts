@@ -6,15 +6,15 @@ import { register } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { bruteForce, randomHistory, subjects, wildHistory } from "./random-history.ts"
 
-const answered = (process: string, operation: object, result: object, invoked: number, at: number) =>
+const completed = (process: string, operation: object, result: object, invoked: number, at: number) =>
   ({ process, operation, invoked, outcome: { _tag: "Ok", result, at } }) as RecordedOperation<any, any>
 
 it.each([["a", "inconsistent"], ["b", "consistent"]])(
   "a stale read by %s, invoked just as a's write returns, is %s",
   (reader, verdict) => {
     const history = [
-      answered("a", { _tag: "Write", value: 1 }, { _tag: "WriteOk" }, 0, 1),
-      answered(reader, { _tag: "Read" }, { _tag: "ReadOk", value: 0 }, 1, 2),
+      completed("a", { _tag: "Write", value: 1 }, { _tag: "WriteOk" }, 0, 1),
+      completed(reader, { _tag: "Read" }, { _tag: "ReadOk", value: 0 }, 1, 2),
     ]
     expect(judge(register(0), history).verdict).toBe(verdict)
   },

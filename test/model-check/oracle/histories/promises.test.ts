@@ -30,19 +30,19 @@ const booleans = [false, true]
 const participants = ["p", "q"]
 
 /** The completion time of an operation; `Infinity` if it is indeterminate. */
-const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
+const completedAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
 const answers = (history: History, tag: string): History =>
   history.filter(({ operation, outcome }) => operation._tag === tag && outcome._tag === "Ok")
 const resultOf = ({ outcome }: RecordedOperation<any, any>) => outcome._tag === "Ok" ? outcome.result : undefined
 
-interface Promised extends Subject {
+interface Specification extends Subject {
   readonly recordedAs: RecordableName
   readonly settings?: { readonly [name: string]: unknown }
   /** The guarantee, as a predicate on the history of one partition. */
   readonly definition?: (history: History) => boolean
 }
 
-const promised: ReadonlyArray<Promised> = [
+const specifications: ReadonlyArray<Specification> = [
   {
     name: "atomicCommit",
     recordedAs: "atomic-commit",
@@ -64,7 +64,7 @@ const promised: ReadonlyArray<Promised> = [
         (commits.length === 0 || commits.length === decisions.length) &&
         commits.every((commit) =>
           participants.every((one) =>
-            votes(one, true).some(({ invoked }) => invoked <= overAt(commit)) && !votes(one, false).some(isSure)
+            votes(one, true).some(({ invoked }) => invoked <= completedAt(commit)) && !votes(one, false).some(isSure)
           )
         )
     },
@@ -83,11 +83,13 @@ const promised: ReadonlyArray<Promised> = [
     ],
     definition: (history) => {
       const early = answers(history, "Learn").filter((one) => resultOf(one).value === null)
-      const told = [...answers(history, "Propose"), ...answers(history, "Learn")].filter((one) => !early.includes(one))
-      const first = Math.min(...told.map(overAt))
-      const [value, ...others] = new Set(told.map((one) => resultOf(one).value))
+      const decided = [...answers(history, "Propose"), ...answers(history, "Learn")].filter((one) =>
+        !early.includes(one)
+      )
+      const first = Math.min(...decided.map(completedAt))
+      const [value, ...others] = new Set(decided.map((one) => resultOf(one).value))
       return others.length === 0 && early.every(({ invoked }) => invoked <= first) &&
-        (told.length === 0 ||
+        (decided.length === 0 ||
           history.some(({ invoked, operation }) =>
             operation._tag === "Propose" && operation.value === value && invoked <= first
           ))
@@ -114,21 +116,21 @@ const promised: ReadonlyArray<Promised> = [
   },
 ]
 
-describe.each(promised)("the specification $name", (subject) => {
+describe.each(specifications)("the specification $name", (subject) => {
   it("agrees with brute force and with its declarative definition", () => {
-    let [kept, broken] = [0, 0]
+    let [consistent, inconsistent] = [0, 0]
     fc.assert(
       fc.property(randomHistory(subject), (history) => {
-        const isKept = judge(subject.object, history).verdict === "consistent"
-        if (isKept) kept++
-        else broken++
-        expect(isKept).toBe(bruteForce(subject, history, { consistency: "linearizable" }))
+        const isConsistent = judge(subject.object, history).verdict === "consistent"
+        if (isConsistent) consistent++
+        else inconsistent++
+        expect(isConsistent).toBe(bruteForce(subject, history, { consistency: "linearizable" }))
         const happened = history.filter(({ outcome }) => outcome._tag !== "Failed")
-        expect(isKept).toBe(subject.definition?.(happened) ?? isKept)
+        expect(isConsistent).toBe(subject.definition?.(happened) ?? isConsistent)
       }),
       { numRuns: models(600), ...replay },
     )
-    expect(Math.min(kept, broken)).toBeGreaterThan(inFull(50))
+    expect(Math.min(consistent, inconsistent)).toBeGreaterThan(inFull(50))
   })
 
   it("checks histories that are read from a file", () => {

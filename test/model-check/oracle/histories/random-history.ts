@@ -310,9 +310,9 @@ export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Reco
       operations.push({ process, operation, invoked: at, outcome: { _tag: "Unknown" } })
     }
     const answered = operations.filter(({ outcome }) => outcome._tag === "Ok")
-    const told = new Map(lies.map(({ result, which }) => [answered[which % Math.max(1, answered.length)], result]))
+    const corrupted = new Map(lies.map(({ result, which }) => [answered[which % Math.max(1, answered.length)], result]))
     return operations.map((recorded) => {
-      const lie = told.get(recorded)
+      const lie = corrupted.get(recorded)
       if (lie === undefined || recorded.outcome._tag !== "Ok") return recorded
       const resultsOf = (operation: Tagged) => subject.results.filter((result) => fits(operation, result))
       const operation = resultsOf(recorded.operation).length > 1
@@ -330,14 +330,14 @@ export const staleHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Recor
     const states: Array<States> = [{}]
     return steps.flatMap(({ age, choice, process }, index) => {
       const operation = subject.operations[choice % subject.operations.length] as Tagged
-      const asks = subject.object.isQuery?.(operation) === true
-      const state = asks ? (states[Math.max(0, states.length - 1 - age)] ?? {}) : (states.at(-1) ?? {})
+      const isReadOnly = subject.object.isQuery?.(operation) === true
+      const state = isReadOnly ? (states[Math.max(0, states.length - 1 - age)] ?? {}) : (states.at(-1) ?? {})
       const possible = subject.results.filter((result) =>
         fits(operation, result) && after(subject, state, operation, { result }).length > 0
       )
       const result = possible[choice % Math.max(1, possible.length)]
       if (result === undefined) return []
-      if (!asks) states.push(after(subject, state, operation, { result })[0] as States)
+      if (!isReadOnly) states.push(after(subject, state, operation, { result })[0] as States)
       return [{
         process: `p${process}`,
         operation,
@@ -369,10 +369,10 @@ export const wildHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Record
   })
 }
 
-const overAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
+const completedAt = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
 
 /** The consistency model and the staleness bounds to check. */
-export interface Asked {
+export interface BruteForceOptions {
   readonly consistency: Consistency
   readonly versions?: number
   readonly time?: number
@@ -408,7 +408,7 @@ const hasOrder = (
       const answer = must.includes(next) && isJudged(next) && outcome._tag === "Ok"
         ? { result: outcome.result }
         : undefined
-      const states = isQuestion(subject, next)
+      const states = isQuery(subject, next)
         ? runs.filter((run) =>
           run.filter(({ part }, at) => at === 0 || part === partOf(operation)).slice(-versions)
             .some(({ state }) => after(subject, state, operation, answer).length > 0)
@@ -425,12 +425,12 @@ const hasOrder = (
 }
 
 /** The operations that a replica has applied, in order, up to the last of its own process. */
-type Taken = ReadonlyArray<RecordedOperation<any, any>>
+type Applied = ReadonlyArray<RecordedOperation<any, any>>
 
 /** All interleavings of a process's operations with remote updates that explain its results. */
-const replicasOf = (subject: Subject, history: Taken, process: string): ReadonlyArray<Taken> => {
-  const found: Array<Taken> = []
-  const search = (states: ReadonlyArray<States>, taken: Taken, own: Taken, others: Taken): void => {
+const replicasOf = (subject: Subject, history: Applied, process: string): ReadonlyArray<Applied> => {
+  const found: Array<Applied> = []
+  const search = (states: ReadonlyArray<States>, taken: Applied, own: Applied, others: Applied): void => {
     if (states.length === 0) return
     if (own.every(({ outcome }) => outcome._tag !== "Ok") && (taken.at(-1)?.process ?? process) === process) {
       found.push(taken)
@@ -451,7 +451,7 @@ const replicasOf = (subject: Subject, history: Taken, process: string): Readonly
     [{}],
     [],
     own,
-    history.filter((one) => one.process !== process && !isQuestion(subject, one)),
+    history.filter((one) => one.process !== process && !isQuery(subject, one)),
   )
   return found
 }
@@ -459,20 +459,20 @@ const replicasOf = (subject: Subject, history: Taken, process: string): Readonly
 /**
  * Whether replica `one` applies each update of `process` only after the updates that precede it at its origin, `other`.
  */
-const respects = (subject: Subject, one: Taken, other: Taken, process: string): boolean =>
+const respects = (subject: Subject, one: Applied, other: Applied, process: string): boolean =>
   one.every((change, at) => {
     if (change.process !== process) return true
     const made = other.indexOf(change)
     const before = new Set(one.slice(0, at))
     return made >= 0 &&
-      other.slice(0, made).every((earlier) => isQuestion(subject, earlier) || before.has(earlier))
+      other.slice(0, made).every((earlier) => isQuery(subject, earlier) || before.has(earlier))
   })
 
 /** Whether an interleaving can be chosen for each process so that all respect causality. */
 const agree = (
   subject: Subject,
-  left: ReadonlyArray<readonly [string, ReadonlyArray<Taken>]>,
-  chosen: ReadonlyArray<readonly [string, Taken]>,
+  left: ReadonlyArray<readonly [string, ReadonlyArray<Applied>]>,
+  chosen: ReadonlyArray<readonly [string, Applied]>,
 ): boolean => {
   const [next, ...others] = left
   if (next === undefined) return true
@@ -484,8 +484,7 @@ const agree = (
   )
 }
 
-const isQuestion = ({ object }: Subject, { operation }: RecordedOperation): boolean =>
-  object.isQuery?.(operation) === true
+const isQuery = ({ object }: Subject, { operation }: RecordedOperation): boolean => object.isQuery?.(operation) === true
 
 /**
  * Checks a history by trying all orders, straight from the definitions. Returns `undefined` if the check is vacuous.
@@ -493,12 +492,12 @@ const isQuestion = ({ object }: Subject, { operation }: RecordedOperation): bool
 export const bruteForce = (
   subject: Subject,
   history: ReadonlyArray<RecordedOperation<any, any>>,
-  { consistency, process, time = 0, versions = 1 }: Asked,
+  { consistency, process, time = 0, versions = 1 }: BruteForceOptions,
 ): boolean | undefined => {
-  const asks = (one: RecordedOperation): boolean => isQuestion(subject, one)
+  const isReadOnly = (one: RecordedOperation): boolean => isQuery(subject, one)
   const answered = history.filter(({ outcome }) => outcome._tag === "Ok")
   const unknown = history.filter(({ outcome }) => outcome._tag === "Unknown")
-  const inTurn = (one: RecordedOperation, other: RecordedOperation): boolean =>
+  const inProgramOrder = (one: RecordedOperation, other: RecordedOperation): boolean =>
     one.process === other.process &&
     (one.invoked - other.invoked || history.indexOf(one) - history.indexOf(other)) < 0
   switch (consistency) {
@@ -506,8 +505,8 @@ export const bruteForce = (
       return hasOrder(subject, answered, unknown, {
         versions,
         precedes: (one, other) =>
-          overAt(one) < other.invoked - (asks(other) ? time : 0) ||
-          (one.outcome._tag === "Ok" && inTurn(one, other) && !(asks(other) && time > 0)),
+          completedAt(one) < other.invoked - (isReadOnly(other) ? time : 0) ||
+          (one.outcome._tag === "Ok" && inProgramOrder(one, other) && !(isReadOnly(other) && time > 0)),
       })
     case "causal": {
       const happened = [...answered, ...unknown].toSorted((one, other) => one.invoked - other.invoked)
@@ -515,21 +514,21 @@ export const bruteForce = (
       return agree(subject, processes.map((process) => [process, replicasOf(subject, happened, process)]), [])
     }
     case "sequential":
-      return hasOrder(subject, answered, unknown, { precedes: inTurn })
+      return hasOrder(subject, answered, unknown, { precedes: inProgramOrder })
     case "convergent": {
-      const last = Math.max(-Infinity, ...answered.filter((one) => !asks(one)).map(overAt))
-      const must = answered.filter((one) => !asks(one) || one.invoked > last)
-      if (!must.some(asks)) return undefined
+      const last = Math.max(-Infinity, ...answered.filter((one) => !isReadOnly(one)).map(completedAt))
+      const must = answered.filter((one) => !isReadOnly(one) || one.invoked > last)
+      if (!must.some(isReadOnly)) return undefined
       return hasOrder(subject, must, unknown, {
-        isJudged: asks,
-        precedes: (one, other) => !asks(one) && asks(other) && one.outcome._tag === "Ok",
+        isJudged: isReadOnly,
+        precedes: (one, other) => !isReadOnly(one) && isReadOnly(other) && one.outcome._tag === "Ok",
       })
     }
     default:
       return (process === undefined ? [...new Set(history.map(({ process }) => process))] : [process]).every(
         (process) => {
           const isOwn = (one: RecordedOperation): boolean => one.process === process
-          const changes = (some: typeof history) => some.filter((one) => isOwn(one) || !asks(one))
+          const changes = (some: typeof history) => some.filter((one) => isOwn(one) || !isReadOnly(one))
           const writes = consistency === "monotonic-writes"
           const must = changes(answered).filter((one) => isOwn(one) || writes)
           return hasOrder(
@@ -539,11 +538,11 @@ export const bruteForce = (
             {
               isJudged: isOwn,
               precedes: (one, other) => {
-                if (!inTurn(one, other)) return false
-                if (writes && !asks(one) && !asks(other)) return true
+                if (!inProgramOrder(one, other)) return false
+                if (writes && !isReadOnly(one) && !isReadOnly(other)) return true
                 if (!isOwn(one)) return false
                 // No query sees a later update of its own process.
-                if (asks(one)) return !asks(other) || consistency === "monotonic-reads"
+                if (isReadOnly(one)) return !isReadOnly(other) || consistency === "monotonic-reads"
                 return consistency === "read-your-writes" && one.outcome._tag === "Ok"
               },
             },

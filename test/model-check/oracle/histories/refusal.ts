@@ -1,7 +1,7 @@
 import { UnreadableHistory } from "../../../../model-check/oracle/index.ts"
 
 /** The message of the parse error that `read` must throw. */
-export const refusalOf = (read: () => unknown): string => {
+export const parseErrorOf = (read: () => unknown): string => {
   try {
     read()
   } catch (error) {

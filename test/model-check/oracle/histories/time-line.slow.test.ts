@@ -110,9 +110,9 @@ describe("an explanation", () => {
       invoked: at,
       outcome: { _tag: "Ok" as const, result: { _tag: "ReadOk" as const, value: 0 }, at },
     }))
-    const told = explain(judge(register(0), [...right, ...wrong]))
-    expect(told).toContain("order found, after 8 other operations:")
-    expect(told).toContain("  and 8 others")
+    const explanation = explain(judge(register(0), [...right, ...wrong]))
+    expect(explanation).toContain("order found, after 8 other operations:")
+    expect(explanation).toContain("  and 8 others")
   })
 
   it("describes unknown and consistent verdicts", () => {

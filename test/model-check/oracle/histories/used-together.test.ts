@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import {
+  combinedObjects,
   explain,
   fencedLock,
   fencedResource,
@@ -9,7 +10,6 @@ import {
   leased,
   mutex,
   sharedCounter,
-  usedTogether,
 } from "../../../../model-check/oracle/index.ts"
 
 /** A history of sequential calls, each with its time in milliseconds. */
@@ -34,15 +34,15 @@ const lock = (owner: string, token?: number) =>
 it("requires the resource to reject the token of an expired lease", () => {
   const access = (token: number, accepted: boolean) =>
     [{ _tag: "Access", token }, { _tag: "AccessOk", accepted }] as const
-  const object = usedTogether({ lock: leased(fencedLock(), { milliseconds: 10 }), disk: fencedResource() })
-  const run = (isRefused: boolean) =>
+  const object = combinedObjects({ lock: leased(fencedLock(), { milliseconds: 10 }), disk: fencedResource() })
+  const run = (isRejected: boolean) =>
     judge(
       object,
       recorded([
         [0, "ann", ...lock("ann", 1)],
         [12, "bob", ...lock("bob", 2)],
         [13, "bob", ...access(2, true)],
-        [14, "ann", ...access(1, !isRefused)],
+        [14, "ann", ...access(1, !isRejected)],
       ]),
     )
   expect(run(true).verdict).toBe("consistent")
@@ -54,7 +54,7 @@ it("requires the resource to reject the token of an expired lease", () => {
 it("checks both a lock and the counter that it guards", () => {
   const read = (value: number) => [{ _tag: "Read" }, { _tag: "ReadOk", value }] as const
   const add = [{ _tag: "Add", amount: 1 }, { _tag: "AddOk" }] as const
-  const object = usedTogether({ lock: mutex(), counter: sharedCounter() })
+  const object = combinedObjects({ lock: mutex(), counter: sharedCounter() })
   const found = judge(object, recorded([[0, "ann", ...lock("ann")], [1, "ann", ...add], [2, "bob", ...lock("bob")]]))
   expect(explain(found)).toContain("on lock explains")
   expect(explain(found)).toContain(`bob  Lock "bob" → ok, but ann held the lock: Lock "ann" → ok`)
@@ -63,10 +63,10 @@ it("checks both a lock and the counter that it guards", () => {
 })
 
 it("preserves each object's partitions, and rejects ambiguous operations", () => {
-  const object = usedTogether({ lock: mutex(), store: keyValueStore() })
+  const object = combinedObjects({ lock: mutex(), store: keyValueStore() })
   expect(object.part?.({ _tag: "Get", key: "x" })).toBe("store x")
-  expect(() => usedTogether({ a: mutex(), b: fencedLock() })).toThrow("a and b both have an operation Lock")
-  expect(() => usedTogether({ mine: { initial: 0, apply: () => [0, 0] } })).toThrow(
+  expect(() => combinedObjects({ a: mutex(), b: fencedLock() })).toThrow("a and b both have an operation Lock")
+  expect(() => combinedObjects({ mine: { initial: 0, apply: () => [0, 0] } })).toThrow(
     "mine does not declare its operations",
   )
   expect(() => leased(object as any, { milliseconds: 1 })).toThrow("lease each lock separately")

@@ -48,7 +48,7 @@ const clocked = (
   }))
 
 /** The process that takes a step, if any. */
-const whose = (action: string, { envelope, process, timer }: any): string | undefined => {
+const processOf = (action: string, { envelope, process, timer }: any): string | undefined => {
   const kind = action.replace(/And(Crash|Stop)$/, "")
   return kind === "deliver"
     ? envelope.to
@@ -59,10 +59,10 @@ const whose = (action: string, { envelope, process, timer }: any): string | unde
     : /^(\w+)\./.exec(action)?.[1]
 }
 
-const shown = (s: State, process: string): number => s["clock"] + s["offset"][process]
+const clockOf = (s: State, process: string): number => s["clock"] + s["offset"][process]
 
 /** An in-flight message, with its ID. */
-interface Travelling {
+interface InFlight {
   readonly id: string
   readonly envelope: string
   /** When it was sent. */
@@ -70,7 +70,7 @@ interface Travelling {
 }
 
 /** The parameters as the runtime logs them: without message ages and timer deadlines. */
-const known = ({ envelope, timer, ...others }: any): NonNullable<TraceEvent["parameters"]> => ({
+const loggedParameters = ({ envelope, timer, ...others }: any): NonNullable<TraceEvent["parameters"]> => ({
   ...others,
   ...(envelope !== undefined && { envelope: { from: envelope.from, to: envelope.to, message: envelope.message } }),
   ...(timer !== undefined && { timer: { process: timer.process, timer: timer.timer } }),
@@ -85,7 +85,7 @@ const logged = (
 ): ReadonlyArray<ReadonlyArray<TraceEvent>> => {
   let count = 0
   /** The in-flight messages of a state. Those in `before` keep their IDs. */
-  const messagesIn = (s: State, before: ReadonlyArray<Travelling>): ReadonlyArray<Travelling> => {
+  const messagesIn = (s: State, before: ReadonlyArray<InFlight>): ReadonlyArray<InFlight> => {
     const left = [...before]
     return (plain(s["network"]) as ReadonlyArray<any>).map(({ age = 0, ...rest }) => {
       const envelope = text(rest)
@@ -95,37 +95,37 @@ const logged = (
       return left.splice(index, index < 0 ? 0 : 1)[0] ?? { id: `m${count++}`, envelope, at: s["clock"] }
     })
   }
-  const sentBy = (name: string, now: ReadonlyArray<Travelling>, before: ReadonlyArray<Travelling> = []) =>
+  const sentBy = (name: string, now: ReadonlyArray<InFlight>, before: ReadonlyArray<InFlight> = []) =>
     now.filter((one) => !before.includes(one) && one.envelope.includes(`"from":${text(name)}`)).map(({ id }) => id)
   let state = naiveInitial(model)[0] as State
-  let travelling = messagesIn(state, [])
+  let inFlight = messagesIn(state, [])
   const logs = new Map(names.map((name): [string, Array<TraceEvent>] => [
     name,
-    [{ action: "begin", parameters: { process: name }, ticks: 0, sends: sentBy(name, travelling) }],
+    [{ action: "begin", parameters: { process: name }, ticks: 0, sends: sentBy(name, inFlight) }],
   ]))
   for (let steps = 0; steps < length; steps++) {
     const all = naiveSteps(model, state)
     if (all.length === 0) break
     const { action, parameters, state: next } = one(all)
-    const name = whose(action, parameters)
+    const name = processOf(action, parameters)
     const { age, ...envelope }: { age?: number } = parameters["envelope"] ?? {}
     const received = action.startsWith("deliver")
-      ? travelling.find((one) =>
+      ? inFlight.find((one) =>
         one.envelope === text(envelope) && (age === undefined || state["clock"] - one.at === age)
       )
       : undefined
-    const before = travelling.filter((one) => one !== received)
-    travelling = messagesIn(next, before)
+    const before = inFlight.filter((one) => one !== received)
+    inFlight = messagesIn(next, before)
     if (name !== undefined) {
       logs.get(name)?.push({
         action,
-        parameters: known(parameters),
+        parameters: loggedParameters(parameters),
         state: { state: { [name]: plain(next.state[name]) as object } },
         // A crash has no clock reading.
-        ...(action !== "crash" && { ticks: shown(state, name) }),
+        ...(action !== "crash" && { ticks: clockOf(state, name) }),
         ...(received !== undefined && state["clock"] - received.at > (age ?? 0) && { waited: true }),
         receives: received === undefined ? [] : [received.id],
-        sends: sentBy(name, travelling, before),
+        sends: sentBy(name, inFlight, before),
       })
     }
     state = next
@@ -155,13 +155,15 @@ const isNaivelyExplained = (
     for (const { action, parameters, state: next } of naiveSteps(model, state) as ReadonlyArray<any>) {
       const isEnd = action === "stop" && nexts[names.indexOf(parameters.process)] === undefined
       if (["tick", "lose"].includes(action) || isEnd) left.push({ state: next, done })
-      const log = names.indexOf(whose(action, parameters) ?? "")
+      const log = names.indexOf(processOf(action, parameters) ?? "")
       const event = nexts[log]
-      if (event === undefined || event.action !== action || event.ticks !== shown(state, names[log] as string)) continue
+      if (event === undefined || event.action !== action || event.ticks !== clockOf(state, names[log] as string)) {
+        continue
+      }
       if (event.receives?.every((message) => before.has(message)) !== true) continue
-      const isSo = text(known(parameters)) === text(event.parameters) &&
+      const matches = text(loggedParameters(parameters)) === text(event.parameters) &&
         text(plain(next.state[names[log] as string])) === text((event.state as any).state[names[log] as string])
-      if (isSo) left.push({ state: next, done: done.with(log, (done[log] as number) + 1) })
+      if (matches) left.push({ state: next, done: done.with(log, (done[log] as number) + 1) })
     }
   }
   return false
@@ -294,14 +296,14 @@ describe("clock readings", () => {
 
   it("can be validated online", () => {
     const oracle = new Oracle(match({}, { min: 2, max: 3 }))
-    const told = [
+    const events = [
       begin("ann", 100),
       begin("bob", 101),
       { ...serve, ticks: 105 },
       hit("bob", 107, "1", "2"),
       hit("ann", 108, "2", "3"),
     ]
-    expect(told.map((event) => oracle.record(event).verdict)).toEqual([
+    expect(events.map((event) => oracle.record(event).verdict)).toEqual([
       "consistent",
       "consistent",
       "consistent",

@@ -8,7 +8,7 @@ import { randomModel, soundDescription } from "../../../random-model.ts"
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow, slowRows } from "../../../slow.ts"
-import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
+import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
 /** Random configurations of two-phase commit. */
@@ -54,16 +54,16 @@ describe("the logs of several machines", () => {
         const choose = chooser(choices)
         const events = naivelyLogged(model, choose, length, 0)
         fc.pre(events.length > 0)
-        const whose = events.map(() => choose.choose(machines))
+        const logOf = events.map(() => choose.choose(machines))
         const logs = Array.from(
           { length: machines },
-          (_, log): ReadonlyArray<TraceEvent> => events.filter((_, at) => whose[at] === log),
+          (_, log): ReadonlyArray<TraceEvent> => events.filter((_, at) => logOf[at] === log),
         )
         expect(new Oracle(model).judge(...logs).verdict).toBe("consistent")
         const spoiled = choose.choose(machines)
         const one = logs[spoiled] as ReadonlyArray<TraceEvent>
         fc.pre(one.length > 0)
-        const wrong = logs.with(spoiled, spoilt(model, one, choose))
+        const wrong = logs.with(spoiled, corrupted(model, one, choose))
         const verdict = new Oracle(model).judge(...wrong)
         seen[verdict.verdict]++
         expect(verdict.verdict === "inconsistent" ? verdict.explained : wrong.flat().length)

@@ -6,7 +6,7 @@ import { models, replay } from "../../../replay.ts"
 
 const MACHINES = ["a", "b", "c"] as const
 
-interface Happened {
+interface RunEvent {
   readonly log: number
   readonly event: number
   readonly sends: string
@@ -14,13 +14,13 @@ interface Happened {
   readonly lamport: number
   readonly vector: { readonly [machine: string]: number }
   /** The events that happened before it, by messages or program order. */
-  readonly causes: ReadonlySet<Happened>
+  readonly causes: ReadonlySet<RunEvent>
 }
 
 /** A random run of communicating machines, in real-time order. */
 const run = fc.array(fc.record({ log: fc.nat(2), heard: fc.option(fc.nat(20), { nil: undefined }) }), { maxLength: 12 })
   .map((steps) => {
-    const all: Array<Happened> = []
+    const all: Array<RunEvent> = []
     for (const { heard, log } of steps) {
       const own = all.findLast((one) => one.log === log)
       const from = heard === undefined ? undefined : all[heard]
@@ -45,33 +45,33 @@ const run = fc.array(fc.record({ log: fc.nat(2), heard: fc.option(fc.nat(20), { 
   })
 
 const logsOf = (
-  run: ReadonlyArray<Happened>,
-  event: (happened: Happened) => TraceEvent,
+  run: ReadonlyArray<RunEvent>,
+  event: (happened: RunEvent) => TraceEvent,
 ): ReadonlyArray<ReadonlyArray<TraceEvent>> => MACHINES.map((_, log) => run.filter((one) => one.log === log).map(event))
 
 /** The transitive closure of the order that `logOrder` derives. */
 const precedes = (logs: ReadonlyArray<ReadonlyArray<TraceEvent>>) => {
   const order = logOrder(logs)
-  const before = ({ event, log }: Pick<Happened, "log" | "event">): ReadonlyArray<number> => {
+  const before = ({ event, log }: Pick<RunEvent, "log" | "event">): ReadonlyArray<number> => {
     // Follow the dependencies backwards to count the predecessors in each log.
     const counts = logs.map((_, other) => other === log ? event : 0)
-    const look = (log: number, event: number): void => {
+    const visit = (log: number, event: number): void => {
       for (const { count, log: other } of order[log]?.[event] ?? []) {
-        for (let at = counts[other] as number; at < count; at++) look(other, at)
+        for (let at = counts[other] as number; at < count; at++) visit(other, at)
         counts[other] = Math.max(counts[other] as number, count)
       }
     }
-    for (let at = 0; at <= event; at++) look(log, at)
+    for (let at = 0; at <= event; at++) visit(log, at)
     return counts
   }
-  return (one: Happened, other: Happened): boolean => (before(other)[one.log] as number) > one.event
+  return (one: RunEvent, other: RunEvent): boolean => (before(other)[one.log] as number) > one.event
 }
 
 describe("the order of several logs", () => {
   it.each([
-    ["messages", ({ receives, sends }: Happened): TraceEvent => ({ sends: [sends], receives })],
-    ["vector clocks", ({ vector }: Happened): TraceEvent => ({ clock: vector })],
-    ["both", ({ receives, sends, vector }: Happened): TraceEvent => ({ sends: [sends], receives, clock: vector })],
+    ["messages", ({ receives, sends }: RunEvent): TraceEvent => ({ sends: [sends], receives })],
+    ["vector clocks", ({ vector }: RunEvent): TraceEvent => ({ clock: vector })],
+    ["both", ({ receives, sends, vector }: RunEvent): TraceEvent => ({ sends: [sends], receives, clock: vector })],
   ])("equals happens-before, given %s", (_, event) => {
     fc.assert(
       fc.property(run, (run) => {

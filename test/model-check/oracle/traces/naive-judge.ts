@@ -15,11 +15,11 @@ const isObject = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
 /** Whether a value matches the logged one, which may omit fields of objects. */
-const isSo = (whole: any, logged: any): boolean =>
+const matches = (whole: any, logged: any): boolean =>
   isObject(whole) && isObject(logged)
-    ? Object.keys(logged).every((name) => name in whole && isSo(whole[name], logged[name]))
+    ? Object.keys(logged).every((name) => name in whole && matches(whole[name], logged[name]))
     : Array.isArray(whole) && Array.isArray(logged)
-    ? whole.length === logged.length && whole.every((item, at) => isSo(item, logged[at]))
+    ? whole.length === logged.length && whole.every((item, at) => matches(item, logged[at]))
     : text(plain(whole)) === text(logged)
 
 /** The maximum number of events that can be explained, over all interleavings of the logs. */
@@ -55,10 +55,10 @@ export const naivelyExplained = (
         if (!isReceived) return
         const further = done.with(log, (done[log] as number) + 1)
         const reached = typeof event.action !== "string" ? [state] : naiveSteps(model, state)
-          .filter(({ action, parameters }) => action === event.action && isSo(parameters, event.parameters ?? {}))
+          .filter(({ action, parameters }) => action === event.action && matches(parameters, event.parameters ?? {}))
           .map((step) => step.state)
         for (const state of reached) {
-          if (isSo(state, event.state ?? {})) next.set(`${further} ${text(state)}`, { state, done: further })
+          if (matches(state, event.state ?? {})) next.set(`${further} ${text(state)}`, { state, done: further })
         }
       })
     }
@@ -73,11 +73,11 @@ export const choices = fc.noBias(fc.array(fc.nat(), { minLength: 60, maxLength: 
 /** Makes successive choices from a list of random numbers. */
 export const chooser = (choices: ReadonlyArray<number>) => {
   let at = 0
-  const choose = (most: number): number => (choices[at++ % choices.length] as number) % most
+  const choose = (bound: number): number => (choices[at++ % choices.length] as number) % bound
   return { choose, one: <A>(items: ReadonlyArray<A>): A => items[choose(items.length)] as A }
 }
 
-const some = (values: Values, choose: (most: number) => number): Values =>
+const some = (values: Values, choose: (bound: number) => number): Values =>
   Object.fromEntries(Object.entries(values).filter(() => choose(2) === 0))
 
 /** A partial log of a random walk: it omits parts of each step, and some steps entirely. */
@@ -108,7 +108,7 @@ export const naivelyLogged = (
 }
 
 /** Corrupts a trace: changes, drops or repeats one event, or swaps it with the next. */
-export const spoilt = (
+export const corrupted = (
   model: Model<any>,
   events: ReadonlyArray<TraceEvent>,
   { choose, one }: ReturnType<typeof chooser>,

@@ -12,7 +12,7 @@ import { append, type Model, names, range, record, sampled, set, unordered, vari
 import { randomModel, soundDescription } from "../../../random-model.ts"
 import { models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
-import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
+import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 
 /** The number of events that a verdict reports as explained. */
 const explained = (verdict: TraceVerdict, logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): number | undefined =>
@@ -34,14 +34,14 @@ describe("trace validation", () => {
           const oracle = new Oracle(model, { unlogged })
           expect(oracle.judge(events).verdict).toBe("consistent")
           for (let times = 0; times < 4; times++) {
-            const wrong = spoilt(model, events, choose)
+            const wrong = corrupted(model, events, choose)
             const verdict = oracle.judge(wrong)
             seen[verdict.verdict]++
             expect(explained(verdict, [wrong])).toBe(naivelyExplained(model, [wrong], unlogged))
             // Online validation must reject the same event.
             oracle.begin()
-            const told = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
-            expect(told < 0 ? wrong.length : told).toBe(explained(verdict, [wrong]))
+            const online = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
+            expect(online < 0 ? wrong.length : online).toBe(explained(verdict, [wrong]))
           }
         }),
         { numRuns: models(30), ...replay },
@@ -55,7 +55,7 @@ describe("trace validation", () => {
   it("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
     const runs = models(240, 6)
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
-    const turnedRound = { consistent: 0, inconsistent: 0, unknown: 0 }
+    const reversed = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
       fc.property(soundDescription, choices, (description, choices) => {
         const model = randomModel(description)
@@ -63,32 +63,32 @@ describe("trace validation", () => {
         const events = naivelyLogged(model, choose, LENGTH, 0)
         // One event sends a message that a later one receives.
         const [sent, received] = [choose.choose(events.length || 1), choose.choose(events.length || 1)]
-        const said = events.map((event, at) => ({
+        const withMessage = events.map((event, at) => ({
           ...event,
           ...(sent < received && at === sent && { sends: ["m"] }),
           ...(sent < received && at === received && { receives: ["m"] }),
         }))
-        const whose = said.map(() => choose.choose(2))
-        const logs = [0, 1].map((log) => said.filter((_, at) => whose[at] === log))
+        const logOf = withMessage.map(() => choose.choose(2))
+        const logs = [0, 1].map((log) => withMessage.filter((_, at) => logOf[at] === log))
         const oracle = new Oracle(model)
         expect(oracle.judge(...logs).verdict).toBe("consistent")
         // Add a message from a later event to an earlier one, so that only a different order can explain the logs.
         const [later, earlier] = [choose.choose(events.length || 1), choose.choose(events.length || 1)]
-        if (whose[later] !== whose[earlier] && later > earlier) {
+        if (logOf[later] !== logOf[earlier] && later > earlier) {
           const turned = events.map((event, at) => ({
             ...event,
             ...(at === later && { sends: ["x"] }),
             ...(at === earlier && { receives: ["x"] }),
           }))
-          const logs = [0, 1].map((log) => turned.filter((_, at) => whose[at] === log))
+          const logs = [0, 1].map((log) => turned.filter((_, at) => logOf[at] === log))
           const verdict = oracle.judge(...logs)
-          turnedRound[verdict.verdict]++
+          reversed[verdict.verdict]++
           if (explained(verdict, logs) !== naivelyExplained(model, logs, 0)) return false
         }
         const first = logs[0] ?? []
         fc.pre(first.length > 0)
         const wrong = [
-          spoilt(model, first, choose).map((event) => ({ ...event, receives: [], sends: [] })),
+          corrupted(model, first, choose).map((event) => ({ ...event, receives: [], sends: [] })),
           logs[1] ?? [],
         ]
         const verdict = oracle.judge(...wrong)
@@ -98,7 +98,7 @@ describe("trace validation", () => {
       { numRuns: runs, ...replay },
     )
     expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(runs / 20)
-    expect(Math.min(turnedRound.consistent, turnedRound.inconsistent)).toBeGreaterThan(0)
+    expect(Math.min(reversed.consistent, reversed.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 
   it("accepts the traces that random simulation reports", () => {
@@ -282,8 +282,8 @@ describe("Oracle", () => {
       )
       expect(oracle.unseen.actions).toEqual(["close"])
       oracle.begin()
-      const told = [order({ book: "Ulysses", copies: 2 }), order({ copies: 1 }), { action: "close" }, order(emma)]
-      expect(told.map((event) => oracle.record(event).verdict)).toEqual([
+      const online = [order({ book: "Ulysses", copies: 2 }), order({ copies: 1 }), { action: "close" }, order(emma)]
+      expect(online.map((event) => oracle.record(event).verdict)).toEqual([
         "consistent",
         "consistent",
         "consistent",

@@ -8,7 +8,7 @@ import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { fifo, unordered } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow } from "../../../slow.ts"
-import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
+import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
 // Test files share this process's module cache, so reset it before and after mocking.
@@ -25,11 +25,11 @@ const bare = (events: ReadonlyArray<TraceEvent>): ReadonlyArray<TraceEvent> =>
 
 describe("Parikh bounds", () => {
   /** The number of states that the bounds have pruned. */
-  let givenUp = 0
+  let pruned = 0
   const { allow } = ParikhBounds.prototype
-  ParikhBounds.prototype.allow = function(...asked) {
-    const isAllowed = allow.apply(this, asked)
-    if (!isAllowed) givenUp++
+  ParikhBounds.prototype.allow = function(...args) {
+    const isAllowed = allow.apply(this, args)
+    if (!isAllowed) pruned++
     return isAllowed
   }
 
@@ -53,11 +53,11 @@ describe("Parikh bounds", () => {
       }),
       { numRuns: models(400), ...replay },
     )
-    expect(givenUp).toBeGreaterThan(models(400) / 100)
+    expect(pruned).toBeGreaterThan(models(400) / 100)
   }, 7_200_000)
 
   it("change no verdict on corrupted traces", () => {
-    givenUp = 0
+    pruned = 0
     let inconsistent = 0
     fc.assert(
       fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
@@ -65,7 +65,7 @@ describe("Parikh bounds", () => {
         const choose = chooser(choices)
         const events = naivelyLogged(model, choose, 4, 0)
         fc.pre(events.length > 0)
-        const wrong = bare(spoilt(model, [...events, ...events.slice(choose.choose(events.length))], choose))
+        const wrong = bare(corrupted(model, [...events, ...events.slice(choose.choose(events.length))], choose))
         const verdict = new Oracle(model).judge(wrong)
         if (verdict.verdict === "inconsistent") inconsistent++
         expect(verdict.verdict === "inconsistent" ? verdict.explained : wrong.length)
@@ -82,25 +82,25 @@ describe("Parikh bounds", () => {
       maxDecisionRequests: fc.nat(1),
       network: fc.constantFrom(unordered(), unordered({ loss: 1 }), fifo()),
     })
-    givenUp = 0
+    pruned = 0
     let inconsistent = 0
     fc.assert(
       fc.property(definitions, choices, (definition, choices) => {
         const model = twoPhaseCommit(definition).model()
         const choose = chooser(choices)
         const events = naivelyLogged(model, choose, 7, 0)
-        const wrong = bare(spoilt(model, [...events, ...events.slice(choose.choose(events.length))], choose))
+        const wrong = bare(corrupted(model, [...events, ...events.slice(choose.choose(events.length))], choose))
         const oracle = new Oracle(model)
         const verdict = oracle.judge(wrong)
         const explained = verdict.verdict === "inconsistent" ? verdict.explained : wrong.length
         if (verdict.verdict === "inconsistent") inconsistent++
         expect(explained).toBe(naivelyExplained(model, [wrong], 0))
         oracle.begin()
-        const told = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
-        expect(told < 0 ? wrong.length : told).toBe(explained)
+        const rejectedAt = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
+        expect(rejectedAt < 0 ? wrong.length : rejectedAt).toBe(explained)
       }),
       { numRuns: models(10), ...replay },
     )
-    expect(Math.min(inconsistent, givenUp)).toBeGreaterThan(inFull(0))
+    expect(Math.min(inconsistent, pruned)).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 })

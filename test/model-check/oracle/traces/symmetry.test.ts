@@ -16,7 +16,7 @@ import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from
 import { randomSystem, systemDescription } from "../../../random-system.ts"
 import { inFull, models, replay } from "../../../replay.ts"
 import { slow, slowRows } from "../../../slow.ts"
-import { choices, chooser, naivelyExplained, naivelyLogged, spoilt } from "./naive-judge.ts"
+import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 
 // Test files share this process's module cache, so reset it before and after mocking.
 vi.hoisted(() => vi.resetModules())
@@ -122,14 +122,14 @@ describe("interchangeable names", () => {
         const oracle = new Oracle(model, { unlogged })
         const actions = Object.keys(model.actions)
         const others = Array.from({ length: choose.choose(more + 1) }, () => ({ action: choose.one(actions) }))
-        const wrong = bare(spoilt(model, [...events, ...others], choose), choose)
+        const wrong = bare(corrupted(model, [...events, ...others], choose), choose)
         const verdict = oracle.judge(wrong)
         const explained = verdict.verdict === "inconsistent" ? verdict.explained : wrong.length
         expect(explained).toBe(naivelyExplained(model, [wrong], unlogged))
         if (verdict.verdict === "inconsistent" && verdict.interchangeable.length > 0) used++
         oracle.begin()
-        const told = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
-        expect(told < 0 ? wrong.length : told).toBe(explained)
+        const online = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
+        expect(online < 0 ? wrong.length : online).toBe(explained)
       }),
       { numRuns: models(runs), ...replay },
     )
@@ -203,12 +203,12 @@ describe("interchangeable names", () => {
               ),
               ring: action((s) => {
                 const on = lamps.map((lamp) => s.on[lamp])
-                const isSo = isFair
+                const matches = isFair
                   ? levels.every((level) =>
                     lamps.filter((lamp) => s.on[lamp] === level).length === wanted.filter((one) => one === level).length
                   )
                   : wanted.every((level, lamp) => on[lamp] === level)
-                return isSo && { rung: 1 }
+                return matches && { rung: 1 }
               }),
             },
           })
@@ -252,8 +252,8 @@ describe("interchangeable names", () => {
   it("give permuted states the same key", () => {
     const model = TwoPhase({ rms: 4 })
     const rms = ["rm1", "rm2", "rm3", "rm4"]
-    const alike = new SymmetricModel(model, [rms], { most: 100, isExhaustive: true })
-    const { compiled } = alike
+    const reduced = new SymmetricModel(model, [rms], { most: 100, isExhaustive: true })
+    const { compiled } = reduced
     const start = compiled.initial()
     const after = (...steps: ReadonlyArray<readonly [string, string]>) =>
       steps.reduce((state, [action, rm]) => compiled.step(state, action, { rm }) as typeof state, start)
@@ -262,15 +262,15 @@ describe("interchangeable names", () => {
     const different = after(["rmPrepare", "rm4"], ["rmPrepare", "rm3"], ["tmRcvPrepared", "rm4"])
     expect(inferSymmetry(compiled, [one])).toEqual([rms])
     const keys = (log: ReadonlyArray<TraceEvent>, done: number) => {
-      const symmetry = new Symmetry(alike, [log.map((event) => new Expected(model, event))], [])
+      const symmetry = new Symmetry(reduced, [log.map((event) => new Expected(model, event))], [])
       return [one, other, different].map((state) => symmetry.key(state, [done]))
     }
     const [first, second, third] = keys([], 0)
     expect([first === second, first === third]).toEqual([true, false])
     // A name stays distinct while a remaining event mentions it.
-    const told = ["rmPrepare", "rmRcvCommit"].map((action) => ({ action, parameters: { rm: "rm1" } }))
+    const online = ["rmPrepare", "rmRcvCommit"].map((action) => ({ action, parameters: { rm: "rm1" } }))
     const same = [0, 1, 2].map((done) => {
-      const [one, other] = keys(told, done)
+      const [one, other] = keys(online, done)
       return one === other
     })
     expect(same).toEqual([false, false, true])

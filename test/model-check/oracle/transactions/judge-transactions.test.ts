@@ -11,7 +11,7 @@ import {
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
 import { inFull, models, replay } from "../../../replay.ts"
-import { dice } from "../../../src/balance/dice.ts"
+import { seededRandom } from "../../../src/balance/dice.ts"
 import { bruteForce } from "./brute-force.ts"
 import { record } from "./database.ts"
 
@@ -32,7 +32,11 @@ const chooser = (choices: ReadonlyArray<number>) => {
 }
 
 /** Corrupts the result of one read. */
-const withLie = (history: ReadonlyArray<RecordedTransaction>, which: number, choose: (count: number) => number) => {
+const withCorruptRead = (
+  history: ReadonlyArray<RecordedTransaction>,
+  which: number,
+  choose: (count: number) => number,
+) => {
   const reads = history.flatMap(({ steps }) => steps.filter(({ _tag }) => _tag === "Read" || _tag === "ReadList"))
   const lie = reads[which % Math.max(1, reads.length)]
   const written = history.flatMap(({ steps }) =>
@@ -62,13 +66,13 @@ const smallHistory = (isList: boolean): fc.Arbitrary<ReadonlyArray<RecordedTrans
     lies: fc.array(fc.tuple(fc.nat(100), fc.nat(100), fc.nat(100)), { maxLength: 2 }),
   }).map(({ choices, keys, level, lies }) => {
     const history = record({ level, isList, clients: 3, keys, steps: 3, events: 24, lost: 8 }, chooser(choices))
-    return lies.reduce((history, [which, ...rest]) => withLie(history, which, chooser(rest)), history)
+    return lies.reduce((history, [which, ...rest]) => withCorruptRead(history, which, chooser(rest)), history)
   })
 
 /** Histories of blind writes and random reads, for which the checker must search for the version order. */
 const blindHistory: fc.Arbitrary<ReadonlyArray<RecordedTransaction>> = fc.integer().map((seed) => {
-  const throwDice = dice(seed)
-  const choose = (choices: number): number => Math.floor(throwDice() * choices)
+  const nextRandom = seededRandom(seed)
+  const choose = (choices: number): number => Math.floor(nextRandom() * choices)
   const keys = ["x", "y", "z"].slice(choose(3))
   const written = Array.from({ length: 4 + choose(3) }, () => keys.filter(() => choose(2) === 0))
   return written.map((own, index): RecordedTransaction => {
@@ -136,8 +140,8 @@ describe("accepts the histories of a correct database", () => {
     fc.assert(
       fc.property(fc.boolean(), fc.integer({ min: 1, max: 20 }), fc.integer(), (isList, keys, seed) => {
         const hasRevisions = seed % 2 === 0
-        const throwDice = dice(seed)
-        const choose = (choices: number): number => Math.floor(throwDice() * choices)
+        const nextRandom = seededRandom(seed)
+        const choose = (choices: number): number => Math.floor(nextRandom() * choices)
         const history = record(
           { level, isList, clients: 6, keys, steps: 4, events: 600, lost: 20, hasRevisions },
           choose,
@@ -149,8 +153,8 @@ describe("accepts the histories of a correct database", () => {
   })
 
   it.each([true, false])("with 20,000 transactions and long dependency chains (lists: %s)", (isList) => {
-    const throwDice = dice(1)
-    const choose = (choices: number): number => Math.floor(throwDice() * choices)
+    const nextRandom = seededRandom(1)
+    const choose = (choices: number): number => Math.floor(nextRandom() * choices)
     const workload = { isList, clients: 10, keys: 100, steps: 4, events: 110_000, lost: 100 }
     const history = record({ level: "strict-serializable", ...workload }, choose)
     expect(history.length).toBeGreaterThan(19_000)
@@ -168,7 +172,9 @@ const write = (key: string, value: TransactionValue): TransactionStep => ({ _tag
 const read = (key: string, value: TransactionValue | null): TransactionStep => ({ _tag: "Read", key, value })
 
 /** Transactions that all run at the same time. */
-const together = (...transactions: ReadonlyArray<ReadonlyArray<TransactionStep>>): ReadonlyArray<RecordedTransaction> =>
+const concurrent = (
+  ...transactions: ReadonlyArray<ReadonlyArray<TransactionStep>>
+): ReadonlyArray<RecordedTransaction> =>
   transactions.map((steps, index) => ({ process: `p${index}`, steps, invoked: 0, outcome: { _tag: "Ok", at: 1 } }))
 
 /** Marks the first transaction as aborted. */
@@ -178,7 +184,7 @@ const firstFailed = ([first, ...others]: ReadonlyArray<RecordedTransaction>): Re
 ]
 
 /** Retimes the transactions to run sequentially. */
-const inTurn = (history: ReadonlyArray<RecordedTransaction>): ReadonlyArray<RecordedTransaction> =>
+const sequential = (history: ReadonlyArray<RecordedTransaction>): ReadonlyArray<RecordedTransaction> =>
   history.map((transaction, index) => ({
     ...transaction,
     invoked: 2 * index,
@@ -199,49 +205,49 @@ const examples: ReadonlyArray<Example> = [
     name: "garbage read",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([read("x", 7)]),
+    history: concurrent([read("x", 7)]),
     explanation: "T0 read 7 from x, which no transaction wrote",
   },
   {
     name: "duplicate write",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([append("x", 1)], [list("x", 1, 1)]),
+    history: concurrent([append("x", 1)], [list("x", 1, 1)]),
     explanation: "T0 appended 1 to x once, and T1 read it twice",
   },
   {
     name: "incompatible orders",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([append("x", 1)], [append("x", 2)], [list("x", 1, 2)], [list("x", 2)]),
+    history: concurrent([append("x", 1)], [append("x", 2)], [list("x", 1, 2)], [list("x", 2)]),
     explanation: "T3 read [2] from x, and T2 read [1, …]: neither is a prefix of the other",
   },
   {
     name: "incompatible orders",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([append("x", 1), append("x", 2)], [list("x", 2)]),
+    history: concurrent([append("x", 1), append("x", 2)], [list("x", 2)]),
     explanation: "T0 appended 1 to x before 2, and T1 read [2]",
   },
   {
     name: "internal inconsistency",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([write("x", 1), read("x", null)]),
+    history: concurrent([write("x", 1), read("x", null)]),
     explanation: "T0 wrote 1 to x, and then read null",
   },
   {
     name: "internal inconsistency",
     phenomenon: undefined,
     level: "read-uncommitted",
-    history: together([list("x", 1), append("x", 1)]),
+    history: concurrent([list("x", 1), append("x", 1)]),
     explanation: "T0 read [1] from x before it appended 1 to it",
   },
   {
     name: "write cycle",
     phenomenon: "G0",
     level: "read-uncommitted",
-    history: together([append("x", 1), append("y", 1)], [append("x", 2), append("y", 2)], [
+    history: concurrent([append("x", 1), append("y", 1)], [append("x", 2), append("y", 2)], [
       list("x", 1, 2),
       list("y", 2, 1),
     ]),
@@ -251,56 +257,56 @@ const examples: ReadonlyArray<Example> = [
     name: "aborted read",
     phenomenon: "G1a",
     level: "read-committed",
-    history: firstFailed(together([write("x", 1)], [read("x", 1)])),
+    history: firstFailed(concurrent([write("x", 1)], [read("x", 1)])),
     explanation: "T0 wrote 1 to x and was aborted, and T1 read it",
   },
   {
     name: "dirty update",
     phenomenon: undefined,
     level: "read-committed",
-    history: firstFailed(together([append("x", 1)], [append("x", 2)], [list("x", 1, 2)])),
+    history: firstFailed(concurrent([append("x", 1)], [append("x", 2)], [list("x", 1, 2)])),
     explanation: "T0 appended 1 to x and was aborted, and T1 appended 2 after it",
   },
   {
     name: "intermediate read",
     phenomenon: "G1b",
     level: "read-committed",
-    history: together([write("x", 1), write("x", 2)], [read("x", 1)]),
+    history: concurrent([write("x", 1), write("x", 2)], [read("x", 1)]),
     explanation: "T0 wrote 1 and later 2 to x, and T1 read 1 in between",
   },
   {
     name: "circular information flow",
     phenomenon: "G1c",
     level: "read-committed",
-    history: together([write("x", 1), read("y", 2)], [write("y", 2), read("x", 1)]),
+    history: concurrent([write("x", 1), read("y", 2)], [write("y", 2), read("x", 1)]),
     explanation: "T0 wrote 1 to x, which T1 read; T1 wrote 2 to y, which T0 read",
   },
   {
     name: "non-repeatable read",
     phenomenon: "G-single",
     level: "snapshot-isolation",
-    history: together([write("x", 1)], [read("x", null), read("x", 1)]),
+    history: concurrent([write("x", 1)], [read("x", null), read("x", 1)]),
     explanation: "T1 read null from x, and then 1, without writing to it in between",
   },
   {
     name: "lost update",
     phenomenon: "G-single",
     level: "snapshot-isolation",
-    history: together([read("x", null), write("x", 1)], [read("x", null), write("x", 2)]),
+    history: concurrent([read("x", null), write("x", 1)], [read("x", null), write("x", 2)]),
     explanation: "T0 and T1 both read null from x; then T0 wrote 1 to it and T1 2, neither seeing the other's write",
   },
   {
     name: "read skew",
     phenomenon: "G-single",
     level: "snapshot-isolation",
-    history: together([write("x", 1), write("y", 1)], [read("x", null), read("y", 1)]),
+    history: concurrent([write("x", 1), write("y", 1)], [read("x", null), read("y", 1)]),
     explanation: "T0 wrote 1 to y, which T1 read; T1 read null from x, to which T0 wrote 1, so T1 precedes T0",
   },
   {
     name: "long fork",
     phenomenon: "G-nonadjacent",
     level: "snapshot-isolation",
-    history: together([append("x", 1)], [append("y", 2)], [list("x", 1), list("y")], [list("x"), list("y", 2)]),
+    history: concurrent([append("x", 1)], [append("y", 2)], [list("x", 1), list("y")], [list("x"), list("y", 2)]),
     explanation: "T0 appended 1 to x, which T2 read; T2 read y without 2, which T1 appended, so T2 precedes T1; " +
       "T1 appended 2 to y, which T3 read; T3 read x without 1, which T0 appended, so T3 precedes T0",
   },
@@ -308,7 +314,7 @@ const examples: ReadonlyArray<Example> = [
     name: "write skew",
     phenomenon: "G2",
     level: "serializable",
-    history: together([list("x"), append("y", 1)], [list("y"), append("x", 2)]),
+    history: concurrent([list("x"), append("y", 1)], [list("y"), append("x", 2)]),
     explanation:
       "T0 read x without 2, which T1 appended, so T0 precedes T1; T1 read y without 1, which T0 appended, so T1 precedes T0",
   },
@@ -317,7 +323,7 @@ const examples: ReadonlyArray<Example> = [
     name: "anti-dependency cycle",
     phenomenon: "G2",
     level: "serializable",
-    history: together(
+    history: concurrent(
       [read("savings", null), write("savings", 20)],
       [read("checking", null), read("savings", null), write("checking", -11)],
       [read("checking", null), read("savings", 20)],
@@ -330,14 +336,14 @@ const examples: ReadonlyArray<Example> = [
     name: "stale read",
     phenomenon: "G-single-realtime",
     level: "strict-serializable-per-key",
-    history: inTurn(together([write("x", 1)], [read("x", null)])),
+    history: sequential(concurrent([write("x", 1)], [read("x", null)])),
     explanation: "T0 completed before T1 started; T1 read null from x, to which T0 wrote 1, so T1 precedes T0",
   },
   {
     name: "real-time violation",
     phenomenon: "G0-realtime",
     level: "strict-serializable-per-key",
-    history: inTurn(together([append("x", 1)], [append("x", 2)], [list("x", 2, 1)])),
+    history: sequential(concurrent([append("x", 1)], [append("x", 2)], [list("x", 2, 1)])),
     explanation: "T0 completed before T1 started; T1 appended 2 to x before T0 appended 1",
   },
   {
@@ -346,7 +352,7 @@ const examples: ReadonlyArray<Example> = [
     phenomenon: "G-single-realtime",
     level: "strict-serializable",
     history: [
-      ...inTurn(together([write("x", 1)], [write("y", 2)])),
+      ...sequential(concurrent([write("x", 1)], [write("y", 2)])),
       { process: "p2", steps: [read("x", null), read("y", 2)], invoked: 0, outcome: { _tag: "Ok", at: 9 } },
     ],
     explanation:
@@ -374,7 +380,7 @@ describe("revisions of a register", () => {
 
   it("determine the order of blind writes", () => {
     const history = (first: number, second: number) =>
-      together(
+      concurrent(
         [revised(write("x", 1), first)],
         [revised(write("x", 2), second)],
         [revised(read("x", 1), first), write("y", 3)],
@@ -397,8 +403,8 @@ describe("revisions of a register", () => {
   it("never make an inconsistent history pass", () => {
     fc.assert(
       fc.property(fc.constantFrom(...levels), fc.constantFrom(...levels), fc.integer(), (level, other, seed) => {
-        const throwDice = dice(seed)
-        const choose = (choices: number): number => Math.floor(throwDice() * choices)
+        const nextRandom = seededRandom(seed)
+        const choose = (choices: number): number => Math.floor(nextRandom() * choices)
         const workload = {
           level,
           isList: false,
@@ -409,7 +415,7 @@ describe("revisions of a register", () => {
           lost: 8,
           hasRevisions: true,
         }
-        const history = withLie(record(workload, choose), choose(100), choose)
+        const history = withCorruptRead(record(workload, choose), choose(100), choose)
         expect(accepts(other, history) && !bruteForce(other, history)).toBe(false)
       }),
       { numRuns: models(1_000), ...replay },
@@ -417,7 +423,7 @@ describe("revisions of a register", () => {
   })
 
   it("must agree between a write and its reads", () => {
-    const history = together([revised(write("x", 1), 5)], [revised(read("x", 1), 6)])
+    const history = concurrent([revised(write("x", 1), 5)], [revised(read("x", 1), 6)])
     expect(() => judgeTransactions("serializable", history)).toThrow(
       "operation 1: 1 was read from x with the revision 6, but its revision is 5",
     )
@@ -429,12 +435,12 @@ describe("an unobserved version order", () => {
   const blind = [[write("x", 1)], [write("x", 2)]]
 
   it("is found if there is one", () => {
-    const history = together(...blind, [read("x", 2), write("y", 3)], [read("y", 3), read("x", 1)])
+    const history = concurrent(...blind, [read("x", 2), write("y", 3)], [read("y", 3), read("x", 1)])
     expect(judgeTransactions("serializable", history)).toMatchObject({ verdict: "consistent" })
   })
 
   it("is reported with the cycle that forces it", () => {
-    const history = together(
+    const history = concurrent(
       ...blind,
       [read("x", 2), write("y", 3)],
       [read("y", 3), read("x", 1), write("z", 4)],
@@ -455,7 +461,7 @@ describe("an unobserved version order", () => {
   })
 
   it("is not guessed when time runs out", () => {
-    expect(judgeTransactions("serializable", together(...blind), { milliseconds: 1e-9 })).toMatchObject({
+    expect(judgeTransactions("serializable", concurrent(...blind), { milliseconds: 1e-9 })).toMatchObject({
       verdict: "unknown",
       reached: "time",
     })
@@ -468,7 +474,7 @@ describe("a history", () => {
   })
 
   it("treats an indeterminate transaction as committed if one of its writes was read", () => {
-    const [writer, reader] = together([write("x", 1), write("y", 2)], [read("x", 1), read("y", null)])
+    const [writer, reader] = concurrent([write("x", 1), write("y", 2)], [read("x", 1), read("y", null)])
     const history = [{ ...writer as RecordedTransaction, outcome: { _tag: "Unknown" } as const }]
     expect(judgeTransactions("serializable", history)).toMatchObject({ verdict: "consistent" })
     expect(judgeTransactions("serializable", [...history, reader as RecordedTransaction])).toMatchObject({
@@ -477,13 +483,13 @@ describe("a history", () => {
   })
 
   it("cannot be checked against an unknown level", () => {
-    const history = together([write("x", 1)], [read("x", 2)])
+    const history = concurrent([write("x", 1)], [read("x", 2)])
     expect(() => judgeTransactions("serialisable" as "serializable", history)).toThrow(
       `unknown isolation level "serialisable"; expected one of: read-uncommitted,`,
     )
   })
 
-  const refusal = (judged: () => unknown): string => {
+  const errorOf = (judged: () => unknown): string => {
     try {
       judged()
     } catch (error) {
@@ -496,46 +502,46 @@ describe("a history", () => {
   it.each<readonly [string, ReadonlyArray<RecordedTransaction>]>([
     [
       "operation 1: 1 is written to x, and operation 0 also writes it; write each value only once, so that a read identifies its writer",
-      together([append("x", 1)], [append("x", 1)]),
+      concurrent([append("x", 1)], [append("x", 1)]),
     ],
     [
       "operation 0: 1 is written to x, and operation 0 also writes it; write each value only once, so that a read identifies its writer",
-      together([write("x", 1), write("x", 1)]),
+      concurrent([write("x", 1), write("x", 1)]),
     ],
     [
       "operation 1: x is used both as a list and as a register; use separate keys",
-      together([append("x", 1)], [read("x", 1)]),
+      concurrent([append("x", 1)], [read("x", 1)]),
     ],
     [
       "operation 1: p0 invoked it at 0, while its previous operation was pending (until 1); use a separate process for each",
-      together([write("x", 1)], [write("x", 2)]).map((transaction) => ({ ...transaction, process: "p0" })),
+      concurrent([write("x", 1)], [write("x", 2)]).map((transaction) => ({ ...transaction, process: "p0" })),
     ],
     [
       "operation 0: a written value must be a string or a number, at the key x",
-      together([write("x", null as unknown as string)]),
+      concurrent([write("x", null as unknown as string)]),
     ],
     [
       "operation 1: a list read must return an array of strings and numbers, at the key x",
-      together([append("x", 1)], [list("x", 1, Number.NaN)]),
+      concurrent([append("x", 1)], [list("x", 1, Number.NaN)]),
     ],
     [
       "operation 0: a list read must return an array of strings and numbers, at the key x",
-      together([{ _tag: "ReadList", key: "x" } as unknown as TransactionStep]),
+      concurrent([{ _tag: "ReadList", key: "x" } as unknown as TransactionStep]),
     ],
     [
       "operation 0: a read must return a string, a number or null, at the key x",
-      together([{ _tag: "Read", key: "x" } as unknown as TransactionStep]),
+      concurrent([{ _tag: "Read", key: "x" } as unknown as TransactionStep]),
     ],
     [
       "operation 0: \"Delete\" is not a kind of transaction step, at the key x",
-      together([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
+      concurrent([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
     ],
   ])("is rejected: %s", (message, history) => {
-    expect(refusal(() => judgeTransactions("serializable", history))).toBe(message)
+    expect(errorOf(() => judgeTransactions("serializable", history))).toBe(message)
   })
 
   it("cannot be checked with an invalid limit", () => {
-    expect(refusal(() => judgeTransactions("serializable", [], { milliseconds: 0 }))).toBe(
+    expect(errorOf(() => judgeTransactions("serializable", [], { milliseconds: 0 }))).toBe(
       "the limit milliseconds is 0; expected a positive number",
     )
   })

@@ -24,10 +24,13 @@ const dictatorship: ConsensusSubject<Follower> = {
 const spin = (): Promise<never> => new Promise(() => setImmediate(spin))
 
 describe("the kits for nodes", () => {
-  it.each(["lost", "late", "partition"] as const)("inject neither crash nor %s faults if both are excluded", async (fault) => {
-    const { report } = await assertConsensus(dictatorship, { without: ["crash", fault], effort: 0.002 })
-    expect(report).not.toMatch(new RegExp(`\\d (crash|${fault})`))
-  })
+  it.each(["lost", "late", "partition"] as const)(
+    "inject neither crash nor %s faults if both are excluded",
+    async (fault) => {
+      const { report } = await assertConsensus(dictatorship, { without: ["crash", fault], effort: 0.002 })
+      expect(report).not.toMatch(new RegExp(`\\d (crash|${fault})`))
+    },
+  )
 
   it("reject a single point of failure otherwise", async () => {
     await expect(assertConsensus(dictatorship, { timeout: 100 })).rejects.toThrow("is violated")

@@ -1,6 +1,13 @@
 import { describe, expect, it } from "vitest"
 import { leased, mutex } from "../../../../model-check/oracle/index.ts"
-import { cut, experiment, kill, late, pause, silent } from "../../../../model-check/testing/experiment/index.ts"
+import {
+  experiment,
+  kill,
+  latency,
+  partition,
+  pause,
+  silent,
+} from "../../../../model-check/testing/experiment/index.ts"
 import "../../../../model-check/testing/vitest.ts"
 import { lockServer } from "./lock-servers.ts"
 
@@ -62,14 +69,14 @@ it("clients recover after a killed server restarts", async () => {
 describe("a fault on the link to a server", () => {
   it("latency delays both requests and responses", async () => {
     await using lock = await lockServer()
-    const run = await experiment({ object, clients, servers: { lock }, faults: [late(lock, 50)] })
+    const run = await experiment({ object, clients, servers: { lock }, faults: [latency(lock, 50)] })
     expect(run.slowest).toBeGreaterThan(95)
     expect(run).toBeLinearizable()
   })
 
   it("a partition fails requests until it heals", async () => {
     await using lock = await lockServer()
-    const faults = [cut(lock, { before: "Lock", turn: 2, milliseconds: 500 })]
+    const faults = [partition(lock, { before: "Lock", turn: 2, milliseconds: 500 })]
     const run = await experiment({ object, clients: { ...clients, count: 1, turns: 20 }, servers: { lock }, faults })
     expect(run.failures.join()).toMatch(/ECONNRESET|EPIPE/)
     expect(run.operations.at(-1)?.outcome._tag).toBe("Ok")

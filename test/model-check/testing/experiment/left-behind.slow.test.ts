@@ -22,7 +22,7 @@ export default () => {
 }`,
 )
 
-const isThere = (pid: number): boolean => {
+const isRunning = (pid: number): boolean => {
   try {
     return process.kill(pid, 0)
   } catch {
@@ -35,7 +35,7 @@ const clientOf = async (): Promise<number> => {
   await expect.poll(() => existsSync(pidFile) && readFileSync(pidFile, "utf8") !== "", { timeout: 60_000 }).toBe(true)
   const pid = Number(readFileSync(pidFile, "utf8"))
   rmSync(pidFile)
-  expect(isThere(pid)).toBe(true)
+  expect(isRunning(pid)).toBe(true)
   return pid
 }
 
@@ -46,17 +46,17 @@ it("an aborted experiment leaves no process behind", async () => {
   const pid = await clientOf()
   end.abort()
   expect(await run).toBe("broken off")
-  expect(isThere(pid)).toBe(false)
+  expect(isRunning(pid)).toBe(false)
 })
 
 it("an experiment whose own process is killed leaves no process behind", async () => {
   const script = join(folder, "experiment.mts")
-  const [door, objects] = ["model-check/testing/experiment/index.ts", "src/index.ts"].map((file) =>
+  const [entryPoint, objects] = ["model-check/testing/experiment/index.ts", "src/index.ts"].map((file) =>
     JSON.stringify(join(import.meta.dirname, "../../../..", file))
   )
   writeFileSync(
     script,
-    `import { experiment } from ${door}
+    `import { experiment } from ${entryPoint}
 import { register } from ${objects}
 await experiment({ object: register(0), clients: { file: ${JSON.stringify(endless)}, count: 1 } })`,
   )
@@ -65,5 +65,5 @@ await experiment({ object: register(0), clients: { file: ${JSON.stringify(endles
   const exit = once(own, "exit")
   own.kill("SIGKILL")
   await exit
-  await expect.poll(() => isThere(pid), { timeout: 60_000 }).toBe(false)
+  await expect.poll(() => isRunning(pid), { timeout: 60_000 }).toBe(false)
 })

@@ -11,7 +11,7 @@ import { type AddressInfo, createServer } from "node:net"
 import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 
-const [how, lease] = process.argv.slice(2)
+const [mode, lease] = process.argv.slice(2)
 let holder: string | undefined
 /** The timer that expires the lease. */
 let end: NodeJS.Timeout | undefined
@@ -19,15 +19,15 @@ const isTaken = () => holder !== undefined
 /** The first two clients to request the lock. */
 const first = new Set<string | undefined>()
 
-const answer = async (asked: string): Promise<string> => {
-  const [what, name] = asked.split(" ")
-  if (how === "deaf") return new Promise(() => {})
+const respond = async (request: string): Promise<string> => {
+  const [what, name] = request.split(" ")
+  if (mode === "deaf") return new Promise(() => {})
   if (what === "unlock") {
     const isOwn = holder === name
     if (isOwn) holder = undefined
     return isOwn ? "unlocked" : "not yours"
   }
-  if (how === "careless" && first.size < 2) {
+  if (mode === "careless" && first.size < 2) {
     first.add(name)
     while (first.size < 2) await pause(1)
     return "locked"
@@ -35,7 +35,7 @@ const answer = async (asked: string): Promise<string> => {
   while (isTaken()) await pause(1)
   holder = name
   clearTimeout(end)
-  if (how === "leased") end = setTimeout(() => holder = undefined, Number(lease))
+  if (mode === "leased") end = setTimeout(() => holder = undefined, Number(lease))
   return "locked"
 }
 
@@ -43,7 +43,7 @@ const server = createServer((socket) => {
   socket.on("error", () => socket.destroy())
   createInterface(socket).on("error", () => {}).on(
     "line",
-    async (asked) => void socket.write(`${await answer(asked)}\n`),
+    async (request) => void socket.write(`${await respond(request)}\n`),
   )
 }).listen(0, "127.0.0.1", () => process.send?.((server.address() as AddressInfo).port))
 process.on("disconnect", () => process.exit())

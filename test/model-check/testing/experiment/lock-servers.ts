@@ -4,8 +4,8 @@ import { join } from "node:path"
 import type { Server } from "../../../../model-check/testing/experiment/index.ts"
 
 /** Starts a lock server in its own process. See `lock-server.ts` for the modes. */
-export const lockServer = async (how = "right", lease = 300): Promise<Server & AsyncDisposable> => {
-  const child = fork(join(import.meta.dirname, "lock-server.ts"), [how, `${lease}`], { execArgv: [] })
+export const lockServer = async (mode = "right", lease = 300): Promise<Server & AsyncDisposable> => {
+  const child = fork(join(import.meta.dirname, "lock-server.ts"), [mode, `${lease}`], { execArgv: [] })
   const [port] = await once(child, "message")
   return {
     name: "lock",

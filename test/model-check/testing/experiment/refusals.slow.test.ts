@@ -6,11 +6,11 @@ import { join } from "node:path"
 import { afterAll, describe, expect, it, vi } from "vitest"
 import { mutex } from "../../../../model-check/oracle/index.ts"
 import {
-  cut,
   experiment,
   type ExperimentOptions,
   kill,
-  late,
+  latency,
+  partition,
   pause,
 } from "../../../../model-check/testing/experiment/index.ts"
 import { register } from "../../../../src/index.ts"
@@ -35,13 +35,13 @@ const tried = (options: Partial<ExperimentOptions>) =>
 it("rejects servers and faults on Windows before starting anything", async () => {
   const server = { name: "store", pid: process.pid, port: 1 }
   const platform = vi.spyOn(process, "platform", "get").mockReturnValue("win32")
-  const refused = [
+  const rejected = [
     tried({ faults: [pause({ milliseconds: 1 })] }),
     tried({ faults: [kill({})] }),
     tried({ servers: { server } }),
   ]
   platform.mockRestore()
-  for (const { reason } of await Promise.allSettled(refused) as Array<PromiseRejectedResult>) {
+  for (const { reason } of await Promise.allSettled(rejected) as Array<PromiseRejectedResult>) {
     expect(reason.message).toContain("needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL")
   }
 })
@@ -56,8 +56,8 @@ describe("a client file is rejected", () => {
     ["exports no function", client("export const turn = () => {}"), "its default export is not a function"],
     ["does not load", client("throw new Error(\"no settings\")"), "no settings"],
   ])("if it %s", async (_, file, message) => {
-    const refusal = { _tag: "ClientRefused", message: expect.stringContaining(message) }
-    await expect(tried({ clients: { file, count: 1 } })).rejects.toMatchObject(refusal)
+    const rejection = { _tag: "ClientRefused", message: expect.stringContaining(message) }
+    await expect(tried({ clients: { file, count: 1 } })).rejects.toMatchObject(rejection)
   })
 })
 
@@ -111,14 +111,14 @@ it("an experiment times out if a client loops forever", async () => {
 
 it("an experiment touches no process that the test has not started, and no other host", async () => {
   await using lock = await lockServer()
-  const refused = (server: typeof lock, reason: string) =>
+  const rejected = (server: typeof lock, reason: string) =>
     expect(tried({ servers: { lock: server } })).rejects.toThrow(`the server lock cannot be used: ${reason}`)
-  await refused({ ...lock, pid: process.pid }, `process ${process.pid} was not started by this test`)
+  await rejected({ ...lock, pid: process.pid }, `process ${process.pid} was not started by this test`)
   // Another address of this machine, on which this test listens.
   const elsewhere = createServer().listen(0, "127.0.0.2")
   await once(elsewhere, "listening")
   const { address, port } = elsewhere.address() as AddressInfo
-  await refused(
+  await rejected(
     { ...lock, port, host: address } as typeof lock,
     "it is on 127.0.0.2, but an experiment only touches 127.0.0.1",
   )
@@ -138,15 +138,15 @@ it("rejects an experiment without an object or without clients", async () => {
 
 it("rejects an invalid fault before starting anything", async () => {
   const server = { name: "redis", pid: 0, port: 1 }
-  const refused = (fault: ReturnType<typeof kill>, message: string) =>
+  const rejected = (fault: ReturnType<typeof kill>, message: string) =>
     expect(tried({ object: mutex(), faults: [fault] })).rejects.toThrow(message)
-  await refused(kill({ after: "Lokc" }), "unknown step \"Lokc\"; expected one of: Lock, TryLock, Unlock")
-  await refused(kill({ client: 1 }), "kill({ client: 1 }): client 1 does not exist; expected 0 to 0")
-  await refused(kill({ turn: 2 }), "turn 2 does not exist; expected 0 to 1")
-  await refused(kill({ before: "Lock", after: "Unlock" }), "use only one of before, after and during")
-  await refused(pause({ milliseconds: -1 }), "-1 is not a positive number of milliseconds")
-  await refused(late(server, Number.NaN), "late(redis, NaN): NaN is not a positive number of milliseconds")
-  await refused(cut(server), "cut(redis): redis is not one of the `servers` of this experiment; add it there")
+  await rejected(kill({ after: "Lokc" }), "unknown step \"Lokc\"; expected one of: Lock, TryLock, Unlock")
+  await rejected(kill({ client: 1 }), "kill({ client: 1 }): client 1 does not exist; expected 0 to 0")
+  await rejected(kill({ turn: 2 }), "turn 2 does not exist; expected 0 to 1")
+  await rejected(kill({ before: "Lock", after: "Unlock" }), "use only one of before, after and during")
+  await rejected(pause({ milliseconds: -1 }), "-1 is not a positive number of milliseconds")
+  await rejected(latency(server, Number.NaN), "late(redis, NaN): NaN is not a positive number of milliseconds")
+  await rejected(partition(server), "cut(redis): redis is not one of the `servers` of this experiment; add it there")
 })
 
 it("reports a fault that was never injected, and fails assertions on that run", async () => {

@@ -144,7 +144,10 @@ it.each<[string, RegExp, (wake: () => void) => unknown]>([
   ["never woken", /^violated.*\n.*a starts\ndeadlock\n {2}a waits at .*\nOnly unreferenced timers/, () => {}],
   ["woken by another", /^holds/, (wake) => setInterval(wake, 205).unref()],
   ["woken after maxSteps", /^incomplete/, (wake) => setTimeout(wake, 1e6).unref()],
-])("gives the right verdict for a process that has an unreferenced interval, and is %s", async (_, expected, prepare) => {
-  const body = (): unknown => (setInterval(() => {}, 10).unref(), new Promise<void>(prepare))
-  expect((await simulate((world) => world.process("a", body), { maxSteps: 100 })).report).toMatch(expected)
-})
+])(
+  "gives the right verdict for a process that has an unreferenced interval, and is %s",
+  async (_, expected, prepare) => {
+    const body = (): unknown => (setInterval(() => {}, 10).unref(), new Promise<void>(prepare))
+    expect((await simulate((world) => world.process("a", body), { maxSteps: 100 })).report).toMatch(expected)
+  },
+)

@@ -1,0 +1,9 @@
+/**
+ * Former names of exports. They keep working, and the API reference omits them.
+ *
+ * @module
+ */
+export {
+  /** @deprecated Use `fmix32`. */
+  fmix32 as mixed,
+} from "./hash.ts"
