@@ -8,11 +8,22 @@ const only = (name, from, allowed, comment) => ({
 })
 
 /** The layers of the engine, lowest first. Folders in one layer do not import each other; the loose files are below all. */
-const LAYERS = [["state"], ["ask"], ["step"], ["reduce"], ["check"], ["liveness", "kernel"], ["explore"], [
-  "walk",
-  "symbolic",
-  "threads",
-], ["cluster"]]
+const LAYERS = [
+  ["state"],
+  ["memo"],
+  ["step"],
+  ["reduce"],
+  ["check"],
+  ["liveness", "kernel"],
+  ["explore"],
+  [
+    "walk",
+    "symbolic",
+    "transfer",
+  ],
+  ["checkpoint"],
+  ["threads", "cluster"],
+]
 
 /** The one upward import: compiling a symmetric model attaches the equivariance check to its functions. */
 const UPWARD = { step: "reduce/equivariance" }
@@ -48,7 +59,7 @@ module.exports = {
     only(
       "checks-run-the-engine",
       "^model-check/check/",
-      "^(src/model|model-check/(engine|check))/|^model-check/report/(exit-status|growth|handler-names)\\.ts$",
+      "^(src/model|model-check/(engine|check))/|^model-check/report/[^/]+/(exit-status|growth|handler-names)\\.ts$",
       "a check is the engine as an Effect",
     ),
     only("model-imports-nothing-of-ours", "^src/model/", "^src/model/", "the language stands alone"),
@@ -64,11 +75,11 @@ module.exports = {
       "protocols-import-the-languages",
       "^src/(?!model/|history/|system/|service/)([^/]+)/",
       "^src/(model|history|system|$1)/|^src/consensus/quorum-system\\.ts$",
-      "a protocol is readable, and runnable, alone; who is enough is one concept for all",
+      "a protocol is readable, and runnable, alone; all share one concept of quorums",
     ),
     {
       name: "nothing-imports-the-runtime",
-      comment: "who only checks a protocol does not load what runs it",
+      comment: "checking a protocol does not load the runtime",
       severity: "error",
       from: { path: "^(src|spec|model-check)/", pathNot: "^src/runtime/" },
       to: { path: "^src/runtime/", pathNot: TLS },
@@ -92,7 +103,7 @@ module.exports = {
       "a-cluster-carries-messages",
       "^model-check/cluster/",
       `^(src/model|model-check/engine/cluster|model-check/cluster)/|${TLS}`,
-      "what runners tell each other, only the engine knows",
+      "only the engine interprets the messages between runners",
     ),
     only(
       "reports-import-results",
@@ -109,7 +120,7 @@ module.exports = {
     only(
       "histories-are-judged-without-the-checker",
       "^model-check/oracle/(histories|transactions|formats)/",
-      "^(src/(model|history)|model-check/oracle/(histories|transactions|formats))/|^model-check/report/(failure-page|markup|string|theme)\\.ts$",
+      "^(src/(model|history)|model-check/oracle/(histories|transactions|formats))/|^model-check/report/[^/]+/(failure-page|markup|string|theme)\\.ts$",
       "the judge of histories is loaded alone",
     ),
     only(
@@ -122,7 +133,7 @@ module.exports = {
       "tests-drive-systems",
       "^model-check/testing/(?!conformance/)",
       "^(src/(model|history|system)|model-check/(engine|report|oracle|proof|testing))/|^model-check/(check|suite-definition)/",
-      "what is called from tests knows no protocol and no command",
+      "the testing tools know no protocol and no command",
     ),
     only(
       "kits-know-specifications",
@@ -134,7 +145,7 @@ module.exports = {
       "the-explorer-shows-one-model",
       "^model-check/explorer/",
       "^(src/(model|history|system)|model-check/(engine|report|explorer))/|^model-check/(check|suite-definition)/",
-      "which model that is, the command knows, or the page",
+      "the command or the page supplies the model",
     ),
     {
       name: "the-explorer-runs-in-browsers",
@@ -145,7 +156,7 @@ module.exports = {
     },
     {
       name: "nothing-imports-the-explorer",
-      comment: "it stands on all else, as the command does",
+      comment: "it is a top layer, like the command",
       severity: "error",
       from: { path: "^(src|spec|model-check)/", pathNot: "^model-check/(cli|explorer)/" },
       to: { path: "^model-check/explorer/" },
@@ -158,7 +169,7 @@ module.exports = {
     ),
     {
       name: "nothing-imports-the-command",
-      comment: "the command stands on all else",
+      comment: "the command is the top layer",
       severity: "error",
       from: { path: "^(src|spec|model-check)/", pathNot: "^model-check/(cli/|main\\.ts$)" },
       to: { path: "^model-check/cli/" },
@@ -169,7 +180,12 @@ module.exports = {
       "^(model-check|test/mutation)/",
       "protocols and suites are found by walking, and loaded with a change",
     ),
-    only("nothing-imports-tests-or-docs", "^(src|spec|model-check)/", "^(src|spec|model-check)/", "tests know us"),
+    only(
+      "nothing-imports-tests-or-docs",
+      "^(src|spec|model-check)/",
+      "^(src|spec|model-check)/",
+      "tests and docs are not shipped",
+    ),
     {
       name: "no-effect-in-the-engine",
       comment: "the hot loop is plain typed-array code",
@@ -186,7 +202,7 @@ module.exports = {
     },
     {
       name: "no-cycles",
-      comment: "nor by types: of two files, one can be read first",
+      comment: "type-only cycles too, so that files can be read in order",
       severity: "error",
       from: {},
       to: { circular: true },

@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from "node:fs"
+import { globSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
@@ -8,7 +8,6 @@ import { BaseSequencer, type TestSpecification } from "vitest/node"
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "touchstone-compile-cache")
 
 const source = (path: string): string => new URL(path, import.meta.url).pathname
-const textOf = (name: string): string => readFileSync(source(name), "utf8")
 
 /** The longest files start first, so that no core is idle at the end. */
 const LONGEST = [
@@ -34,7 +33,7 @@ class LongestFirst extends BaseSequencer {
 }
 
 /** The package as users install it, which needs a registry, and as they bundle it. */
-const PACKAGE = ["test/packed-package.test.ts", "test/bundle.test.ts"]
+const PACKAGE = ["test/package/packed-package.test.ts", "test/package/bundle.test.ts"]
 
 /** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
@@ -43,21 +42,18 @@ const CONFORMANCE = "test/conformance/**/*.test.ts"
 const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
 
 const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
+/** The quick tier leaves these out, and runs a slice of the other files. The slow tier runs every file in full. */
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
-/** Files in both tiers: the quick one runs a slice of their random tests (`test/replay.ts`), and none of `test/slow.ts`. */
-const isInBoth = (name: string): boolean => /\b(models|everyKind|slow)\(/.test(textOf(name))
 
 /** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
-const needsVite = (name: string): boolean => /\bvi\.mock\(/.test(textOf(name))
+const needsVite = (name: string): boolean => name.includes(".mocked.")
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
 
 /**
  * The compiler, the solver and the site's generator stay in the heap of a worker, and every major garbage collection
- * marks them again. So the files that load them have workers of their own.
+ * marks them again. So the folders that load them have workers of their own.
  */
-const loadsTools = (name: string): boolean =>
-  /from "(typescript|happy-dom|.*\/(compiler\.ts|docs\/generator\/.*|model-check\/proof\/.*))"/.test(textOf(name))
-const slowFiles = files.filter((name) => isSlow(name) || isInBoth(name))
+const loadsTools = (name: string): boolean => /\b(docs|proof|report|mutation|package|spec|suites)\b/.test(name)
 
 /** The two projects of a tier: `NAME` and `NAME-vite`. */
 const tier = (name: string, include: Array<string>, env = {}): Array<TestProjectInlineConfiguration> => [
@@ -69,12 +65,12 @@ export default defineConfig({
   test: {
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
-      ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
-      ...tier("slow-tools", slowFiles.filter(loadsTools)),
+      ...tier("slow", files.filter((name) => !loadsTools(name))),
+      ...tier("slow-tools", files.filter(loadsTools)),
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
-    setupFiles: ["test/replay.ts", "test/globals.ts"],
+    setupFiles: ["test/support/replay.ts", "test/support/globals.ts"],
     testTimeout: 600_000,
     hookTimeout: 600_000,
     maxConcurrency: 3,

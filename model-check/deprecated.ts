@@ -6,8 +6,8 @@
 export {
   /** @deprecated Use `SummaryOutcome`. */
   type SummaryOutcome as Summed,
-} from "./report/summary.ts"
+} from "./report/reporters/summary.ts"
 export {
   /** @deprecated Use `showLocation`. */
   showLocation as showPlace,
-} from "./report/text.ts"
+} from "./report/reporters/text.ts"

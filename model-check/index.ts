@@ -13,16 +13,15 @@ export * from "./deprecated.ts"
 export { CompiledModel, type CompiledState, type CompiledStep } from "./engine/step/compiled-model.ts"
 export { type GuidedWalk, guidedWalks } from "./engine/walk/guided-walk.ts"
 export { type Segments, type Violation, type Walk, walks } from "./engine/walk/walk.ts"
-export * from "./report/byte-size.ts"
-export * from "./report/dot.ts"
-export * from "./report/expression.ts"
-export { checkResult } from "./report/json.ts"
-export { differences, isAsExpected, type Judged, type JudgedOutcome, type Outcome } from "./report/judgement.ts"
-export * from "./report/mermaid.ts"
-export { errorText, outcomeText } from "./report/outcome-text.ts"
-export { CheckResult, checkResultJsonSchema, TraceJson } from "./report/result-schema.ts"
-export { NotASystem, sequenceDiagram } from "./report/sequence-diagram.ts"
-export { type SummaryOutcome, summaryText } from "./report/summary.ts"
+export * from "./report/diagram/dot.ts"
+export * from "./report/diagram/mermaid.ts"
+export { NotASystem, sequenceDiagram } from "./report/diagram/sequence-diagram.ts"
+export * from "./report/outcome/coverage-gaps.ts"
+export { differences, isAsExpected, type Judged, type JudgedOutcome, type Outcome } from "./report/outcome/judgement.ts"
+export { checkResult } from "./report/reporters/json.ts"
+export { errorText, outcomeText } from "./report/reporters/outcome-text.ts"
+export { CheckResult, checkResultJsonSchema, TraceJson } from "./report/reporters/result-schema.ts"
+export { type SummaryOutcome, summaryText } from "./report/reporters/summary.ts"
 export {
   listText,
   type Paint,
@@ -31,10 +30,11 @@ export {
   type RunProgress,
   showConstants,
   showLocation,
-} from "./report/text.ts"
-export { changes, stateLines, traceLines } from "./report/trace.ts"
-export * from "./report/untested.ts"
-export * from "./report/value.ts"
+} from "./report/reporters/text.ts"
+export * from "./report/text/byte-size.ts"
+export * from "./report/text/value.ts"
+export * from "./report/trace/expression.ts"
+export { changes, stateLines, traceLines } from "./report/trace/trace.ts"
 export {
   type Constant,
   type ConstantSchema,

@@ -8,14 +8,6 @@ export {
   type CompletedCounts as Answered,
 } from "../src/history/history.ts"
 export {
-  /** @deprecated Use `CounterAbstraction`. */
-  type CounterAbstraction as Numbers,
-} from "../src/model/counter-scope.ts"
-export {
-  /** @deprecated Use `DomainLimit`. */
-  type DomainLimit as Largest,
-} from "../src/model/domain.ts"
-export {
   /** @deprecated Use `ModelCall`. */
   type ModelCall as Asked,
   /** @deprecated Use `UnsoundView`. */
@@ -24,11 +16,19 @@ export {
 export {
   /** @deprecated Use `GraphObserver`. */
   type GraphObserver as Follower,
-} from "../src/model/property.ts"
+} from "../src/model/properties/property.ts"
+export {
+  /** @deprecated Use `CounterAbstraction`. */
+  type CounterAbstraction as Numbers,
+} from "../src/model/reduction/counter-scope.ts"
+export {
+  /** @deprecated Use `DomainLimit`. */
+  type DomainLimit as Largest,
+} from "../src/model/variables/domain.ts"
 export {
   /** @deprecated Use `RoleBindings`. */
   type RoleBindings as Players,
-} from "../src/system/subsystem.ts"
+} from "../src/system/composition/subsystem.ts"
 export {
   /** @deprecated Use `FairnessWitness`. */
   type FairnessWitness as KeptFairness,

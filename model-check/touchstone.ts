@@ -47,7 +47,7 @@
  * @module touchstone
  */
 export * from "../src/index.ts"
-export { UnsupportedRuntime } from "../src/model/runtime-support.ts"
+export { UnsupportedRuntime } from "../src/model/validation/runtime-support.ts"
 export { checkStream } from "./check/check-stream.ts"
 export {
   check,
@@ -60,7 +60,7 @@ export {
   ProgressThrew,
   type ThreadOptions,
 } from "./check/check.ts"
+export { CheckpointFailed } from "./engine/checkpoint/checkpoint-failed.ts"
 export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
-export { CheckpointFailed } from "./engine/threads/checkpoint-failed.ts"
 export * from "./touchstone-deprecated.ts"

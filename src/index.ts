@@ -5,15 +5,11 @@
  */
 export * from "./history/history.ts"
 export * from "./history/sequential-object.ts"
-export * from "./model/action.ts"
-export type { CounterAbstraction, CounterOwners } from "./model/counter-scope.ts"
-export * from "./model/domain.ts"
-export { encode } from "./model/encoding.ts"
+export * from "./model/actions/action.ts"
+export type { Exact, Returnable, Returned } from "./model/actions/returned.ts"
+export { append, head, type Sequence, tail } from "./model/actions/sequence.ts"
 export * from "./model/errors.ts"
-export type { FairGroup, FairGroups } from "./model/fair-group.ts"
-export { fair } from "./model/fairness.ts"
 export * from "./model/language.ts"
-export type { Liveness, LivenessKind, LivenessLanguage } from "./model/liveness.ts"
 export type { LoggedClocks } from "./model/logged-clocks.ts"
 export {
   type Assumption,
@@ -25,19 +21,19 @@ export {
   type Property,
   type Refines,
 } from "./model/model.ts"
-export { view } from "./model/numbers.ts"
-export * from "./model/property.ts"
-export type { Exact, Returnable, Returned } from "./model/returned.ts"
-export { sampled } from "./model/sampled.ts"
-export { append, head, type Sequence, tail } from "./model/sequence.ts"
-export { symmetric } from "./model/symmetric.ts"
+export type { FairGroup, FairGroups } from "./model/properties/fair-group.ts"
+export { fair } from "./model/properties/fairness.ts"
+export type { Liveness, LivenessKind, LivenessLanguage } from "./model/properties/liveness.ts"
+export * from "./model/properties/property.ts"
+export { view } from "./model/reduction/counter-abstraction.ts"
+export type { CounterAbstraction, CounterOwners } from "./model/reduction/counter-scope.ts"
+export { symmetric } from "./model/reduction/symmetric.ts"
 export * from "./model/trace.ts"
-export * from "./model/variable.ts"
-export { backOff } from "./system/back-off.ts"
+export { encode } from "./model/values/encoding.ts"
+export * from "./model/variables/domain.ts"
+export { sampled } from "./model/variables/sampled.ts"
+export * from "./model/variables/variable.ts"
 export { type Named, named, type Processes, type SystemDefinition } from "./system/blueprint.ts"
-export type { LinkBudget } from "./system/breakable.ts"
-export { type Budget, budget } from "./system/budget.ts"
-export * from "./system/clock.ts"
 export {
   type ComposedProcess,
   composedProcess,
@@ -46,15 +42,32 @@ export {
   SharedMessage,
   type Wire,
   type Wires,
-} from "./system/composed-process.ts"
-export { type ComposedProcesses, composedSystem } from "./system/composed-system.ts"
-export { type Detector, type DetectorKind } from "./system/detector.ts"
-export * from "./system/fault.ts"
-export { forgetful, type ForgetfulState } from "./system/forgetful.ts"
-export { type Ghost, ghost, type Ghosts, type GhostStep } from "./system/ghost.ts"
+} from "./system/composition/composed-process.ts"
+export { type ComposedProcesses, composedSystem } from "./system/composition/composed-system.ts"
+export { type MachineRole, type Role, roles } from "./system/composition/role.ts"
+export { type Shown, type Specification, specification, standsFor } from "./system/composition/specification.ts"
+export { type RoleBindings, type Subsystem, subsystem } from "./system/composition/subsystem.ts"
+export type { LinkBudget } from "./system/environment/breakable.ts"
+export * from "./system/environment/clock.ts"
+export * from "./system/environment/network.ts"
+export { eventuallySynchronous, faultsEnd } from "./system/environment/synchrony.ts"
+export type { Ticks } from "./system/environment/ticks.ts"
+export { longTimeouts, timersWhen } from "./system/environment/timing.ts"
+export { type Budget, budget } from "./system/faults/budget.ts"
+export { type Detector, type DetectorKind } from "./system/faults/detector.ts"
+export * from "./system/faults/fault.ts"
+export { type Unforced } from "./system/faults/unforced.ts"
 export { type LoggedAction, loggedAction } from "./system/logged-action.ts"
-export { type Behaviour, type Machine, machine, type MachineCommand, type MachineState } from "./system/machine.ts"
-export * from "./system/network.ts"
+export { backOff } from "./system/process/back-off.ts"
+export { forgetful, type ForgetfulState } from "./system/process/forgetful.ts"
+export { type Ghost, ghost, type Ghosts, type GhostStep } from "./system/process/ghost.ts"
+export {
+  type Behaviour,
+  type Machine,
+  machine,
+  type MachineCommand,
+  type MachineState,
+} from "./system/process/machine.ts"
 export {
   andThen,
   type AnyProcess,
@@ -78,13 +91,6 @@ export {
   type StateOf,
   type TimerOf,
   type UnforcedOf,
-} from "./system/process.ts"
-export { react } from "./system/reaction.ts"
-export { type MachineRole, type Role, roles } from "./system/role.ts"
-export { type Shown, type Specification, specification, standsFor } from "./system/specification.ts"
-export { type RoleBindings, type Subsystem, subsystem } from "./system/subsystem.ts"
-export { eventuallySynchronous, faultsEnd } from "./system/synchrony.ts"
+} from "./system/process/process.ts"
+export { react } from "./system/process/reaction.ts"
 export * from "./system/system.ts"
-export type { Ticks } from "./system/ticks.ts"
-export { longTimeouts, timersWhen } from "./system/timing.ts"
-export { type Unforced } from "./system/unforced.ts"

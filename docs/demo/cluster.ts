@@ -17,8 +17,8 @@ import { setTimeout as pause } from "node:timers/promises"
 import { type Link, openLink } from "../../model-check/testing/experiment/link.ts"
 import { pauseTree } from "../../model-check/testing/experiment/process-tree.ts"
 import { freePorts } from "../../test/src/runtime/free-ports.ts"
+import type { Deployment } from "./deployment.ts"
 import { deploymentOf, type Settings, type SystemChoice } from "./settings.ts"
-import type { Deployment } from "./whole.ts"
 
 /** Bundles a program into one file and returns its path, so that a killed process restarts quickly. */
 export const bundled = async (program: string, folder: string): Promise<string> => {

@@ -9,7 +9,7 @@ import { pessimisticLockSabotage } from "../../model-check/suites/lock/pessimist
 import { changed } from "../../model-check/suites/sabotage.ts"
 import { named, names, unordered } from "../../src/index.ts"
 import { minLease, pessimisticLock } from "../../src/lock/index.ts"
-import type { Deployment } from "./whole.ts"
+import type { Deployment } from "./deployment.ts"
 
 /** A seeded bug of the lock server. */
 export type LockSabotage = keyof typeof pessimisticLockSabotage

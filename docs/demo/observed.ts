@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { type HistoryVerdict, judge, type RecordedOperation } from "../../model-check/oracle/index.ts"
 import { readHistory } from "../../model-check/testing/experiment/index.ts"
 import type { Cluster } from "./cluster.ts"
-import { type Fault, injectFaults } from "./troubles.ts"
+import { type Fault, injectFaults } from "./nemesis.ts"
 
 /** The history so far, and its verdict. */
 export interface Observed {

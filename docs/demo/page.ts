@@ -4,11 +4,11 @@
  * @module
  */
 import { explain, timeLine } from "../../model-check/oracle/index.ts"
-import { escaped } from "../../model-check/report/markup.ts"
-import { THEME } from "../../model-check/report/theme.ts"
+import { THEME } from "../../model-check/report/diagram/theme.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
+import type { Deployment } from "./deployment.ts"
+import type { Fault } from "./nemesis.ts"
 import type { Observed } from "./observed.ts"
-import type { Fault } from "./troubles.ts"
-import type { Deployment } from "./whole.ts"
 
 /** The state that the page shows. */
 export interface PageState {

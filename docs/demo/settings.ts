@@ -3,10 +3,10 @@
  *
  * @module
  */
+import type { Deployment } from "./deployment.ts"
 import { lock, type LockSabotage } from "./lock.ts"
 import { bookshop, type ShopSabotage } from "./shop.ts"
 import { store, type StoreSabotage } from "./store.ts"
-import type { Deployment } from "./whole.ts"
 
 /** The choice of system, its size and its seeded bug. */
 export type SystemChoice =

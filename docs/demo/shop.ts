@@ -10,7 +10,7 @@ import type { NondeterministicObject } from "../../src/index.ts"
 import { unordered } from "../../src/index.ts"
 import { raftCluster } from "../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../src/service/index.ts"
-import type { Deployment } from "./whole.ts"
+import type { Deployment } from "./deployment.ts"
 
 /** A seeded bug: the services take a book without checking that its version is unchanged. */
 export type ShopSabotage = "anyVersion"

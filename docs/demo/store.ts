@@ -9,7 +9,7 @@ import { raftSabotage } from "../../model-check/suites/replication/raft-cluster/
 import { changed } from "../../model-check/suites/sabotage.ts"
 import { named, names, sampled, unordered } from "../../src/index.ts"
 import { raftCluster } from "../../src/replication/index.ts"
-import type { Deployment } from "./whole.ts"
+import type { Deployment } from "./deployment.ts"
 
 const Operation = Schema.TaggedUnion({
   Get: { key: Schema.String },

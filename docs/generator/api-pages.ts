@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import type { ApiExport, ApiMember, ApiModule } from "./api-model.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { codeMarkup, inline, proseMarkup, textOf } from "./markup.ts"

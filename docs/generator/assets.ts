@@ -5,7 +5,7 @@
  */
 import { build, type BuildOptions } from "esbuild"
 import { readFileSync } from "node:fs"
-import { TRACE_SCRIPT, TRACE_STYLE } from "../../model-check/report/space-time-drawing.ts"
+import { TRACE_SCRIPT, TRACE_STYLE } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { type SearchEntry, searchIndex } from "./browser/search.ts"
 
 /** The text of a file of `browser/`. */

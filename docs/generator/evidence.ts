@@ -4,7 +4,7 @@
  * @module
  */
 import { showConstants } from "../../model-check/index.ts"
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import { type Extent, extentOf } from "../../model-check/suite-definition/extent.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { counted } from "./markup.ts"

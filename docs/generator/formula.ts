@@ -6,7 +6,7 @@
  */
 import ts from "typescript"
 import type { Property } from "../../src/index.ts"
-import { PREMISE } from "../../src/model/property.ts"
+import { PREMISE } from "../../src/model/properties/property.ts"
 
 /** The predicate uses a construct that has no notation. */
 class Untranslatable extends Error {}

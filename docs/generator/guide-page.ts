@@ -4,7 +4,7 @@
  * @module
  */
 import { posix } from "node:path"
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { codeMarkup, markdownRenderer, textOf } from "./markup.ts"
 import { type Guide, guidePath } from "./navigation.ts"

@@ -5,9 +5,9 @@
  */
 import { lexer, type Tokens } from "marked"
 import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
-import { traceMarkup } from "../../model-check/report/space-time-drawing.ts"
-import { spaceTimeOf } from "../../model-check/report/space-time.ts"
-import { narrationOf } from "../../model-check/report/telling.ts"
+import { narrationOf } from "../../model-check/report/diagram/narration.ts"
+import { traceMarkup } from "../../model-check/report/diagram/space-time-drawing.ts"
+import { spaceTimeOf } from "../../model-check/report/diagram/space-time.ts"
 import { codeMarkup } from "./markup.ts"
 import type { Page } from "./site-page.ts"
 import { pageOf, type Subject } from "./subject.ts"

@@ -5,7 +5,7 @@
  */
 import { Marked, type RendererObject } from "marked"
 import ts from "typescript"
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 
 const classifier = ts.createClassifier()
 

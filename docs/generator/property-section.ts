@@ -4,7 +4,7 @@
  * @module
  */
 import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import { type TimerLanguage, waits } from "../../spec/timer-discipline.ts"
 import { type Property, variables } from "../../src/index.ts"
 import { exploredWords, extentWith, fuzzedWords } from "./evidence.ts"

@@ -8,7 +8,7 @@ import { subscribe } from "node:diagnostics_channel"
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { serialize } from "node:v8"
-import type { Outcome } from "../../model-check/report/judgement.ts"
+import type { Outcome } from "../../model-check/report/outcome/judgement.ts"
 
 const folder = process.env["TOUCHSTONE_RESULTS"]
 if (!folder) throw new Error("set TOUCHSTONE_RESULTS to the folder for the reports")

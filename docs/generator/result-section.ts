@@ -4,8 +4,8 @@
  * @module
  */
 import { differences, isAsExpected, type Outcome, showConstants } from "../../model-check/index.ts"
-import { escaped } from "../../model-check/report/markup.ts"
-import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/assumption.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
+import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { extentWith } from "./evidence.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { count, counted, folded, inline, tableMarkup } from "./markup.ts"

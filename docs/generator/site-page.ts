@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/markup.ts"
-import { ARROWS } from "../../model-check/report/space-time-drawing.ts"
+import { ARROWS } from "../../model-check/report/diagram/space-time-drawing.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import type { NavigationGroup, NavigationLink } from "./navigation.ts"
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 import { codeMarkup, proseMarkup } from "./markup.ts"
 import type { Page } from "./site-page.ts"

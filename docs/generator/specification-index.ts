@@ -4,7 +4,7 @@
  * @module
  */
 import { isAsExpected } from "../../model-check/index.ts"
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { COMPARISON } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { escaped } from "../../model-check/report/markup.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"

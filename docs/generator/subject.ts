@@ -6,7 +6,7 @@
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { Model } from "../../src/index.ts"
-import type { Proof } from "../../src/system/proof.ts"
+import type { Proof } from "../../src/system/proof/proof.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 
 /** The outcome of a configuration, and the function that makes its model. */

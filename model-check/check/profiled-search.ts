@@ -5,12 +5,12 @@
  */
 import { InvalidDefinition, type ModelCall } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
-import { show } from "../../src/model/show.ts"
-import { Profiler } from "../engine/ask/profiler.ts"
-import type { CallCache } from "../engine/ask/question.ts"
+import { show } from "../../src/model/values/show.ts"
 import type { Search } from "../engine/explore/search.ts"
+import type { CallCache } from "../engine/memo/call-cache.ts"
+import { Profiler } from "../engine/memo/profiler.ts"
 import type { FunctionProfile } from "../engine/report.ts"
-import { handlerOf } from "../report/handler-names.ts"
+import { handlerOf } from "../report/diagnosis/handler-names.ts"
 import type { CheckOptions } from "./chosen-search.ts"
 
 /** The first window opens after this many seconds, and each later one after twice as many as the previous one. */

@@ -8,8 +8,8 @@ import { Argument, CliError, CliOutput, Command } from "effect/cli"
 import { readFileSync } from "node:fs"
 import { findPackageJSON } from "node:module"
 import { styleText } from "node:util"
-import { ExitStatus } from "../report/exit-status.ts"
-import { listText, type Paint } from "../report/text.ts"
+import { ExitStatus } from "../report/outcome/exit-status.ts"
+import { listText, type Paint } from "../report/reporters/text.ts"
 import { checkFlags } from "./check/check-flags.ts"
 import { cliServices } from "./cli-services.ts"
 import { asCheck, clusterFlags } from "./cluster/cluster-flags.ts"
@@ -19,8 +19,8 @@ import { allSuites, suitesFor } from "./load/loaded-suites.ts"
 import { suitesNamed } from "./load/selection.ts"
 import { acceptedNames } from "./load/suite-names.ts"
 import { proveCommand } from "./prove/prove.ts"
-import { UsageError } from "./refusal.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
+import { UsageError } from "./usage-error.ts"
 
 /**
  * Rejects an argument that looks like combined short flags, so that the parser does not extract `-h` or `-v` from it.
@@ -76,7 +76,7 @@ const resumeCommand = Command.make(
   "resume",
   resumeFlags,
   (flags) =>
-    Effect.promise(() => Promise.all([import("./check/checking.ts"), import("./resume/kept-command.ts")])).pipe(
+    Effect.promise(() => Promise.all([import("./check/checking.ts"), import("./resume/stored-command.ts")])).pipe(
       Effect.flatMap(([{ checkAll }, { storedCommand }]) => Effect.flatMap(storedCommand(flags), checkAll)),
     ),
 ).pipe(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ExitStatus } from "../report/exit-status.ts"
+import { ExitStatus } from "../report/outcome/exit-status.ts"
 
 /** Makes the process exit silently when its output is closed. */
 export const endWhenOutputCloses = (): void => {

@@ -4,8 +4,8 @@
  * @module
  */
 import { Console, Effect } from "effect"
-import { ExitStatus } from "../report/exit-status.ts"
-import { legible } from "../report/string.ts"
+import { ExitStatus } from "../report/outcome/exit-status.ts"
+import { legible } from "../report/text/string.ts"
 import { plainCheck } from "./check/plain-check.ts"
 
 /** A check without flags skips the argument parser, whose loading takes a tenth of the time of a small check. */

@@ -116,9 +116,9 @@ export const STRUCTS = {
   },
   /** `state/layout.ts`. */
   Layout: { word: "Words", shift: "Words", mask: "Words", keyBase: "Words", keyLo: "Words", keyHi: "Words" },
-  /** `src/model/children.ts`. */
+  /** `src/model/values/child-table.ts`. */
   Children: { entries: "Words", mask: "i32" },
-  /** `ask/decision-tree.ts`. */
+  /** `memo/decision-tree.ts`. */
   Trees: { pool: "Words", others: "Children" },
   /** `step/outcomes.ts`. The writes follow it. */
   Outcome: { isFault: "i32", length: "i32" },

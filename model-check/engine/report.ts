@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fairness } from "../../src/model/action.ts"
+import type { Fairness } from "../../src/model/actions/action.ts"
 import type { ModelCall } from "../../src/model/errors.ts"
 import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"

@@ -2,7 +2,7 @@
  * The sizes at which the engine widens a field, builds a table, fills a page, abandons a tree or changes its method.
  *
  * Except for the budgets at the end, they affect only speed and memory. Differential tests lower them at random
- * (`test/random-thresholds.ts`), so that small models cross them. Read a threshold where it is used: a value that is
+ * (`test/support/random-thresholds.ts`), so that small models cross them. Read a threshold where it is used: a value that is
  * derived when a module is loaded cannot follow.
  *
  * @module

@@ -8,7 +8,7 @@
  */
 import type { PropertyStatus, Scene, SearchGoal, StartingPoint, StepDescription } from "./explorer.ts"
 import type { Neighbourhood } from "./neighbourhood.ts"
-import type { SendRequest } from "./question.ts"
+import type { SendRequest } from "./request.ts"
 import type { Cell, Field, StateTable } from "./state-tables.ts"
 
 /** DOM globals are untyped here, since the project uses only Node's types. */

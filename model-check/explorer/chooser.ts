@@ -6,7 +6,7 @@
  * @module
  */
 import type { StartingPoint } from "./explorer.ts"
-import type { SendRequest } from "./question.ts"
+import type { SendRequest } from "./request.ts"
 import type { Chosen, ModelChoice, WorkerRequest, WorkerResponse } from "./worker.ts"
 
 const { Blob, document, location, URL, Worker } = globalThis as any

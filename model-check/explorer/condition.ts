@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { AnyState } from "../../src/model/action.ts"
+import type { AnyState } from "../../src/model/actions/action.ts"
 import type { Model } from "../../src/model/model.ts"
-import { typoCandidates } from "../../src/model/nearest.ts"
 import type { PlainState } from "../../src/model/trace.ts"
+import { typoCandidates } from "../../src/model/validation/nearest.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
-import type { Expressions } from "../report/expression.ts"
-import { showValue } from "../report/value.ts"
+import { showValue } from "../report/text/value.ts"
+import type { Expressions } from "../report/trace/expression.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
 export class InvalidCondition extends Error {}

@@ -7,23 +7,19 @@
  * @module
  */
 import { Effect } from "effect"
-import type { AnyState } from "../../src/model/action.ts"
-import { encode } from "../../src/model/encoding.ts"
+import type { AnyState } from "../../src/model/actions/action.ts"
 import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { Model, Property } from "../../src/model/model.ts"
-import { withoutView } from "../../src/model/numbers.ts"
-import type { StateProperty } from "../../src/model/property.ts"
+import type { StateProperty } from "../../src/model/properties/property.ts"
+import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
+import { encode } from "../../src/model/values/encoding.ts"
 import { check } from "../check/check.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { isDecidedByWalks } from "../engine/walk/walk.ts"
-import type { Expressions } from "../report/expression.ts"
-import { loopText } from "../report/forever.ts"
-import { reasonOf } from "../report/reason.ts"
-import { traceMarkup } from "../report/space-time-drawing.ts"
-import { type Narration, spaceTimeOf } from "../report/space-time.ts"
-import { stepSentence } from "../report/step-words.ts"
-import { changes, stateLines } from "../report/trace.ts"
+import { reasonOf } from "../report/diagnosis/reason.ts"
+import { traceMarkup } from "../report/diagram/space-time-drawing.ts"
+import { type Narration, spaceTimeOf } from "../report/diagram/space-time.ts"
 import {
   type ExplorerPath,
   follow,
@@ -33,11 +29,15 @@ import {
   pathText,
   stepsBy,
   type TakenStep,
-} from "../report/way.ts"
-import { PropertyEvaluator } from "./claims.ts"
+} from "../report/trace/explorer-path.ts"
+import type { Expressions } from "../report/trace/expression.ts"
+import { loopText } from "../report/trace/lasso-text.ts"
+import { stepSentence } from "../report/trace/step-sentence.ts"
+import { changes, stateLines } from "../report/trace/trace.ts"
 import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
+import { PropertyEvaluator } from "./property-evaluator.ts"
 import { type StateTable, stateTables } from "./state-tables.ts"
 import { orderedInRounds } from "./story-order.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import type { Narration } from "../report/space-time.ts"
-import { narrationOf } from "../report/telling.ts"
+import { narrationOf } from "../report/diagram/narration.ts"
+import type { Narration } from "../report/diagram/space-time.ts"
 import type { ProtocolPage, Story } from "../suite-definition/protocol-page.ts"
 
 /** A configuration of a suite that has a specification page. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { CompiledState, CompiledStep } from "../engine/step/compiled-model.ts"
-import type { ExplorerPath } from "../report/way.ts"
+import type { ExplorerPath } from "../report/trace/explorer-path.ts"
 
 /** A state near another one. */
 export interface Neighbour {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { escaped } from "../report/markup.ts"
-import { ARROWS, TRACE_STYLE } from "../report/space-time-drawing.ts"
+import { ARROWS, TRACE_STYLE } from "../report/diagram/space-time-drawing.ts"
+import { escaped } from "../report/text/markup.ts"
 
 const STYLE = `${TRACE_STYLE}
 * { box-sizing: border-box }

@@ -5,9 +5,9 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
-import { isHistory } from "../report/history-text.ts"
-import { at, shownSlots, stateEntries } from "../report/trace.ts"
-import { showValue } from "../report/value.ts"
+import { showValue } from "../report/text/value.ts"
+import { isHistory } from "../report/trace/history-text.ts"
+import { at, shownSlots, stateEntries } from "../report/trace/trace.ts"
 
 /** A value as text, and whether the last step changed it. */
 export interface Cell {

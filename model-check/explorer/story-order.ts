@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
 import type { Trace, TraceStep } from "../../src/model/trace.ts"
+import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
-import { eventOf, flightsOf } from "../report/flight.ts"
-import { affectedProcesses } from "../report/space-time.ts"
+import { affectedProcesses } from "../report/diagram/space-time.ts"
+import { eventOf, flightsOf } from "../report/trace/flight.ts"
 
 /** After this many attempts the original order is kept. */
 const MAX_ATTEMPTS = 20_000

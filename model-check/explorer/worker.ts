@@ -7,14 +7,14 @@ import { Cause, Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
-import { textRenderer } from "../report/outcome-text.ts"
-import { renderOutcome } from "../report/rendered.ts"
-import { count, plain, renderedText } from "../report/text.ts"
+import { renderOutcome } from "../report/outcome/rendered.ts"
+import { textRenderer } from "../report/reporters/outcome-text.ts"
+import { count, plain, renderedText } from "../report/reporters/text.ts"
 import type { ConstantsOf, ConstantValue } from "../suite-definition/constant.ts"
 import { type Expected, withoutCounts } from "../suite-definition/expected.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
 import { Explorer, sourceOf, type StartingPoint } from "./explorer.ts"
-import { handleRequest } from "./question.ts"
+import { handleRequest } from "./request.ts"
 
 /** The model to explore: `suite/configuration`, and constants as the user typed them. */
 export interface ModelChoice {

@@ -14,7 +14,7 @@ export {
   combinedObjects as usedTogether,
   /** @deprecated Use `CombinedObjectState`. */
   type CombinedObjectState as StateOfOne,
-} from "../../src/history/objects/used-together.ts"
+} from "../../src/history/objects/combined-objects.ts"
 export {
   /** @deprecated Use `OperationHandlers`. */
   type OperationHandlers as Serving,

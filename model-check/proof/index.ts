@@ -4,7 +4,7 @@
  *
  * @module touchstone/proof
  */
-export type { InstanceValues } from "../../src/system/proof-instance.ts"
+export type { InstanceValues } from "../../src/system/proof/instance.ts"
 export type {
   ProofDefinition,
   ProofLanguage,
@@ -13,9 +13,9 @@ export type {
   Statement,
   Unknowns,
   ViewOf,
-} from "../../src/system/proof-language.ts"
-export type { ProofSummary } from "../../src/system/proof-summary.ts"
-export { type Proof, proof } from "../../src/system/proof.ts"
+} from "../../src/system/proof/language.ts"
+export { type Proof, proof } from "../../src/system/proof/proof.ts"
+export type { ProofSummary } from "../../src/system/proof/summary.ts"
 export type { ProveOptions } from "./options.ts"
 export { ProofFailed, prove, SolverMissing } from "./prove.ts"
 export type * from "./result.ts"

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { withKnownKeys } from "../../src/model/definition.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import { show } from "../../src/model/show.ts"
+import { withKnownKeys } from "../../src/model/validation/definition.ts"
+import { show } from "../../src/model/values/show.ts"
 
 /**
  * The options of `prove`. None of them can make a false claim proved.

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Envelope } from "../../src/system/network.ts"
-import type { Event } from "../../src/system/process.ts"
-import type { ProofSummary } from "../../src/system/proof-summary.ts"
+import type { Envelope } from "../../src/system/environment/network.ts"
+import type { Event } from "../../src/system/process/process.ts"
+import type { ProofSummary } from "../../src/system/proof/summary.ts"
 
 /**
  * A state of a finite instance of a proof.

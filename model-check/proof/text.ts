@@ -5,8 +5,8 @@
  */
 import { wrapAnsi } from "fast-wrap-ansi"
 import { isAbsolute, relative } from "node:path"
-import { isSameValue } from "../../src/model/encoding.ts"
-import { showAction, showArguments, showValue } from "../report/value.ts"
+import { isSameValue } from "../../src/model/values/encoding.ts"
+import { showAction, showArguments, showValue } from "../report/text/value.ts"
 import type { Counterexample, Occurrence, ProofResult, Reachability, Snapshot, SourceLine } from "./result.ts"
 
 type Lines = ReadonlyArray<string>

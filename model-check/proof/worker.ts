@@ -4,7 +4,7 @@
  * @module
  */
 import { parentPort, workerData } from "node:worker_threads"
-import type { Serial } from "../../src/system/proof-serial.ts"
+import type { Serial } from "../../src/system/proof/serial.ts"
 import type { ProveOptions } from "./options.ts"
 import type { ProofResult } from "./result.ts"
 import type { Solver } from "./solving/solver.ts"
@@ -26,8 +26,8 @@ export type Report =
 const { loader, options, proofs } = workerData as Job
 const report = (message: Report): void => parentPort!.postMessage(message)
 
-const { serialOf } = await import("../../src/system/proof.ts")
-const { isSameProof } = await import("../../src/system/proof-serial.ts")
+const { serialOf } = await import("../../src/system/proof/proof.ts")
+const { isSameProof } = await import("../../src/system/proof/serial.ts")
 const { behaviourOf } = await import("./checking/behaviour.ts")
 const { Mismatch } = await import("./checking/interpretation.ts")
 const { SolverError, startSolver } = await import("./solving/solver.ts")

@@ -7,12 +7,12 @@
  *
  * @module
  */
-import type { AnyState } from "../../src/model/action.ts"
+import type { AnyState } from "../../src/model/actions/action.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
-import type { StepProperty } from "../../src/model/property.ts"
-import type { Budget } from "../../src/system/budget.ts"
-import type { BudgetName } from "../../src/system/fault.ts"
+import type { StepProperty } from "../../src/model/properties/property.ts"
+import type { Budget } from "../../src/system/faults/budget.ts"
+import type { BudgetName } from "../../src/system/faults/fault.ts"
 
 /** The fault kinds of a system, named as their budgets are. */
 export const FAULT_KINDS: ReadonlyArray<string> = [

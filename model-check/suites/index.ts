@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { orderIndependent } from "../../src/model/order-independent.ts"
+import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
 import type { Suite } from "../suite-definition/suite.ts"
 import { consistentHashingSuite } from "./balance/consistent-hashing.ts"
 import { envoyHealthCheckSuite } from "./balance/envoy-health-check.ts"

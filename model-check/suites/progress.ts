@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { AnyState } from "../../src/model/action.ts"
+import type { AnyState } from "../../src/model/actions/action.ts"
 
 /** Whether the local state of some process satisfies a predicate. */
 export const somewhere = (predicate: (local: AnyState) => boolean) => (s: AnyState): boolean =>

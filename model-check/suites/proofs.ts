@@ -12,7 +12,7 @@ import { fencedLeaseProof } from "../../spec/lock/fenced-lease-proof.ts"
 import { optimisticLockProof } from "../../spec/lock/optimistic-lock-proof.ts"
 import { pessimisticLockProof } from "../../spec/lock/pessimistic-lock-proof.ts"
 import { ricartAgrawalaProof } from "../../spec/lock/ricart-agrawala-proof.ts"
-import type { Proof } from "../../src/system/proof.ts"
+import type { Proof } from "../../src/system/proof/proof.ts"
 
 /** All proofs. */
 export const proofs: ReadonlyArray<Proof> = [

@@ -19,8 +19,8 @@ import {
   type System,
   system,
 } from "../../src/index.ts"
-import { untyped } from "../../src/system/machine.ts"
-import type { AnyProcess, Fields, Next } from "../../src/system/process.ts"
+import { untyped } from "../../src/system/process/machine.ts"
+import type { AnyProcess, Fields, Next } from "../../src/system/process/process.ts"
 
 /** Untyped command constructors, for processes whose types the compiler does not know. */
 export const { cancelTimer, due, next, reply, send, setTimer } = untyped

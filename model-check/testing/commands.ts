@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { encode } from "../../src/model/encoding.ts"
 import type { Model } from "../../src/model/model.ts"
-import { withoutView } from "../../src/model/numbers.ts"
-import type { Variables } from "../../src/model/variable.ts"
+import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import { encode } from "../../src/model/values/encoding.ts"
+import type { Variables } from "../../src/model/variables/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
-import { showAction } from "../report/value.ts"
+import { showAction } from "../report/text/value.ts"
 import { type Acting, performStep } from "./perform-step.ts"
 
 export type { Acting }

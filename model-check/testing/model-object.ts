@@ -8,8 +8,8 @@
  */
 import type { NondeterministicObject } from "../../src/history/sequential-object.ts"
 import type { Model } from "../../src/model/model.ts"
-import { withoutView } from "../../src/model/numbers.ts"
-import type { Variables } from "../../src/model/variable.ts"
+import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import type { Variables } from "../../src/model/variables/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
 import { mismatches, type ObservedState } from "./observation.ts"

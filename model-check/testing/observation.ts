@@ -4,14 +4,22 @@
  * @module
  */
 import { Schema } from "effect"
-import { encode, encoder } from "../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import { instancesOf } from "../../src/model/instance.ts"
-import { isPlain } from "../../src/model/plain.ts"
-import { show } from "../../src/model/show.ts"
-import type { BagOf, ListOf, RecordOf, SetOf, StructOf, Variable, Variables } from "../../src/model/variable.ts"
-import { without } from "../report/trace.ts"
-import { showSet, showValue } from "../report/value.ts"
+import { encode, encoder } from "../../src/model/values/encoding.ts"
+import { instancesOf } from "../../src/model/values/instance.ts"
+import { isPlain } from "../../src/model/values/plain.ts"
+import { show } from "../../src/model/values/show.ts"
+import type {
+  BagOf,
+  ListOf,
+  RecordOf,
+  SetOf,
+  StructOf,
+  Variable,
+  Variables,
+} from "../../src/model/variables/variable.ts"
+import { showSet, showValue } from "../report/text/value.ts"
+import { without } from "../report/trace/trace.ts"
 
 /**
  * The observed value of a variable. A record or a struct may be partial.

@@ -4,19 +4,19 @@
  * @module
  */
 import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effect"
-import { encode } from "../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
-import { withoutView } from "../../src/model/numbers.ts"
+import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
+import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
-import { validateLasso } from "../engine/walk/lasso-judge.ts"
+import { validateLasso } from "../engine/walk/lasso-validation.ts"
 import { type Violation, type Walk, Walker, type WalkPath } from "../engine/walk/walk.ts"
-import { asJson } from "../report/json.ts"
-import { TraceJson } from "../report/result-schema.ts"
-import { showAction, showValue } from "../report/value.ts"
-import { follow, parsePath } from "../report/way.ts"
-import { migratedSteps } from "./kept-trace.ts"
+import { asJson } from "../report/reporters/json.ts"
+import { TraceJson } from "../report/reporters/result-schema.ts"
+import { showAction, showValue } from "../report/text/value.ts"
+import { follow, parsePath } from "../report/trace/explorer-path.ts"
+import { migratedSteps } from "./trace-migration.ts"
 
 /**
  * The result of {@link replay}.

@@ -8,9 +8,9 @@ import { Oracle } from "../oracle/traces/oracle.ts"
 import type { TraceEvent } from "../oracle/traces/trace-event.ts"
 import { eventText, explainTrace } from "../oracle/traces/trace-explanation.ts"
 import type { OracleOptions, TraceVerdict } from "../oracle/traces/trace-verdict.ts"
-import { writeFailurePage } from "../report/failure-page.ts"
-import { tracePage } from "../report/page.ts"
-import { spaceTimeOf } from "../report/space-time.ts"
+import { spaceTimeOf } from "../report/diagram/space-time.ts"
+import { writeFailurePage } from "../report/reporters/failure-page.ts"
+import { tracePage } from "../report/reporters/page.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
 
 /**

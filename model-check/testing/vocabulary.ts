@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { operationSchemasOf } from "../../src/history/words.ts"
+import { operationSchemasOf } from "../../src/history/operation-schemas.ts"
 import type { JudgedObject } from "../oracle/histories/consistency.ts"
 
 /** All lists are empty for an object that does not declare its operations. */

@@ -31,8 +31,8 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
-import { MILESTONES } from "../../src/model/update.ts"
+import { MILESTONES } from "../../src/model/actions/update.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The status of a backend, as the balancer's owner sees it. An `absent` backend is not a member.

@@ -17,7 +17,7 @@ import {
   type Step,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The variables of {@link retrying}.

@@ -29,7 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /** A backend's last result, and its number of consecutive occurrences, capped at a threshold. */
 const Streak = Schema.Struct({ succeeded: Schema.Boolean, times: Schema.Int })

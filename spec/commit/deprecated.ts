@@ -8,6 +8,14 @@ export {
   onlyParticipantsVote as nobodyElseVotes,
 } from "./atomic-commitment.ts"
 export {
+  /** @deprecated Use `refinesPaxosCommit`. */
+  refinesPaxosCommit as asSpecified,
+  /** @deprecated Use `sentMessageHistory`. */
+  sentMessageHistory as messagesSaid,
+  /** @deprecated Use `SentMessageVariables`. */
+  type SentMessageVariables as SaidVariables,
+} from "./paxos-commit-refinement.ts"
+export {
   /** @deprecated Use `allLiveProcessesDecide`. */
   allLiveProcessesDecide as everybodyDecides,
 } from "./paxos-commit.ts"
@@ -17,14 +25,6 @@ export {
   /** @deprecated Use `retriesUntilForgotten`. */
   retriesUntilForgotten as nobodyGivesUp,
 } from "./presumed-abort.ts"
-export {
-  /** @deprecated Use `refinesPaxosCommit`. */
-  refinesPaxosCommit as asSpecified,
-  /** @deprecated Use `sentMessageHistory`. */
-  sentMessageHistory as messagesSaid,
-  /** @deprecated Use `SentMessageVariables`. */
-  type SentMessageVariables as SaidVariables,
-} from "./said-messages.ts"
 export {
   /** @deprecated Use `allDecideAfterRecovery`. */
   allDecideAfterRecovery as allDecideOnceBack,

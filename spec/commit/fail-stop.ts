@@ -22,7 +22,7 @@ import {
   type Timer,
   variant,
 } from "../../src/index.ts"
-import { type Tagged } from "../../src/system/process.ts"
+import { type Tagged } from "../../src/system/process/process.ts"
 
 /**
  * The messages in flight. The kind of network determines which of the two variables exists.

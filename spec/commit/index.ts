@@ -6,6 +6,7 @@
 export * from "./atomic-commitment.ts"
 export * from "./deprecated.ts"
 export * from "./fail-stop.ts"
+export * from "./paxos-commit-refinement.ts"
 export * from "./paxos-commit.ts"
 export * from "./presumed-abort-proof.ts"
 export {
@@ -19,7 +20,6 @@ export {
   withDecisions,
   withErasedDecisions,
 } from "./presumed-abort.ts"
-export * from "./said-messages.ts"
 export * from "./three-phase-commit-proof.ts"
 export * from "./three-phase-commit.ts"
 export * from "./timer-discipline.ts"

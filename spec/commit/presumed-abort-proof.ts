@@ -8,8 +8,8 @@
  * @module
  */
 import { presumedAbortProcesses } from "../../src/commit/presumed-abort.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { decisionGhosts } from "./presumed-abort.ts"
 
 /**

@@ -9,7 +9,7 @@
  * @module
  */
 import { threePhaseCommitProcesses } from "../../src/commit/three-phase-commit.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
  * The proof that three-phase commit never commits without every yes, for any number of participants.

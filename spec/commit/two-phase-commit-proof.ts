@@ -7,8 +7,8 @@
  * @module
  */
 import { twoPhaseCommitProcesses } from "../../src/commit/two-phase-commit.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
  * The proof that two-phase commit is safe for any number of participants.

@@ -8,8 +8,8 @@
  * @module
  */
 import { type PaxosVote, singleDecreePaxosProcesses } from "../../src/consensus/single-decree-paxos.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
  * The proof that single-decree Paxos is safe for any number of proposers and acceptors.

@@ -8,8 +8,8 @@
  * @module
  */
 import { fencedLeaseProcesses } from "../../src/lock/fenced-lease.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { withSections } from "./resource.ts"
 
 /**

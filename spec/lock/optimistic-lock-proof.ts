@@ -10,8 +10,8 @@
  * @module
  */
 import { optimisticLockProcesses } from "../../src/lock/optimistic-lock.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
  * The proof that an optimistic lock that compares versions overwrites no update, for any number of clients.

@@ -10,8 +10,8 @@
  * @module
  */
 import { ricartAgrawalaProcesses } from "../../src/lock/ricart-agrawala.ts"
-import type { ViewOf } from "../../src/system/proof-language.ts"
-import { type Proof, proof } from "../../src/system/proof.ts"
+import type { ViewOf } from "../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
  * The proof that Ricart and Agrawala's algorithm is a lock for any number of nodes.

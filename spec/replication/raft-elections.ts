@@ -31,7 +31,7 @@ import {
   variables,
   view,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The variables of {@link RaftElections}.

@@ -21,7 +21,6 @@ import {
   type StateOf,
 } from "../../src/index.ts"
 import type { raftClient, RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
-import { receivedIn, type Rules, sentIn, timersSetIn } from "./conduct.ts"
 import {
   entryAt,
   isMajorityOf,
@@ -32,6 +31,7 @@ import {
   type RaftClusterVariables,
   termAt,
 } from "./raft-cluster.ts"
+import { receivedIn, type Rules, sentIn, timersSetIn } from "./step-rules.ts"
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type ChannelVariables = { readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<unknown>>> }

@@ -34,7 +34,7 @@ import {
   subsets,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * A log entry: the term of the leader that appended it, and the new configuration, if it is a membership change.

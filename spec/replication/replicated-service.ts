@@ -21,7 +21,7 @@ import {
   type SequentialObject,
 } from "../../src/index.ts"
 import { atomicService } from "../../src/replication/atomic-service.ts"
-import { implyingRefinement } from "../../src/system/specification.ts"
+import { implyingRefinement } from "../../src/system/composition/specification.ts"
 
 /**
  * The variables that these properties read: the history and the status of each process.

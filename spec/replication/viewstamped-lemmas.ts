@@ -15,7 +15,7 @@ import {
   viewstampedView,
 } from "../../src/replication/index.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
-import { receivedIn, type Rules, sentIn } from "./conduct.ts"
+import { receivedIn, type Rules, sentIn } from "./step-rules.ts"
 
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type

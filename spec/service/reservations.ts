@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import { type Model, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { type Reservation, Reservations, reservations, Stock, type StockCondition } from "../../src/service/index.ts"
 
 /**

@@ -9,7 +9,7 @@
  */
 import { Schema } from "effect"
 import { type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The program counter of a thread: about to read, about to write, or done.

@@ -25,7 +25,7 @@ import {
   system,
   unordered,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { registerClient, registerMessages, requestsAndAnswers, UNWRITTEN, unwritten } from "./register.ts"
 
 /** The version of a value: a logical clock, and the index of the server that wrote it. */

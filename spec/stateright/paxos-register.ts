@@ -13,7 +13,7 @@
  */
 import { Schema } from "effect"
 import { defer, isLinearizable, machine, type Model, named, names, system, unordered } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { registerClient, registerMessages, requestsAndAnswers, unwritten } from "./register.ts"
 
 /** A ballot: a round, and the index of the server that leads it. */

@@ -16,7 +16,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, names, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 const Vote = Schema.Literals(["yes", "no"])
 const Decision = Schema.Literals(["undecided", "commit", "abort"])

@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The program counter of a process of {@link Barrier}: before the barrier (`b0`), or waiting at it (`b1`).

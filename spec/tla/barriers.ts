@@ -11,7 +11,7 @@
  */
 import { Schema } from "effect"
 import { type Model, range, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { Barrier } from "./barrier.ts"
 
 /**

@@ -26,7 +26,7 @@ import {
   tail,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 type Value = `v${number}`
 type ReadId = `r${number}`

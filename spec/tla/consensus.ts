@@ -11,7 +11,7 @@
  * @module
  */
 import { type Model, names, set, type SetOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The variables of {@link Consensus}.

@@ -13,7 +13,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, range, record, type RecordOf, struct, type StructOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The program counter of a philosopher of {@link DiningPhilosophers}.

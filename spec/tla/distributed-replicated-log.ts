@@ -22,7 +22,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 type Server = `n${number}`
 type Log = ReadonlyArray<`v${number}`>

@@ -33,7 +33,7 @@ import {
   type StructOf,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 import { Abort, Commit } from "./two-phase.ts"
 

@@ -29,7 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { type AcceptorQuorum, type ConsensusConstants, showsSafeAt, Voting } from "./voting.ts"
 
 const AcceptorName = Schema.TemplateLiteral(["a", Schema.Number])

@@ -15,7 +15,7 @@
  */
 import { Schema } from "effect"
 import { fair, type Model, names, range, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The variables of {@link Prisoners}.

@@ -32,7 +32,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 type Server = `n${number}`
 type Value = `v${number}`

@@ -27,7 +27,7 @@ import {
   subsets,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The variables of {@link SimpleAllocator}.

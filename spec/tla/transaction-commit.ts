@@ -15,7 +15,7 @@
  */
 import { Schema } from "effect"
 import { type Model, names, record, type RecordOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 /**
  * The states of a resource manager.

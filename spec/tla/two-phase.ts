@@ -18,7 +18,7 @@
  */
 import { Schema } from "effect"
 import { add, type Model, names, record, type RecordOf, set, type SetOf, variables } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { RmState, TCommit } from "./transaction-commit.ts"
 
 /**

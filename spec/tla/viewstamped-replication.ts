@@ -29,7 +29,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 
 type Value = `v${number}`
 type Numbers = RecordOf<number, Schema.Schema<number>>

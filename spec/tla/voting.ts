@@ -26,7 +26,7 @@ import {
   type State,
   variables,
 } from "../../src/index.ts"
-import { knownOptions } from "../../src/model/options.ts"
+import { knownOptions } from "../../src/model/validation/options.ts"
 import { Consensus } from "./consensus.ts"
 
 /**

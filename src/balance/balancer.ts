@@ -15,7 +15,7 @@
  * @module
  */
 import { Data, type Schema } from "effect"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 
 /**
  * A server that can be selected.

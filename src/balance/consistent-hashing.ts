@@ -34,7 +34,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import { type Balancer, balancer } from "./balancer.ts"
 import { Connections, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 import { hashOf } from "./hash.ts"

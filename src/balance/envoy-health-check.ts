@@ -28,7 +28,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import { type Health, healthCheck, validThresholds } from "./health-check.ts"
 
 /**

@@ -25,7 +25,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 
 /**
  * A backend's health state, and the number of consecutive results that contradict it.

@@ -29,7 +29,7 @@
  */
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 
 /**
  * The consecutive failures of each member, and the names of the ejected members.

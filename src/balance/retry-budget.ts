@@ -23,7 +23,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 
 /**
  * Creates a function that decides whether a request may be retried.

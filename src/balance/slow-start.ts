@@ -17,7 +17,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import type { Backend } from "./balancer.ts"
 
 /**

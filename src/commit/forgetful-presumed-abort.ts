@@ -15,10 +15,10 @@
  *
  * @module
  */
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import { forgetful } from "../system/forgetful.ts"
+import { forgetful } from "../system/process/forgetful.ts"
 import { system } from "../system/system.ts"
 import type { presumedAbort } from "./presumed-abort.ts"
 import { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"

@@ -8,9 +8,9 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Budget } from "../system/budget.ts"
-import type { Behaviour, Machine } from "../system/machine.ts"
-import { andThen, type Command, ignore, type Tagged } from "../system/process.ts"
+import type { Budget } from "../system/faults/budget.ts"
+import type { Behaviour, Machine } from "../system/process/machine.ts"
+import { andThen, type Command, ignore, type Tagged } from "../system/process/process.ts"
 import { Decision, type TransactionOutcome, Vote } from "./decision.ts"
 
 /** The durable state of a participant. */

@@ -80,12 +80,12 @@
  *
  * @module
  */
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Budget } from "../system/budget.ts"
-import type { Faults } from "../system/fault.ts"
-import type { Network } from "../system/network.ts"
+import type { Network } from "../system/environment/network.ts"
+import type { Budget } from "../system/faults/budget.ts"
+import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { presumedAbortCoordinator } from "./presumed-abort/coordinator.ts"
 import { presumedAbortParticipant } from "./presumed-abort/participant.ts"

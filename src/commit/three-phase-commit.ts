@@ -66,13 +66,13 @@
  *
  * @module
  */
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Budget } from "../system/budget.ts"
-import type { Detector, DetectorKind } from "../system/detector.ts"
-import type { Faults } from "../system/fault.ts"
-import type { Network } from "../system/network.ts"
+import type { Network } from "../system/environment/network.ts"
+import type { Budget } from "../system/faults/budget.ts"
+import type { Detector, DetectorKind } from "../system/faults/detector.ts"
+import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { threePhaseCoordinator } from "./three-phase-commit/coordinator.ts"
 import { threePhaseParticipant } from "./three-phase-commit/participant.ts"

@@ -23,10 +23,10 @@
  * @module
  */
 import { Data } from "effect"
-import { subsets } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
-import { groupBy } from "../model/runtime-support.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { groupBy } from "../model/validation/runtime-support.ts"
+import { subsets } from "../model/variables/domain.ts"
 
 /**
  * A set of acceptors that suffices for a phase.

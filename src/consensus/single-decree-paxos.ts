@@ -57,14 +57,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import { atMost, type Budget } from "../system/budget.ts"
-import type { Faults } from "../system/fault.ts"
-import type { Network } from "../system/network.ts"
-import { ignore, type Next } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import type { Network } from "../system/environment/network.ts"
+import { atMost, type Budget } from "../system/faults/budget.ts"
+import type { Faults } from "../system/faults/fault.ts"
+import { ignore, type Next } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { hasQuorum, interchangeable, type QuorumSystem } from "./quorum-system.ts"
 

@@ -8,8 +8,8 @@
  *
  * @module
  */
+import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import { INITIAL_WRITE, readsFrom } from "./sources.ts"
 import { type Entry, predecessorsIn } from "./witness.ts"
 
 /** The search gives up after this many dead ends without progress. */

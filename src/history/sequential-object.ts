@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { encode } from "../model/encoding.ts"
+import { encode } from "../model/values/encoding.ts"
+import { withOperationSchemas } from "./operation-schemas.ts"
 import { withRegisters } from "./registers.ts"
-import { withOperationSchemas } from "./words.ts"
 
 /**
  * A deterministic sequential specification (a *model* in Knossos and Porcupine), against which histories are checked.

@@ -7,9 +7,9 @@
  *
  * @module
  */
-import { encode } from "../model/encoding.ts"
-import { maximum, minimum } from "../model/extremes.ts"
-import { groupBy } from "../model/runtime-support.ts"
+import { groupBy } from "../model/validation/runtime-support.ts"
+import { encode } from "../model/values/encoding.ts"
+import { maximum, minimum } from "../model/values/extremes.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"

@@ -5,11 +5,11 @@
  * @module
  */
 import { Data } from "effect"
-import { ChildTable } from "../model/children.ts"
-import { minimum } from "../model/extremes.ts"
-import { show } from "../model/show.ts"
-import { ValueInterner } from "./numbered.ts"
+import { ChildTable } from "../model/values/child-table.ts"
+import { minimum } from "../model/values/extremes.ts"
+import { show } from "../model/values/show.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
+import { ValueInterner } from "./value-interner.ts"
 
 /** The placeholder result of an operation that must take effect, but may return anything. */
 export const ANY_RESULT = { result: undefined }

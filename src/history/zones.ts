@@ -8,8 +8,8 @@
  *
  * @module
  */
+import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import { INITIAL_WRITE, readsFrom } from "./sources.ts"
 import type { Entry } from "./witness.ts"
 
 /** A linearization, which includes pending entries only if they were observed; or entries whose results conflict. */

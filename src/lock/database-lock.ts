@@ -47,14 +47,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { names } from "../model/domain.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Faults } from "../system/fault.ts"
-import type { Network } from "../system/network.ts"
-import { andThen, ignore } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import type { Network } from "../system/environment/network.ts"
+import type { Faults } from "../system/faults/fault.ts"
+import { andThen, ignore } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 

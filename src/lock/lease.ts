@@ -10,9 +10,9 @@
  * @module
  */
 import { Data } from "effect"
-import { range } from "../model/domain.ts"
-import { type Clock, clock as clockOf } from "../system/clock.ts"
-import { wholeTicks } from "../system/ticks.ts"
+import { range } from "../model/variables/domain.ts"
+import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
+import { wholeTicks } from "../system/environment/ticks.ts"
 
 /**
  * The duration of a lease at the server, and the term for which a client relies on it.

@@ -47,13 +47,13 @@
  *
  * @module
  */
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Budget } from "../system/budget.ts"
-import type { Clock } from "../system/clock.ts"
-import type { Faults } from "../system/fault.ts"
-import type { AnyNetwork } from "../system/network.ts"
+import type { Clock } from "../system/environment/clock.ts"
+import type { AnyNetwork } from "../system/environment/network.ts"
+import type { Budget } from "../system/faults/budget.ts"
+import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
 import { pessimisticLockClient } from "./pessimistic-lock/client.ts"

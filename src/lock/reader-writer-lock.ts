@@ -29,13 +29,13 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import { named } from "../system/blueprint.ts"
-import type { Clock } from "../system/clock.ts"
-import type { Faults } from "../system/fault.ts"
-import { unordered } from "../system/network.ts"
+import type { Clock } from "../system/environment/clock.ts"
+import { unordered } from "../system/environment/network.ts"
+import type { Ticks } from "../system/environment/ticks.ts"
+import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
-import type { Ticks } from "../system/ticks.ts"
 import { type Lease, LEASE_KEYS } from "./lease.ts"
 import { sharedLockClient } from "./semaphore/client.ts"
 import { longEnoughGranted } from "./semaphore/lease.ts"

@@ -34,13 +34,13 @@
  *
  * @module
  */
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Budget } from "../system/budget.ts"
-import type { Detector, DetectorKind } from "../system/detector.ts"
-import type { Faults } from "../system/fault.ts"
-import { fifo } from "../system/network.ts"
+import { fifo } from "../system/environment/network.ts"
+import type { Budget } from "../system/faults/budget.ts"
+import type { Detector, DetectorKind } from "../system/faults/detector.ts"
+import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { replicatedLockClient } from "./replicated-lock/client.ts"
 import { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-lock/server.ts"

@@ -9,7 +9,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine } from "../system/shipped-machine.ts"
+import { machine } from "../system/process/shipped-machine.ts"
 
 /**
  * The messages between a resource and its users, by tag. Each response carries the token of its request.

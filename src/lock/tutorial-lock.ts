@@ -29,16 +29,16 @@
  * @module
  */
 import { Schema } from "effect"
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Clock } from "../system/clock.ts"
-import type { Faults } from "../system/fault.ts"
-import type { AnyNetwork } from "../system/network.ts"
-import { ignore } from "../system/process.ts"
-import { machine } from "../system/shipped-machine.ts"
+import type { Clock } from "../system/environment/clock.ts"
+import type { AnyNetwork } from "../system/environment/network.ts"
+import { wholeTicks } from "../system/environment/ticks.ts"
+import type { Faults } from "../system/faults/fault.ts"
+import { ignore } from "../system/process/process.ts"
+import { machine } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
-import { wholeTicks } from "../system/ticks.ts"
 import { LockPhase } from "./phase.ts"
 
 /**

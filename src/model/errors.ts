@@ -5,8 +5,8 @@
  * @module
  */
 import { Data } from "effect"
-import { show } from "./show.ts"
 import type { Trace } from "./trace.ts"
+import { show } from "./values/show.ts"
 
 /**
  * Identifies the model function that was running when an error occurred.

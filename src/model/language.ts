@@ -13,17 +13,17 @@ import type {
   DependentParameters,
   Each,
   ParametersOf,
-} from "./action.ts"
-import { isRecord, ModelTypeId, validateParameters, withKnownKeys } from "./definition.ts"
+} from "./actions/action.ts"
+import type { Exact, Returnable, Returned } from "./actions/returned.ts"
+import { type Sequence, sequenceOf } from "./actions/sequence.ts"
 import { InvalidDefinition } from "./errors.ts"
-import { type FairGroups, validateGroups } from "./fair-group.ts"
-import { type LivenessLanguage, livenessLanguage } from "./liveness.ts"
 import type { Milestone, Model, Properties, Property, Refines } from "./model.ts"
-import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./property.ts"
-import type { Exact, Returnable, Returned } from "./returned.ts"
-import { type Sequence, sequenceOf } from "./sequence.ts"
-import { show } from "./show.ts"
-import { symmetricIn } from "./symmetric.ts"
+import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
+import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
+import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
+import { symmetricIn } from "./reduction/symmetric.ts"
+import { isRecord, ModelTypeId, validateParameters, withKnownKeys } from "./validation/definition.ts"
+import { show } from "./values/show.ts"
 import type {
   ElementOf,
   Initial,
@@ -37,7 +37,7 @@ import type {
   StructOf,
   Update,
   Variables,
-} from "./variable.ts"
+} from "./variables/variable.ts"
 
 /** An array, typed without the names of its methods: a variable may have one of those names. */
 type Several<A> = Iterable<A> & { readonly [index: number]: A }

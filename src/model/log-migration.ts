@@ -5,7 +5,7 @@
  * @module
  */
 import type { Schema, SchemaAST } from "effect"
-import { isPlain } from "./plain.ts"
+import { isPlain } from "./values/plain.ts"
 
 type Logged = { readonly [field: string]: unknown }
 type Migration = (struct: Logged) => Logged

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { AnyState } from "./action.ts"
+import type { AnyState } from "./actions/action.ts"
 
 /** An inclusive range. */
 interface Bounds {

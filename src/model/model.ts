@@ -4,17 +4,17 @@
  *
  * @module
  */
-import type { Action, AnyState } from "./action.ts"
-import type { CounterAbstraction } from "./counter-scope.ts"
-import { ModelTypeId } from "./definition.ts"
-import type { FairGroups } from "./fair-group.ts"
-import type { FairnessRules } from "./fairness-rules.ts"
-import type { Liveness } from "./liveness.ts"
+import type { Action, AnyState } from "./actions/action.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
-import type { NameEncoding } from "./name-encoding.ts"
-import type { Obsolescence } from "./obsolescence.ts"
-import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./property.ts"
-import type { Initial, Plain, Variables } from "./variable.ts"
+import type { FairGroups } from "./properties/fair-group.ts"
+import type { FairnessRules } from "./properties/fairness-rules.ts"
+import type { Liveness } from "./properties/liveness.ts"
+import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./properties/property.ts"
+import type { CounterAbstraction } from "./reduction/counter-scope.ts"
+import type { NameEncoding } from "./reduction/name-encoding.ts"
+import type { Obsolescence } from "./reduction/obsolescence.ts"
+import { ModelTypeId } from "./validation/definition.ts"
+import type { Initial, Plain, Variables } from "./variables/variable.ts"
 
 /**
  * A coverage goal: something that at least one behaviour of the model should do.

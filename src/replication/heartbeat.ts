@@ -23,14 +23,14 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import { named } from "../system/blueprint.ts"
-import { type Clock, clock as clockOf } from "../system/clock.ts"
-import type { Faults } from "../system/fault.ts"
-import type { Network, Order } from "../system/network.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
+import type { Network, Order } from "../system/environment/network.ts"
+import { type Ticks, wholeTicks } from "../system/environment/ticks.ts"
+import type { Faults } from "../system/faults/fault.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
-import { type Ticks, wholeTicks } from "../system/ticks.ts"
 import { replicaSet } from "./replica-set.ts"
 
 /**

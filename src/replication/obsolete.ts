@@ -7,8 +7,8 @@
  * @module
  */
 import type { Processes } from "../system/blueprint.ts"
-import { type Fault, type Faults, plan } from "../system/fault.ts"
-import type { StateOf } from "../system/process.ts"
+import { type Fault, type Faults, plan } from "../system/faults/fault.ts"
+import type { StateOf } from "../system/process/process.ts"
 import type { serviceClient, ServiceMessage } from "./client.ts"
 import type { viewService } from "./view-service.ts"
 import type { ViewMessage } from "./view.ts"

@@ -16,7 +16,7 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import { show } from "../model/show.ts"
+import { show } from "../model/values/show.ts"
 
 /**
  * The replicated state: the object, and the sequence number and result of each client's latest request.

@@ -5,8 +5,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { andThen, ignore, type MessageContext, type Reaction } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import { andThen, ignore, type MessageContext, type Reaction } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { nextView, ReplicaView, ViewMessage } from "./view.ts"
 
 /** The durable state of a process that decides views. */

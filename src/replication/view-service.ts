@@ -19,9 +19,9 @@
  *
  * @module
  */
-import { knownOptions } from "../model/options.ts"
-import { andThen } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { andThen } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "./view-change.ts"
 import { nextView, type ReplicaView, ViewMessage } from "./view.ts"
 

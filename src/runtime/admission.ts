@@ -4,8 +4,8 @@
  * @module
  */
 import { Effect, Option, Schema } from "effect"
-import { plan } from "../system/fault.ts"
-import type { AnyProcess } from "../system/process.ts"
+import { plan } from "../system/faults/fault.ts"
+import type { AnyProcess } from "../system/process/process.ts"
 import { describeObjection, Objection, Stamp, succession } from "./incarnation.ts"
 import type { Tolerance } from "./journal.ts"
 import type { NodeOptions, RunnableSystem } from "./options.ts"

@@ -9,8 +9,8 @@
  * @module
  */
 import { Effect, Metric, Schedule } from "effect"
-import type { Envelope } from "../system/network.ts"
-import type { AnyProcess } from "../system/process.ts"
+import type { Envelope } from "../system/environment/network.ts"
+import type { AnyProcess } from "../system/process/process.ts"
 import { type Frame, writeFrame } from "./frame.ts"
 import { describeObjection, type Stamp, succession } from "./incarnation.ts"
 import type { Journal } from "./journal.ts"

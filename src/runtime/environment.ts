@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect, FiberSet, Layer, Predicate, Queue, Schedule, type Scope } from "effect"
-import { knownOptions } from "../model/options.ts"
+import { knownOptions } from "../model/validation/options.ts"
 import { Environment } from "./ports.ts"
 
 /**

@@ -6,7 +6,7 @@
  * @module
  */
 import { Option, Schema } from "effect"
-import { show } from "../model/show.ts"
+import { show } from "../model/values/show.ts"
 import { Count, Objection, Stamp } from "./incarnation.ts"
 
 /** The maximum length of an instance name, in UTF-16 code units. */

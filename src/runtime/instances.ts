@@ -10,18 +10,17 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Parameters } from "../model/action.ts"
-import { encode } from "../model/encoding.ts"
+import type { Parameters } from "../model/actions/action.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import { isPlain } from "../model/plain.ts"
-import { sampledSchemaOf } from "../model/sampled.ts"
-import { show } from "../model/show.ts"
+import { encode } from "../model/values/encoding.ts"
+import { isPlain } from "../model/values/plain.ts"
+import { show } from "../model/values/show.ts"
+import { sampledSchemaOf } from "../model/variables/sampled.ts"
 import { bindings, type Processes, type SystemDefinition } from "../system/blueprint.ts"
-import { clock as clockOf, type PlannedClock } from "../system/clock.ts"
-import { rejectClockRead } from "../system/conformance.ts"
-import { isForgetful } from "../system/forgetful.ts"
+import { clock as clockOf, type PlannedClock } from "../system/environment/clock.ts"
+import type { Envelope } from "../system/environment/network.ts"
 import { loggedAction } from "../system/logged-action.ts"
-import type { Envelope } from "../system/network.ts"
+import { isForgetful } from "../system/process/forgetful.ts"
 import {
   type AnyProcess,
   type Event,
@@ -30,8 +29,9 @@ import {
   recovered,
   type SendReply,
   type Tagged,
-} from "../system/process.ts"
-import { react } from "../system/reaction.ts"
+} from "../system/process/process.ts"
+import { rejectClockRead } from "../system/process/reaction-validation.ts"
+import { react } from "../system/process/reaction.ts"
 import { type DeferredMessage, logOf, messagesOf, type StoredEntries } from "./log.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 

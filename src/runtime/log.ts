@@ -5,7 +5,7 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { type AnyProcess, type Fields, fieldsOf, type Tagged } from "../system/process.ts"
+import { type AnyProcess, type Fields, fieldsOf, type Tagged } from "../system/process/process.ts"
 
 /**
  * A store belongs to another process or another version of it, or has lost data.

@@ -9,9 +9,9 @@
  */
 import { Cause, Clock, Data, Deferred, Effect, FiberMap, Queue, type Scope } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { show } from "../model/show.ts"
+import { show } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
-import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process.ts"
+import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process/process.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { Channels } from "./channels.ts"
 import { retryQueue } from "./environment.ts"

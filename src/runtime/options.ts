@@ -4,9 +4,9 @@
  * @module
  */
 import { Effect, Random } from "effect"
-import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
-import { show } from "../model/show.ts"
+import { withKnownKeys } from "../model/validation/definition.ts"
+import { show } from "../model/values/show.ts"
 import type { Named, Processes, SystemDefinition } from "../system/blueprint.ts"
 
 /**

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { encode } from "../model/encoding.ts"
-import { isPlain } from "../model/plain.ts"
-import { effectsOf } from "../system/effects.ts"
-import type { Envelope } from "../system/network.ts"
-import type { AnyProcess, Fields, Next, SendReply } from "../system/process.ts"
+import { encode } from "../model/values/encoding.ts"
+import { isPlain } from "../model/values/plain.ts"
+import { effectsOf } from "../system/compile/effects.ts"
+import type { Envelope } from "../system/environment/network.ts"
+import type { AnyProcess, Fields, Next, SendReply } from "../system/process/process.ts"
 
 /** The outcome of a step. */
 export interface RealStep {

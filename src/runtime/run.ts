@@ -5,10 +5,10 @@
  */
 import { Effect, Exit, Layer, Scope, Struct } from "effect"
 import { join } from "node:path"
-import { withKnownKeys } from "../model/definition.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { withKnownKeys } from "../model/validation/definition.ts"
 import type { Processes } from "../system/blueprint.ts"
-import type { ReplyOf, StateOf } from "../system/process.ts"
+import type { ReplyOf, StateOf } from "../system/process/process.ts"
 import { type Application, environment } from "./environment.ts"
 import { type NodeStopped, type ProcessNode, start } from "./node.ts"
 import { NODE_OPTIONS, type NodeOptions, type ProcessNamed, type RunnableSystem } from "./options.ts"

@@ -7,7 +7,7 @@
  * @module
  */
 import { Effect, Layer } from "effect"
-import { withKnownKeys } from "../model/definition.ts"
+import { withKnownKeys } from "../model/validation/definition.ts"
 import { REMEDY } from "./incarnation.ts"
 import { Store, StoreFailed } from "./ports.ts"
 import { Database, DataLoss, ForeignFile, setAside } from "./sqlite/database.ts"

@@ -9,8 +9,8 @@
  */
 import { Effect, FiberSet, Layer } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { knownOptions } from "../model/options.ts"
-import { show } from "../model/show.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { show } from "../model/values/show.ts"
 import { ListenFailed, Transport } from "./ports.ts"
 import { type Address, type Ending, openConnection, Sender } from "./tcp/client.ts"
 import { HEARTBEAT, writeGreeting } from "./tcp/handshake.ts"

@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/options.ts"
-import { atMost, type Budget } from "../system/budget.ts"
-import { ignore } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { atMost, type Budget } from "../system/faults/budget.ts"
+import { ignore } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 
 /** Identifies a call by its `caller` and that caller's `id`. */
 const call = { caller: Schema.String, id: Schema.Int }

@@ -28,15 +28,15 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { distinctNames } from "../model/definition.ts"
-import { names } from "../model/domain.ts"
-import { knownOptions } from "../model/options.ts"
+import { distinctNames } from "../model/validation/definition.ts"
+import { knownOptions } from "../model/validation/options.ts"
+import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
-import type { Network, Order } from "../system/network.ts"
-import { ignore } from "../system/process.ts"
-import { machine, type MachineState } from "../system/shipped-machine.ts"
+import type { Network, Order } from "../system/environment/network.ts"
+import { type Ticks, wholeTicks } from "../system/environment/ticks.ts"
+import { ignore } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
-import { type Ticks, wholeTicks } from "../system/ticks.ts"
 import { CallMessage, callTimer } from "./call.ts"
 
 /**

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../model/errors.ts"
-import { show } from "../model/show.ts"
+import { show } from "../model/values/show.ts"
 
 /**
  * The namespace of idempotency keys.

@@ -24,8 +24,8 @@
  * @module
  */
 import type { Schema } from "effect"
-import { encode } from "../model/encoding.ts"
-import { defer } from "../system/process.ts"
+import { encode } from "../model/values/encoding.ts"
+import { defer } from "../system/process/process.ts"
 import { ifDone, type SagaStep } from "./saga/step.ts"
 
 /**

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { AnyNetwork } from "./network.ts"
-import type { Event } from "./process.ts"
+import type { AnyNetwork } from "./environment/network.ts"
+import type { Event } from "./process/process.ts"
 
 /**
  * An action of a system's model, with the arguments that a single process knows.

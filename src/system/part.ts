@@ -4,10 +4,10 @@
  * @module
  */
 import type { PlainState, TraceStep } from "../model/trace.ts"
-import type { Timer } from "./clock.ts"
-import { type Aged, type AgedEnvelope, type Channel, channelName, type Envelope } from "./network.ts"
-import type { Reply, Tagged } from "./process.ts"
-import type { Unforced } from "./unforced.ts"
+import type { Timer } from "./environment/clock.ts"
+import { type Aged, type AgedEnvelope, type Channel, channelName, type Envelope } from "./environment/network.ts"
+import type { Unforced } from "./faults/unforced.ts"
+import type { Reply, Tagged } from "./process/process.ts"
 
 /** A part of a system's state other than the states of its processes. */
 export type Part = Envelope | AgedEnvelope | Aged | Channel | Timer | Reply | Unforced

@@ -57,27 +57,30 @@
  */
 import type { Schema } from "effect"
 import type { History, Recording } from "../history/history.ts"
-import type { AnyState } from "../model/action.ts"
+import type { AnyState } from "../model/actions/action.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
-import { isLiveness } from "../model/liveness.ts"
 import type { Model, Properties } from "../model/model.ts"
-import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variable.ts"
-import { SystemActions } from "./actions.ts"
-import { nameEncodingOf, symmetricSetsOf } from "./alike.ts"
-import { dependsOnProgress, retainsDelivered } from "./arrival.ts"
+import { isLiveness } from "../model/properties/liveness.ts"
+import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variables/variable.ts"
 import { type Blueprint, blueprint, type Named, type Processes, type SystemDefinition } from "./blueprint.ts"
-import { boundsOf } from "./bounds.ts"
-import type { Budget } from "./budget.ts"
-import type { Clock, Timer } from "./clock.ts"
-import { milestonesOf, remarksOf, shippedGoalsOf } from "./coverage-goals.ts"
-import { warnOfDiscarded } from "./discarded-commands.ts"
-import { fairnessRules } from "./fairness.ts"
-import type { BudgetName, Fault, Status } from "./fault.ts"
-import type { Ghosts } from "./ghost.ts"
-import { handlersOf } from "./handlers.ts"
-import { logged, withLoggedClocks } from "./logged-clocks.ts"
-import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./network.ts"
-import { obsolescenceOf } from "./obsolete.ts"
+import { SystemActions } from "./compile/actions.ts"
+import { boundsOf } from "./compile/bounds.ts"
+import { milestonesOf, remarksOf, shippedGoalsOf } from "./compile/coverage-goals.ts"
+import { fairnessRules } from "./compile/fairness.ts"
+import { handlersOf } from "./compile/handlers.ts"
+import { logged, withLoggedClocks } from "./compile/logged-clocks.ts"
+import { obsolescenceOf } from "./compile/obsolete.ts"
+import { SystemSteps } from "./compile/step.ts"
+import { nameEncodingOf, symmetricSetsOf } from "./compile/symmetric-processes.ts"
+import { initialOf, variablesOf } from "./compile/variables.ts"
+import type { Clock, Timer } from "./environment/clock.ts"
+import { dependsOnProgress, retainsDelivered } from "./environment/delivery-tracking.ts"
+import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./environment/network.ts"
+import type { Budget } from "./faults/budget.ts"
+import type { BudgetName, Fault, Status } from "./faults/fault.ts"
+import type { Unforced } from "./faults/unforced.ts"
+import { warnOfDiscarded } from "./process/discarded-commands.ts"
+import type { Ghosts } from "./process/ghost.ts"
 import type {
   AnyProcess,
   FieldValues,
@@ -88,10 +91,7 @@ import type {
   StateOf,
   TimerOf,
   UnforcedOf,
-} from "./process.ts"
-import { SystemSteps } from "./step.ts"
-import type { Unforced } from "./unforced.ts"
-import { initialOf, variablesOf } from "./variables.ts"
+} from "./process/process.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
 

@@ -43,7 +43,9 @@ const { load, symmetry = false } = corpus.find((entry) => entry.name === name)!
 const build = await load()
 
 const explore = async (): Promise<Pick<Measurement, "distinct" | "userCalls">> => {
-  if (by === "twin") return { distinct: (await import("../naive-twin.ts")).naiveTwin(build()).distinct, userCalls: 0 }
+  if (by === "twin") {
+    return { distinct: (await import("../support/naive-twin.ts")).naiveTwin(build()).distinct, userCalls: 0 }
+  }
   const { distinct, outside = 0, userCalls, verdict } = await Effect.runPromise(check(build(), { symmetry }))
   if (verdict !== "holds") throw new Error(`${name} is ${verdict}`)
   return { distinct: distinct - outside, userCalls }

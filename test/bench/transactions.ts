@@ -5,7 +5,7 @@
  */
 import { type IsolationLevel, judgeTransactions, type RecordedTransaction } from "../../model-check/oracle/index.ts"
 import { record } from "../model-check/oracle/transactions/database.ts"
-import { seededRandom } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/seeded-random.ts"
 
 const levels = ["read-committed", "snapshot-isolation", "serializable", "strict-serializable"] as const
 

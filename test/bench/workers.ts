@@ -11,8 +11,8 @@ import { spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { fileURLToPath } from "node:url"
-import type { CheckResult } from "../../model-check/report/result-schema.ts"
-import { columns, count } from "../../model-check/report/text.ts"
+import type { CheckResult } from "../../model-check/report/reporters/result-schema.ts"
+import { columns, count } from "../../model-check/report/reporters/text.ts"
 
 interface Measured {
   readonly elapsed: number

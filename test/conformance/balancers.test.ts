@@ -14,7 +14,7 @@ import {
   haproxyRoundRobin,
   smoothWeightedRoundRobin,
 } from "../../src/balance/index.ts"
-import { seededRandom } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/seeded-random.ts"
 import { haproxyServer, nginxServer } from "./servers/balancer.ts"
 
 type Weights = Readonly<Record<string, number>>

@@ -6,7 +6,7 @@ import {
   type RecordedTransaction,
   type TransactionStep,
 } from "../../model-check/oracle/index.ts"
-import { seededRandom } from "../src/balance/dice.ts"
+import { seededRandom } from "../src/balance/seeded-random.ts"
 import { postgresServer } from "./servers/postgres.ts"
 import type { Server } from "./servers/server.ts"
 

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { beforeAll, describe, expect, it } from "vitest"
-import { install, pack } from "../packed-package.ts"
+import { install, pack } from "../package/packed-package.ts"
 
 const guide = readFileSync(new URL("../../docs/conformance.md", import.meta.url), "utf8")
 const examples = Array.from(

@@ -4,8 +4,8 @@ import { basename, join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
 import type { Expected } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { problemsOf } from "../compiler.ts"
-import { emptyFolder, install, installNode, pack } from "../packed-package.ts"
+import { emptyFolder, install, installNode, pack } from "../package/packed-package.ts"
+import { problemsOf } from "../support/compiler.ts"
 import { transcribe } from "./transcript.ts"
 
 const root = new URL("../..", import.meta.url).pathname

@@ -3,8 +3,8 @@ import { registerHooks } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
-import { problemsOf } from "../compiler.ts"
-import { entryPointSources } from "../doors.ts"
+import { entryPointSources } from "../package/entry-points.ts"
+import { problemsOf } from "../support/compiler.ts"
 import { examples, moduleOf, tested } from "./examples.ts"
 
 const root = new URL("../../", import.meta.url).pathname

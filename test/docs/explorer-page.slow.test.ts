@@ -3,7 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { tryPage } from "../../docs/generator/explorer-page.ts"
-import { inBrowser } from "../browser.ts"
+import { inBrowser } from "../support/browser.ts"
 
 it("a page from disk steps through a story, and checks it with other constants", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-try-"))

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { type Model, range, variant } from "../../src/index.ts"
-import { all, models, replay } from "../replay.ts"
+import { all, models, replay } from "../support/replay.ts"
 import { search } from "./fuzz.ts"
 
 /** Configurations of the suites with constants that make too many states to explore, and the length of the walks. */

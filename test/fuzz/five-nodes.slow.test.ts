@@ -3,7 +3,7 @@ import { hashOf } from "../../model-check/engine/walk/walk.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { all } from "../replay.ts"
+import { all } from "../support/replay.ts"
 import { bugsAtFiveNodes, nodesOf, PROTOCOLS, type SeededBug } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 

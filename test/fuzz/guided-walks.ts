@@ -6,8 +6,8 @@
 import * as fc from "fast-check"
 import { guidedWalks } from "../../model-check/engine/walk/guided-walk.ts"
 import { type Segments, walks } from "../../model-check/engine/walk/walk.ts"
-import { traceLines } from "../../model-check/report/trace.ts"
-import { showArguments } from "../../model-check/report/value.ts"
+import { showArguments } from "../../model-check/report/text/value.ts"
+import { traceLines } from "../../model-check/report/trace/trace.ts"
 import type { Model } from "../../src/index.ts"
 
 /** A walk that violates a property. */

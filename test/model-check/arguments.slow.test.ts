@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { afterEach, describe, expect, it } from "vitest"
 import { cliServices } from "../../model-check/cli/cli-services.ts"
 import { presenter, touchstoneFor } from "../../model-check/cli/cli.ts"
-import { models } from "../replay.ts"
+import { models } from "../support/replay.ts"
 import { run as runInProcess } from "./cli/in-process.ts"
 import { type Run, touchstone as runProcess } from "./touchstone.ts"
 

@@ -22,8 +22,8 @@ import {
 import { Headers, UrlParams } from "effect/http"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
-import { checkResult } from "../../model-check/report/json.ts"
-import { showValue } from "../../model-check/report/value.ts"
+import { checkResult } from "../../model-check/report/reporters/json.ts"
+import { showValue } from "../../model-check/report/text/value.ts"
 import { add, type Model, set, variables } from "../../src/index.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]

@@ -1,7 +1,7 @@
 import { Chunk, Effect, Equal, HashMap, Option, Schema, SchemaTransformation } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
-import { changes, traceLines } from "../../model-check/report/trace.ts"
+import { changes, traceLines } from "../../model-check/report/trace/trace.ts"
 import {
   add,
   ignore,

@@ -1,11 +1,11 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, graph } from "../../model-check/check/check.ts"
-import { dot } from "../../model-check/report/dot.ts"
-import { checkResult } from "../../model-check/report/json.ts"
-import { mermaid } from "../../model-check/report/mermaid.ts"
-import { outcomeText } from "../../model-check/report/outcome-text.ts"
-import { plain } from "../../model-check/report/text.ts"
+import { dot } from "../../model-check/report/diagram/dot.ts"
+import { mermaid } from "../../model-check/report/diagram/mermaid.ts"
+import { checkResult } from "../../model-check/report/reporters/json.ts"
+import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
+import { plain } from "../../model-check/report/reporters/text.ts"
 import {
   add,
   InvalidDefinition,
@@ -18,8 +18,8 @@ import {
   variables,
   variant,
 } from "../../src/index.ts"
-import { naiveTwin } from "../naive-twin.ts"
-import { slow } from "../slow.ts"
+import { naiveTwin } from "../support/naive-twin.ts"
+import { slow } from "../support/slow.ts"
 
 /** Checks a model, compares the counts with the twin's, and makes every kind of report of it. */
 const run = async (model: Model<any>): Promise<string> => {

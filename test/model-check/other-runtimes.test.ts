@@ -2,8 +2,8 @@
 import { Session } from "node:inspector"
 import { expect, it, vi } from "vitest"
 import { isHeapFull } from "../../model-check/check/process-memory.ts"
-import { builtInAmong } from "../../model-check/engine/threads/built-in.ts"
-import { identityOf } from "../../model-check/engine/threads/identity.ts"
+import { builtInAmong } from "../../model-check/engine/transfer/built-in.ts"
+import { identityOf } from "../../model-check/engine/transfer/identity.ts"
 import { Consensus } from "../../spec/tla/index.ts"
 
 it("ignores the heap limit that Bun reports, which its heap may exceed", () => {

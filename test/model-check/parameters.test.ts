@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, expectTypeOf, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
 import { add, InvalidDefinition, names, type Parameter, record, set, struct, variables } from "../../src/index.ts"
-import { naiveTwin } from "../naive-twin.ts"
+import { naiveTwin } from "../support/naive-twin.ts"
 
 const Processes = names("p", 3)
 const Message = Schema.Struct({ n: Schema.Literals([0, 1]) })

@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { checked } from "../../docs/generator/suite-results.ts"
 import type { Report } from "../../model-check/engine/report.ts"
-import { untested } from "../../model-check/report/untested.ts"
+import { untested } from "../../model-check/report/outcome/coverage-gaps.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { all } from "../replay.ts"
+import { all } from "../support/replay.ts"
 import { LARGE, MAX_QUICK_STATES, outcome } from "./suite-tiers.ts"
 
 const large: Array<string> = []

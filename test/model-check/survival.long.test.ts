@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
-import { models } from "../replay.ts"
 import { freePorts } from "../src/runtime/free-ports.ts"
+import { models } from "../support/replay.ts"
 import { env, start, touchstone } from "./touchstone.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-survival-"))
@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 /** Searches in a child process, which is killed after `milliseconds`. Returns its result if it finished first. */
 const searched = async (checkpoint: string, threads: number, milliseconds = 2 ** 30) => {
-  const script = new URL("fixtures/kept-search.ts", import.meta.url).pathname
+  const script = new URL("fixtures/checkpointed-search.ts", import.meta.url).pathname
   const child = spawn(process.execPath, [script, checkpoint, String(threads)], {
     env,
     stdio: ["ignore", "pipe", "inherit"],

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { check, type ThreadOptions } from "../../model-check/check/check.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
 import { InvalidDefinition } from "../../src/index.ts"
-import { long } from "../slow.ts"
+import { long } from "../support/slow.ts"
 
 const module = new URL("fixtures/announced-model.ts", import.meta.url)
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import { add, append, bag, type Model, range, record, remove, set, struct, tail, variables } from "../../src/index.ts"
-import { explore } from "../explore.ts"
+import { explore } from "../support/explore.ts"
 
 /** The search modes to test. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]

@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { type Actions, add, implies, type Model, range, set, variables } from "../../src/index.ts"
-import { MILESTONES } from "../../src/model/update.ts"
+import { MILESTONES } from "../../src/model/actions/update.ts"
 
 const { action, always, each, model, reachable, step } = variables({
   n: Schema.Literals(range(0, 5)),

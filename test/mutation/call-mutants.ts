@@ -8,7 +8,7 @@
 export const callMutants = [
   {
     name: "calls: a reused copy of a record is not overwritten",
-    file: "ask/numbered-view.ts",
+    file: "memo/numbered-view.ts",
     from: "? filled(copy)",
     to: "? copy",
   },

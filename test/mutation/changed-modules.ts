@@ -8,7 +8,7 @@
  */
 import { registerHooks } from "node:module"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import type { Change } from "./question.ts"
+import type { Change } from "./checker-protocol.ts"
 import { ROOT } from "./root.ts"
 
 const RELOADED = /^(src\/(?!model\/|history\/|system\/|oracle\/)[^/]+\/|spec\/|model-check\/suites\/)/

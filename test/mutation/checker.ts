@@ -5,7 +5,7 @@
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { readFileSync } from "node:fs"
-import type { CheckerRequest, CheckerResponse } from "./question.ts"
+import type { CheckerRequest, CheckerResponse } from "./checker-protocol.ts"
 
 const PROGRAM = new URL("checking-process.ts", import.meta.url)
 

@@ -4,11 +4,11 @@
  * @module
  */
 
-const WRITER = "threads/checkpoint-writer.ts"
-const RESUME = "threads/resume.ts"
-const CHECKPOINT = "threads/checkpoint.ts"
+const WRITER = "checkpoint/checkpoint-writer.ts"
+const RESUME = "checkpoint/resume.ts"
+const CHECKPOINT = "checkpoint/checkpoint.ts"
 const THREAD = "threads/search-thread.ts"
-const PARTIAL_REPORT = "threads/partial-report.ts"
+const PARTIAL_REPORT = "transfer/partial-report.ts"
 
 /** The mutants, in the form of `engine-mutants.ts`. */
 export const checkpointMutants = [

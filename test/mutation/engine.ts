@@ -8,19 +8,19 @@
 import { readFileSync } from "node:fs"
 import { endWhenOutputCloses } from "../../model-check/cli/closed-output.ts"
 import { ASSEMBLY, BINARY, kernelModule } from "../../model-check/engine/kernel/build.ts"
+import type { Change } from "./checker-protocol.ts"
 import { type EngineMutant, engineMutants } from "./engine-mutants.ts"
 import { writeMeasured } from "./measured.ts"
-import type { Change } from "./question.ts"
 import { ROOT } from "./root.ts"
 import { ScratchCopy } from "./scratch-copy.ts"
 
 /** The tests of liveness, with random models first. */
-const LIVENESS = ["random-promises", "liveness", "mistakes", "partial-graphs", "phases", "checkpoints.slow"]
+const LIVENESS = ["random-liveness", "liveness", "mistakes", "partial-graphs", "phases", "checkpoints.slow"]
   .map((name) => `liveness/${name}`)
 /** The tests of search with several threads. */
-const THREADS = ["threads/state-transfer", "threads/parallel-search"]
+const THREADS = ["transfer/state-transfer", "threads/parallel-search"]
 /** The tests of checkpoints. */
-const CHECKPOINTS = ["threads/checkpoint.slow", "threads/suspension.slow"]
+const CHECKPOINTS = ["checkpoint/checkpoint.slow", "checkpoint/suspension.slow"]
 /** The tests of cluster search. */
 const CLUSTER = ["cluster/cluster-search.slow"]
 /** The tests of the kernel. */

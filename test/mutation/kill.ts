@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Tested, untested } from "../../model-check/report/untested.ts"
+import { type Tested, untested } from "../../model-check/report/outcome/coverage-gaps.ts"
 import type { Expected } from "../../model-check/suite-definition/expected.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 

@@ -9,7 +9,7 @@ const COMPONENTS = "liveness/fair-components.ts"
 const ACCOUNTS = "liveness/accounts.ts"
 const LASSO = "liveness/lasso.ts"
 const LIVENESS = "liveness/liveness.ts"
-const ESCAPES = "liveness/escapes.ts"
+const ESCAPES = "liveness/fair-cycle-search.ts"
 const GRAPH = "liveness/step-graph.ts"
 
 /** The mutants, in the form of `engine-mutants.ts`. */
@@ -40,7 +40,7 @@ export const livenessMutants = [
   },
   {
     name: "liveness: a checkpoint before a cycle check lacks the current page",
-    file: "threads/resumable-search.ts",
+    file: "checkpoint/resumable-search.ts",
     from: "frontier.isHeldBack = isBeforeCheck",
     to: "frontier.isHeldBack = false",
   },

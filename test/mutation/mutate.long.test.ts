@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
-import { all } from "../replay.ts"
+import { all } from "../support/replay.ts"
 import { Checker } from "./checker.ts"
 import { isVerdict, type Kill } from "./kill.ts"
 import type { Mutant } from "./mutant.ts"
@@ -96,7 +96,7 @@ describe("mutate", () => {
   })
 
   it("rejects a path that is not a protocol", async () => {
-    await expect(mutate(project, { paths: ["src/model/action.ts"] }).next()).rejects.toThrow(CannotMutate)
+    await expect(mutate(project, { paths: ["src/model/actions/action.ts"] }).next()).rejects.toThrow(CannotMutate)
     await expect(mutate(project, { paths: ["src/commit/tow-phase.ts"] }).next()).rejects.toThrow(
       /^src\/commit\/tow-phase.ts is no file or folder of a protocol; there are: src\/balance, src\/commit, src\/consensus, src\/lock, src\/replication, src\/service, and what is in them$/,
     )

@@ -10,7 +10,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import type { JsonTestResults } from "vitest/node"
-import type { Change } from "./question.ts"
+import type { Change } from "./checker-protocol.ts"
 import { ROOT } from "./root.ts"
 
 const COPIED = ["src", "spec", "model-check", "test", "docs", "package.json", "tsconfig.json", "vitest.config.ts"]

@@ -7,11 +7,11 @@
 const BARRIER = "threads/level-barrier.ts"
 const CANONICAL = "threads/canonical-paths.ts"
 const SET = "threads/shared-set.ts"
-const TRANSFER = "threads/state-transfer.ts"
+const TRANSFER = "transfer/state-transfer.ts"
 const FRONTIER = "threads/shared-frontier.ts"
 const THREAD = "threads/search-thread.ts"
 const SEARCH = "threads/parallel-search.ts"
-const PARTIAL_REPORT = "threads/partial-report.ts"
+const PARTIAL_REPORT = "transfer/partial-report.ts"
 
 /** The mutants, in the form of `engine-mutants.ts`. */
 export const threadMutants = [

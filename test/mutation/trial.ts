@@ -4,11 +4,11 @@
  * @module
  */
 import { codeOf, hashOf, readCache, textOf, writeCache } from "./cache.ts"
+import type { Change, CheckerResponse, Effort } from "./checker-protocol.ts"
 import type { Checker } from "./checker.ts"
 import { type Baseline, coverageKillOf, isVerdict, type Kill, killOf, type Observed, stronger } from "./kill.ts"
 import type { Mutant } from "./mutant.ts"
 import { CHECKING, type Project } from "./project.ts"
-import type { Change, CheckerResponse, Effort } from "./question.ts"
 import { viableMutants } from "./viable.ts"
 
 /** A suite or test fails without any mutation. */

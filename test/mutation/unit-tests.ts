@@ -5,7 +5,7 @@
  */
 import { basename } from "node:path"
 import { BaseSequencer, createVitest, type TestModule, type TestSpecification, type Vitest } from "vitest/node"
-import type { Change } from "./question.ts"
+import type { Change } from "./checker-protocol.ts"
 import { ROOT } from "./root.ts"
 
 /** The current mutation. */

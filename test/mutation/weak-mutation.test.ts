@@ -1,8 +1,8 @@
 import { stripTypeScriptTypes } from "node:module"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
-import { differing, forget } from "./beside.ts"
 import type { Mutant } from "./mutant.ts"
+import { differing, forget } from "./weak-mutation-runtime.ts"
 import { instrument } from "./weak-mutation.ts"
 
 /** A mutant for each pair of a piece of a text and its replacement. */

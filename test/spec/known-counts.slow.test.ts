@@ -17,8 +17,8 @@ import {
   Voting,
 } from "../../spec/tla/index.ts"
 import { add, majorities, type Model, names, variant } from "../../src/index.ts"
-import { naiveTwin } from "../naive-twin.ts"
-import { all } from "../replay.ts"
+import { naiveTwin } from "../support/naive-twin.ts"
+import { all } from "../support/replay.ts"
 
 type Known = readonly [name: string, model: Model<any>, counts: readonly [number, number, number]]
 

@@ -5,7 +5,7 @@ import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import type { Model, Property, Trace } from "../../src/index.ts"
-import { naiveTwin } from "../naive-twin.ts"
+import { naiveTwin } from "../support/naive-twin.ts"
 
 /** The twin is slow, so it gets only the bugs that the engine finds within this many states. */
 const MAX_STATES = 5_000

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from "node:fs"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
-import { problemsOf } from "../compiler.ts"
-import { all, replay } from "../replay.ts"
+import { problemsOf } from "../support/compiler.ts"
+import { all, replay } from "../support/replay.ts"
 
 /**
  * Misspells, in turn, each property access and string literal in the actions and properties of `spec` and the suites,

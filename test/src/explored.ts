@@ -4,9 +4,9 @@
  * @module
  */
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
-import { showAction } from "../../model-check/report/value.ts"
+import { showAction } from "../../model-check/report/text/value.ts"
 import type { Model } from "../../src/index.ts"
-import { explore } from "../explore.ts"
+import { explore } from "../support/explore.ts"
 
 /** The number of reachable states. */
 export const distinct = (model: Model<any>): number => {

@@ -6,7 +6,7 @@
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
 import { MAX_THREADS } from "../../engine/threads/shared-memory.ts"
-import { parseByteSize } from "../../report/byte-size.ts"
+import { parseByteSize } from "../../report/text/byte-size.ts"
 import { parseShard } from "./shard.ts"
 
 /** Each worker takes about 100 MiB, so a mistyped number could exhaust the memory. */

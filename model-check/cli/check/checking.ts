@@ -13,21 +13,21 @@ import { obsoleteReductionObstacle } from "../../check/chosen-search.ts"
 import { optionsFor } from "../../check/configured-search.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
 import type { Report } from "../../engine/report.ts"
-import { watchNondeterminism } from "../../engine/threads/nondeterminism.ts"
-import type { Expressions } from "../../report/expression.ts"
-import { asJson } from "../../report/json.ts"
-import type { Outcome } from "../../report/judgement.ts"
-import { textRenderer } from "../../report/outcome-text.ts"
-import type { Renderer } from "../../report/rendered.ts"
+import { watchNondeterminism } from "../../engine/transfer/nondeterminism.ts"
+import type { Outcome } from "../../report/outcome/judgement.ts"
+import type { Renderer } from "../../report/outcome/rendered.ts"
+import { asJson } from "../../report/reporters/json.ts"
+import { textRenderer } from "../../report/reporters/outcome-text.ts"
+import type { Expressions } from "../../report/trace/expression.ts"
 import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
 import { withoutProperties } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { built, plan, type Selected } from "../load/selection.ts"
-import { UsageError } from "../refusal.ts"
-import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../resume/kept-command.ts"
-import { write } from "../written-file.ts"
+import { write } from "../output-file.ts"
+import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../resume/stored-command.ts"
+import { UsageError } from "../usage-error.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
 import { watchMemory } from "./memory-share.ts"
@@ -80,7 +80,7 @@ const drawings = Effect.promise(() => import("./drawings.ts"))
 /** Selects the renderer of outcomes. The diagram code is loaded only for `--html`. */
 const rendererFor = ({ html, json }: CheckFlags): Effect.Effect<Renderer<unknown, unknown>> =>
   Option.isSome(html)
-    ? Effect.promise(async () => (await import("../../report/page.ts")).withDiagrams(textRenderer))
+    ? Effect.promise(async () => (await import("../../report/reporters/page.ts")).withDiagrams(textRenderer))
     : Effect.succeed(json ? asJson : textRenderer)
 
 /** A diagnostics channel that publishes each outcome, with its traces, as a value rather than as text. */

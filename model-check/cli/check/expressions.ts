@@ -5,8 +5,8 @@
  */
 import { Effect, type Schema, SchemaAST } from "effect"
 import type { Model } from "../../../src/model/model.ts"
-import type { Variable, Variables } from "../../../src/model/variable.ts"
-import type { Expressions } from "../../report/expression.ts"
+import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
+import type { Expressions } from "../../report/trace/expression.ts"
 import { type Selected, UnknownName } from "../load/selection.ts"
 
 /** The possible types at a path in the state: variables or Schemas. */

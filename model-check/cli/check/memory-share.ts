@@ -9,7 +9,7 @@
  */
 import { availableMemory, observed, usedMemory } from "../../check/process-memory.ts"
 import { Memory } from "../../engine/memory.ts"
-import type { Outcome } from "../../report/judgement.ts"
+import type { Outcome } from "../../report/outcome/judgement.ts"
 
 /** The default limit, as a part of the free memory, and the bytes that a search needs to start: as in `check`. */
 const [DEFAULT_FRACTION, MIN_BYTES] = [0.9, 16 * 2 ** 20]

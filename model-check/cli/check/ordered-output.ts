@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RenderedOutcome } from "../../report/rendered.ts"
+import type { RenderedOutcome } from "../../report/outcome/rendered.ts"
 import type { Output } from "./publication.ts"
 
 /** The result of one configuration, with its `errorText` if the check could not be completed. */

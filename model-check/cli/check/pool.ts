@@ -9,8 +9,8 @@
  */
 import { availableParallelism } from "node:os"
 import type { Stopped } from "../../engine/report.ts"
-import { ExitStatus } from "../../report/exit-status.ts"
-import { legible } from "../../report/string.ts"
+import { ExitStatus } from "../../report/outcome/exit-status.ts"
+import { legible } from "../../report/text/string.ts"
 import { OrderedOutput, type Printer, type Result } from "./ordered-output.ts"
 import type { Instruction, Output, Publication, RunSettings, WorkerSelection } from "./publication.ts"
 

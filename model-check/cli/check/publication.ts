@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RenderedOutcome, RenderedReport } from "../../report/rendered.ts"
+import type { RenderedOutcome, RenderedReport } from "../../report/outcome/rendered.ts"
 import type { WholeSuite } from "../load/selection.ts"
 import type { CallLog } from "./last-call.ts"
 

@@ -8,16 +8,22 @@
  */
 import { writeFile } from "node:fs/promises"
 import { styleText } from "node:util"
-import { ExitStatus } from "../../report/exit-status.ts"
-import { annotations, inert } from "../../report/github.ts"
-import { isAsExpected, statusOf } from "../../report/judgement.ts"
-import { junit, type Reported } from "../../report/junit.ts"
-import type { RenderedOutcome } from "../../report/rendered.ts"
-import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/result.ts"
-import { legible } from "../../report/string.ts"
-import { summaryText } from "../../report/summary.ts"
-import { type Paint, progressLine, renderedText, renderedWarnings, type TextOutcome } from "../../report/text.ts"
-import { unreachableText, untested } from "../../report/untested.ts"
+import { unreachableText, untested } from "../../report/outcome/coverage-gaps.ts"
+import { ExitStatus } from "../../report/outcome/exit-status.ts"
+import { isAsExpected, statusOf } from "../../report/outcome/judgement.ts"
+import type { RenderedOutcome } from "../../report/outcome/rendered.ts"
+import { annotations, inert } from "../../report/reporters/github.ts"
+import { junit, type Reported } from "../../report/reporters/junit.ts"
+import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/reporters/result.ts"
+import { summaryText } from "../../report/reporters/summary.ts"
+import {
+  type Paint,
+  progressLine,
+  renderedText,
+  renderedWarnings,
+  type TextOutcome,
+} from "../../report/reporters/text.ts"
+import { legible } from "../../report/text/string.ts"
 import { changed, changedResults } from "../load/watching.ts"
 import { CheckWorker } from "./check-worker.ts"
 import { LiveLine } from "./live-line.ts"
@@ -203,7 +209,7 @@ class Supervisor {
     if (["text", "github"].includes(reporter) && this.#count !== 1 && this.outcomes.length > 0) this.#printSummary()
     if (reporter === "github") process.stdout.write(annotations(reported, untested))
     if (html !== undefined) {
-      const { page } = await import("../../report/page.ts")
+      const { page } = await import("../../report/reporters/page.ts")
       await writeFile(html, page(reported, untested))
     }
   }
@@ -237,7 +243,7 @@ type Fitted = (text: string) => string
 /** Wraps long lines on a terminal. Redirected output is unchanged, so the wrapping code is not loaded for it. */
 const fitting = async (): Promise<Fitted> => {
   if (!process.stdout.isTTY) return (text) => text
-  const { wrapText } = await import("../../report/folded.ts")
+  const { wrapText } = await import("../../report/text/wrap.ts")
   return (text) => wrapText(text, width())
 }
 

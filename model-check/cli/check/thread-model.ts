@@ -12,7 +12,7 @@ import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
 import { built, plan } from "../load/selection.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
 export interface Position {

@@ -6,7 +6,7 @@
 import { Effect, Option } from "effect"
 import { readFileSync } from "node:fs"
 import type { ClusterOptions } from "../../cluster/join.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 import type { ClusterFlags } from "./cluster-flags.ts"
 
 const read = (flag: string, file: Option.Option<string>): Effect.Effect<string, UsageError> =>

@@ -9,14 +9,14 @@
 import { Cause, Effect, Result } from "effect"
 import { parentPort, workerData } from "node:worker_threads"
 import { Explorer, type Source, sourceOf, type StartingPoint } from "../../explorer/explorer.ts"
-import { handleRequest } from "../../explorer/question.ts"
+import { handleRequest } from "../../explorer/request.ts"
 import { fileIn } from "../load/argument.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { loadedFiles } from "../load/module-loader.ts"
 import { select } from "../load/selection.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 
 /** The configuration to load. */
 export interface LoadRequest {

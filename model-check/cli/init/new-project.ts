@@ -9,8 +9,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs"
 import { findPackageJSON } from "node:module"
 import { dirname, join, resolve } from "node:path"
 import { promisify } from "node:util"
-import { UsageError } from "../refusal.ts"
-import { write } from "../written-file.ts"
+import { write } from "../output-file.ts"
+import { UsageError } from "../usage-error.ts"
 
 const manifest = findPackageJSON(import.meta.url) ?? "package.json"
 const { devDependencies, engines, peerDependencies, version } = JSON.parse(readFileSync(manifest, "utf8")) as {

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import { UnreadableHistory } from "../../oracle/formats/unreadable-history.ts"
 import type { HistoryFormat } from "../../oracle/index.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { readText } from "./recorded-file.ts"
 

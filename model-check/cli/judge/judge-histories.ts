@@ -5,10 +5,10 @@
  */
 import { Console, Effect, Option, Result } from "effect"
 import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
-import { ExitStatus } from "../../report/exit-status.ts"
-import { count, counted } from "../../report/text.ts"
-import { UsageError } from "../refusal.ts"
-import { write } from "../written-file.ts"
+import { ExitStatus } from "../../report/outcome/exit-status.ts"
+import { count, counted } from "../../report/reporters/text.ts"
+import { write } from "../output-file.ts"
+import { UsageError } from "../usage-error.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type JudgeResult, printed } from "./judge-result.ts"
 

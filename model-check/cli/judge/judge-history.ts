@@ -19,8 +19,8 @@ import {
   type RecordedOperation,
   timeLinePage,
 } from "../../oracle/index.ts"
-import { count } from "../../report/text.ts"
-import { UsageError } from "../refusal.ts"
+import { count } from "../../report/reporters/text.ts"
+import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"

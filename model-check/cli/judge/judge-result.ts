@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { jsonSchemaOf } from "../../../src/model/json-schema.ts"
+import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import type { Evidence, HistoryVerdict, RecordedOperation } from "../../oracle/index.ts"
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))

@@ -15,7 +15,7 @@ import {
   TransactionReader,
   transactionText,
 } from "../../oracle/index.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
 import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"

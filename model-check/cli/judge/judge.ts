@@ -9,7 +9,7 @@ import type { Consistency } from "../../oracle/histories/consistency.ts"
 import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
 import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
 import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
 import { STANDARD_INPUT } from "./recorded-file.ts"
 

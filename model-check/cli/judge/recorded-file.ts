@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import { createReadStream } from "node:fs"
 import { stat } from "node:fs/promises"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 
 /** An incremental parser: consumes chunks of text, and returns its result from `end`. */
 interface Reader<A> {

@@ -10,7 +10,7 @@ import { Effect } from "effect"
 import { globSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { basename } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
-import { UsageError } from "../refusal.ts"
+import { UsageError } from "../usage-error.ts"
 import { isPattern } from "./argument.ts"
 import { declaredSuite } from "./suite-names.ts"
 

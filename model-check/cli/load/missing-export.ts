@@ -8,7 +8,7 @@
  */
 import { Schema } from "effect"
 import { variables } from "../../../src/model/language.ts"
-import { machine } from "../../../src/system/machine.ts"
+import { machine } from "../../../src/system/process/machine.ts"
 
 const FROM_NODE = /module '([^']*)' does not provide an export named '([^']*)'$/gm
 const FROM_TYPESCRIPT = /'"touchstone"' has no exported member (?:named )?'([^']*)'.*$/gm

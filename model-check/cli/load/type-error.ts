@@ -2,7 +2,7 @@
  * Condenses TypeScript's errors about a wrong name or value in an action into one line, located at that name.
  *
  * After a guard, as in `s.on && { of: true }`, TypeScript compares whole types and marks the whole expression. The
- * expected type contains a sentence that describes the mistake; see `Returned` in `src/model/returned.ts`.
+ * expected type contains a sentence that describes the mistake; see `Returned` in `src/model/actions/returned.ts`.
  *
  * @module
  */

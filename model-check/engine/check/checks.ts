@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { Sought } from "../../../src/model/property.ts"
+import type { Sought } from "../../../src/model/properties/property.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
-import type { CallCache, MemoizedCall } from "../ask/question.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
 import { PermutedWitness } from "../reduce/permuted-witness.ts"
 import type { FairnessWitness } from "../report.ts"
 import type { Frontier } from "../state/frontier.ts"

@@ -14,11 +14,11 @@ import {
   type Sought,
   type StateProperty,
   type StepProperty,
-} from "../../../src/model/property.ts"
+} from "../../../src/model/properties/property.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { CHANGE, STUTTER, TRUE } from "../abi.ts"
-import type { CallCache, MemoizedCall } from "../ask/question.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"

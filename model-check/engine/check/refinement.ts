@@ -10,16 +10,16 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import { ImpureFunction, type ModelCall } from "../../../src/model/errors.ts"
 import type { Refines } from "../../../src/model/model.ts"
-import { show } from "../../../src/model/show.ts"
-import type { Slot } from "../../../src/model/slot.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import { ALLOWED, DISABLED, HEADER, UNSEEN } from "../abi.ts"
-import { DecisionTrees, Inconsistent, type Reader } from "../ask/decision-tree.ts"
-import type { CallCache, MemoizedCall } from "../ask/question.ts"
-import { NOTHING_WRITTEN } from "../ask/recorder.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import { DecisionTrees, Inconsistent, type Reader } from "../memo/decision-tree.ts"
+import { NOTHING_WRITTEN } from "../memo/recorder.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"

@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { CallCache } from "../ask/question.ts"
 import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"

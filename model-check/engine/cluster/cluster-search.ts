@@ -9,16 +9,18 @@
  */
 import { isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { Sample } from "../explore/levels.ts"
+import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../checkpoint/checkpoint-folder.ts"
+import { CheckpointWriter } from "../checkpoint/checkpoint-writer.ts"
+import type { Part } from "../checkpoint/checkpoint.ts"
+import { isSuspension } from "../checkpoint/suspension.ts"
+import type { Sample } from "../explore/depth-samples.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
-import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../threads/checkpoint-folder.ts"
-import { CheckpointWriter } from "../threads/checkpoint-writer.ts"
-import type { Part } from "../threads/checkpoint.ts"
-import { difference, identityOf, type SearchIdentity, storedIdentityOf, type Wording } from "../threads/identity.ts"
+import { CLUSTER_SIZES } from "../thresholds.ts"
+import { difference, identityOf, type SearchIdentity, storedIdentityOf, type Wording } from "../transfer/identity.ts"
 import {
   interimReport,
   mergeCounts,
@@ -26,12 +28,10 @@ import {
   type PartialReport,
   partialReportOf,
   withArguments,
-} from "../threads/partial-report.ts"
-import { portableTraceTo, retrace } from "../threads/portable-trace.ts"
-import { portable, revived } from "../threads/portable.ts"
-import { probe } from "../threads/probe.ts"
-import { isSuspension } from "../threads/suspension.ts"
-import { CLUSTER_SIZES } from "../thresholds.ts"
+} from "../transfer/partial-report.ts"
+import { portableTraceTo, retrace } from "../transfer/portable-trace.ts"
+import { portable, revived } from "../transfer/portable.ts"
+import { probe } from "../transfer/probe.ts"
 import { checkpointsIn, latestCommonCheckpoint } from "./common-checkpoint.ts"
 import { type ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, type Runners, ViewChanged } from "./runners.ts"

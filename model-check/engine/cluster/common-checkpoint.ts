@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { Part, runsIn, withFileErrors } from "../threads/checkpoint.ts"
+import { Part, runsIn, withFileErrors } from "../checkpoint/checkpoint.ts"
 import { ClusterFailed } from "./runners.ts"
 
 /** Identifies a checkpoint across runners. */

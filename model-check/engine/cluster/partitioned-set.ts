@@ -5,10 +5,10 @@
  * @module
  */
 import { FRESH } from "../abi.ts"
+import type { CheckpointWriter } from "../checkpoint/checkpoint-writer.ts"
 import type { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
 import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
-import type { CheckpointWriter } from "../threads/checkpoint-writer.ts"
 import { BATCH } from "../thresholds.ts"
 
 /** Fingerprints for one owner: their first lanes, and then their second ones. */

@@ -4,17 +4,17 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
+import type { CheckpointedSearch } from "../checkpoint/checkpoint-writer.ts"
+import type { Suspension } from "../checkpoint/suspension.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import { Paused } from "../slice.ts"
-import type { CheckpointedSearch } from "../threads/checkpoint-writer.ts"
-import { PartitionedTraceStore } from "../threads/far-traces.ts"
-import { LevelFrontier } from "../threads/level-frontier.ts"
-import { type Counts, countsOf } from "../threads/partial-report.ts"
-import { pack, type StateTransfer } from "../threads/state-transfer.ts"
-import type { Suspension } from "../threads/suspension.ts"
+import { LevelFrontier } from "../transfer/level-frontier.ts"
+import { type Counts, countsOf } from "../transfer/partial-report.ts"
+import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
+import { pack, type StateTransfer } from "../transfer/state-transfer.ts"
 import { PartitionedSet } from "./partitioned-set.ts"
 import type { Runners } from "./runners.ts"
 

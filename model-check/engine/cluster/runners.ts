@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { SearchIdentity } from "../threads/identity.ts"
+import type { SearchIdentity } from "../transfer/identity.ts"
 
 /** A runner crashed and was replaced. All runners restart, and exchanges are numbered from the start. */
 export class ViewChanged extends Error {}

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { assumptionsOf } from "../../../src/model/assumption.ts"
-import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Milestone, Model, Property } from "../../../src/model/model.ts"
+import { assumptionsOf } from "../../../src/model/properties/assumption.ts"
+import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
-import type { GraphProperties } from "../check/followers.ts"
-import { type CutOff, isLasso } from "../liveness/escapes.ts"
+import type { GraphProperties } from "../check/graph-properties.ts"
+import { type CutOff, isLasso } from "../liveness/fair-cycle-search.ts"
 import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/liveness.ts"
 import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"

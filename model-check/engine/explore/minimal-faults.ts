@@ -7,14 +7,14 @@
  *
  * @module
  */
-import type { Action, AnyState } from "../../../src/model/action.ts"
-import { range } from "../../../src/model/domain.ts"
+import type { Action, AnyState } from "../../../src/model/actions/action.ts"
+import { isSequence, sequenceOf } from "../../../src/model/actions/sequence.ts"
+import { FAULT, type Update } from "../../../src/model/actions/update.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import { isSequence, sequenceOf } from "../../../src/model/sequence.ts"
-import { slots } from "../../../src/model/slot.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { FAULT, type Update } from "../../../src/model/update.ts"
-import type { Variables } from "../../../src/model/variable.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import { slots } from "../../../src/model/variables/slot.ts"
+import type { Variables } from "../../../src/model/variables/variable.ts"
 
 /** A fault budget: the number of faults, and whether one may occur in the middle of a step. */
 export interface Faults {

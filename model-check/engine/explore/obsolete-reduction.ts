@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Obsolescence } from "../../../src/model/obsolescence.ts"
+import type { Obsolescence } from "../../../src/model/reduction/obsolescence.ts"
 import { CHANGE, HEADER, NUMBER } from "../abi.ts"
 import { ObsoleteMessages } from "../reduce/obsolete-messages.ts"
 import type { ObsoleteTable, TableListener } from "../reduce/obsolete-table.ts"

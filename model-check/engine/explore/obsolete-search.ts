@@ -3,18 +3,18 @@
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import type { Obsolescence } from "../../../src/model/obsolescence.ts"
-import type { StateProperty, StepProperty } from "../../../src/model/property.ts"
+import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
+import type { Obsolescence } from "../../../src/model/reduction/obsolescence.ts"
 import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { symmetricNamesOf } from "../reduce/symmetry.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { WORTH_THREADS } from "../thresholds.ts"
+import type { Sample } from "./depth-samples.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
-import type { Sample } from "./levels.ts"
 import type { Faults } from "./minimal-faults.ts"
 import { ObsoleteReduction } from "./obsolete-reduction.ts"
 import type { Parts } from "./parts.ts"

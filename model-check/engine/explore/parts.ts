@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/slot.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Checks } from "../check/checks.ts"
 import type { Memory } from "../memory.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"

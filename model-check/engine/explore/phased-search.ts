@@ -11,11 +11,11 @@
  * @module
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
-import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
+import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { LIVENESS_LAG, PHASE_SIZES } from "../thresholds.ts"
-import type { Sample } from "./levels.ts"
+import type { Sample } from "./depth-samples.ts"
 import type { Faults } from "./minimal-faults.ts"
 import type { Search } from "./search.ts"
 

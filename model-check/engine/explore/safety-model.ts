@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { isLiveness } from "../../../src/model/liveness.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
+import { isLiveness } from "../../../src/model/properties/liveness.ts"
 
 /** Whether a model has a liveness property. */
 export const hasLiveness = ({ properties }: Model<any>): boolean => Object.values(properties).some(isLiveness)

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
+import { show } from "../../../src/model/values/show.ts"
 
 /**
  * The strategy and limits of a search.

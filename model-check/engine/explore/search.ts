@@ -5,7 +5,7 @@
  * @module
  */
 import type { Progress, Report, Stopped } from "../report.ts"
-import type { Sample } from "./levels.ts"
+import type { Sample } from "./depth-samples.ts"
 import type { Faults } from "./minimal-faults.ts"
 
 /** One search of one model, run in time slices. Its result does not depend on the length of the slices. */

@@ -8,11 +8,11 @@
  * @module
  */
 import { NUMBER, offsetsOf, OWED, RELISTED } from "../abi.ts"
-import type { MemoizedCall } from "../ask/question.ts"
 import type { Checks, StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Recent } from "../step/recent.ts"
 import type { Successors } from "../step/successors.ts"

@@ -10,24 +10,24 @@
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import type { Liveness, LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
+import type { Liveness, LivenessKind } from "../../../src/model/properties/liveness.ts"
 import { OWED, STUTTER } from "../abi.ts"
-import type { MemoizedCall } from "../ask/question.ts"
 import type { Lasso } from "../check/checks.ts"
 import { memoizePredicate } from "../check/predicates.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
 import { bind } from "../step/bindings.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { type AbstractGuarantee, RefinedLiveness } from "./abstract-promises.ts"
-import { bytesFor, type CutOff, FairCycleSearch, isLasso, lengthOf } from "./escapes.ts"
 import type { Expander } from "./expander.ts"
+import { bytesFor, type CutOff, FairCycleSearch, isLasso, lengthOf } from "./fair-cycle-search.ts"
 import { Labels } from "./labels.ts"
 import { Obligations } from "./obligations.ts"
+import { type AbstractGuarantee, RefinedLiveness } from "./refined-liveness.ts"
 
 /** A liveness property with its arguments bound. */
 interface BoundProperty {

@@ -12,14 +12,14 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
+import type { Update } from "../../../src/model/actions/update.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { groupsOf } from "../../../src/model/fair-group.ts"
-import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/fairness-rules.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { Slot } from "../../../src/model/slot.ts"
-import type { Update } from "../../../src/model/update.ts"
-import type { MemoizedCall } from "../ask/question.ts"
+import { groupsOf } from "../../../src/model/properties/fair-group.ts"
+import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/properties/fairness-rules.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Written } from "../step/outcomes.ts"
 import type { Renumbered } from "../step/representation.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type CounterAbstraction, NO_OWNER, Scope } from "../../../src/model/counter-scope.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { canRenumberTo } from "../../../src/model/numbers.ts"
-import { someNumber } from "../../../src/model/renumbering.ts"
+import { canRenumberTo } from "../../../src/model/reduction/counter-abstraction.ts"
+import { type CounterAbstraction, NO_OWNER, Scope } from "../../../src/model/reduction/counter-scope.ts"
+import { someNumber } from "../../../src/model/reduction/renumbering.ts"
 import type { Renumbered } from "../step/representation.ts"
 
 /** Determines which values a view renumbers. */

@@ -31,20 +31,20 @@
  *
  * @module
  */
-import type { Actions } from "../../../src/model/action.ts"
-import { premiseOf } from "../../../src/model/equivariant.ts"
+import type { Actions } from "../../../src/model/actions/action.ts"
 import { isModelError, NotSymmetric, OrderDependent } from "../../../src/model/errors.ts"
-import type { CallCache, MemoizedCall, Parameterised, Prover } from "../ask/question.ts"
-import type { Side } from "../ask/recorder.ts"
+import { premiseOf } from "../../../src/model/reduction/equivariant.ts"
+import type { CallCache, MemoizedCall, Parameterised, Prover } from "../memo/call-cache.ts"
+import type { Side } from "../memo/recorder.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
+import { CallKeys } from "./call-keys.ts"
 import { FactPermutation } from "./fact-permutation.ts"
 import { Images } from "./images.ts"
 import { InstanceClosure } from "./instance-closure.ts"
 import { LazyPermutation } from "./lazy-permutation.ts"
 import { PermutedRun } from "./permuted-run.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
-import { CallKeys } from "./question-keys.ts"
 import { ReadSet, searchOf, sideOf } from "./read-set.ts"
 import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 

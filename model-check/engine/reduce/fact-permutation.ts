@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/slot.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Key } from "../state/fingerprint.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { BIPARTITION, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"

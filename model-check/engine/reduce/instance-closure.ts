@@ -10,13 +10,13 @@
  *
  * @module
  */
-import type { DependentParameters, Each, Parameters } from "../../../src/model/action.ts"
-import { isEach, isParameter } from "../../../src/model/definition.ts"
-import { enumerate } from "../../../src/model/domain.ts"
-import { encode } from "../../../src/model/encoding.ts"
+import type { DependentParameters, Each, Parameters } from "../../../src/model/actions/action.ts"
 import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
-import type { Parameterised } from "../ask/question.ts"
+import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
+import { enumerate } from "../../../src/model/variables/domain.ts"
+import type { Parameterised } from "../memo/call-cache.ts"
 import type { Layout } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
 import { bind, type Bound, domainOf } from "../step/bindings.ts"

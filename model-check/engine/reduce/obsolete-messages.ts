@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Obsolescence } from "../../../src/model/obsolescence.ts"
-import type { CallCache } from "../ask/question.ts"
+import type { Obsolescence } from "../../../src/model/reduction/obsolescence.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch, VisitedSet } from "../state/visited-set.ts"
 import { OBSOLETE, ObsoleteTable, type TableListener, UNKNOWN } from "./obsolete-table.ts"

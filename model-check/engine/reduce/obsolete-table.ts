@@ -10,9 +10,9 @@
  * @module
  */
 import { type ModelCall, NotBoolean, NotObsolete } from "../../../src/model/errors.ts"
-import type { Receiver } from "../../../src/model/obsolescence.ts"
+import type { Receiver } from "../../../src/model/reduction/obsolescence.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import type { CallCache } from "../ask/question.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 
 /** The values of a cell. */
 export const UNKNOWN = 0

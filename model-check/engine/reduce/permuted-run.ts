@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { CallCache, MemoizedCall } from "../ask/question.ts"
-import type { Recorder, Side, StateOverride } from "../ask/recorder.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { Recorder, Side, StateOverride } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Recorder, Side } from "../ask/recorder.ts"
+import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
 type Search = Recorder["searches"][number]

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { ChildTable } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/values/child-table.ts"
 import type { Memory } from "../memory.ts"
 import { LISTED_CHILDREN, MEMOISED_RUNS, MEMOISED_SHARE } from "../thresholds.ts"
 

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import { isModelError } from "../../../src/model/errors.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { SymmetricNames } from "../state/symmetric-names.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
 import { PAIR_BUDGET } from "../thresholds.ts"

@@ -11,13 +11,13 @@
  *
  * @module
  */
-import type { AnyState, DependentParameters } from "../../../src/model/action.ts"
-import { Scope } from "../../../src/model/counter-scope.ts"
-import { encode } from "../../../src/model/encoding.ts"
+import type { AnyState, DependentParameters } from "../../../src/model/actions/action.ts"
 import { isModelError, type ModelCall, UnsoundView, ValueOutsideDomain } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import type { Viewed } from "../../../src/model/numbers.ts"
-import { withoutNumbers } from "../../../src/model/renumbering.ts"
+import type { Viewed } from "../../../src/model/reduction/counter-abstraction.ts"
+import { Scope } from "../../../src/model/reduction/counter-scope.ts"
+import { withoutNumbers } from "../../../src/model/reduction/renumbering.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"
 import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"

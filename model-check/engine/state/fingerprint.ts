@@ -8,7 +8,7 @@
  * @module
  */
 import { sha256 } from "@noble/hashes/sha2.js"
-import { encode } from "../../../src/model/encoding.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 
 /** The two lanes of a key. */
 export type Key = readonly [lo: number, hi: number]

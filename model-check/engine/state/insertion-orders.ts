@@ -3,7 +3,7 @@
  *
  * Functions receive the first copy of each value. That is wrong only if two things come together: a location *varies*
  * (the same keys are written there in two orders), and some result depends on the order at that location. The first is
- * observed on every write. The second is found by *trials*, calls on reordered values (`ask/order-audit.ts`), which
+ * observed on every write. The second is found by *trials*, calls on reordered values (`memo/order-audit.ts`), which
  * yield rules of two kinds: if these locations vary, then a result is ambiguous, or then another location varies too.
  *
  * Orders and rules only accumulate, so it does not matter which comes first, or in which thread.
@@ -11,9 +11,9 @@
  * @module
  */
 import { type ModelCall, OrderDependent } from "../../../src/model/errors.ts"
-import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/instance.ts"
-import { cacheLocation, locationOf } from "../../../src/model/lasting.ts"
-import { isPlain } from "../../../src/model/plain.ts"
+import { cacheLocation, locationOf } from "../../../src/model/values/immutable-cache.ts"
+import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/values/instance.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
 import { holdsInstance } from "./snapshot.ts"

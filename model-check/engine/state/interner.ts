@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { encoder } from "../../../src/model/encoding.ts"
 import { UnencodableValue } from "../../../src/model/errors.ts"
-import { HashConser } from "../../../src/model/names.ts"
-import { show } from "../../../src/model/show.ts"
-import type { Slot } from "../../../src/model/slot.ts"
+import { encoder } from "../../../src/model/values/encoding.ts"
+import { HashConser } from "../../../src/model/values/hash-consing.ts"
+import { show } from "../../../src/model/values/show.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Memory } from "../memory.ts"
 import { snapshot } from "./snapshot.ts"
 

@@ -12,9 +12,9 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import type { Slot } from "../../../src/model/slot.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import { STRUCTS } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { Memory } from "../memory.ts"

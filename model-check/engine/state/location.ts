@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { encoder } from "../../../src/model/encoding.ts"
-import type { InstanceConverter } from "../../../src/model/instance.ts"
+import { encoder } from "../../../src/model/values/encoding.ts"
+import type { InstanceConverter } from "../../../src/model/values/instance.ts"
 import type { Memory } from "../memory.ts"
 
 /**

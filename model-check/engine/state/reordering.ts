@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/instance.ts"
-import { cacheLocation, markImmutableCopy } from "../../../src/model/lasting.ts"
-import { isPlain } from "../../../src/model/plain.ts"
+import { cacheLocation, markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
+import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/values/instance.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
 import { ITEM, type Location } from "./location.ts"
 import { put } from "./snapshot.ts"
 

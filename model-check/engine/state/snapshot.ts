@@ -10,9 +10,9 @@
  *
  * @module
  */
-import { encoder } from "../../../src/model/encoding.ts"
-import { type InstanceConverter, knownInstances, registerPlainData } from "../../../src/model/instance.ts"
-import { isImmutable, markImmutable } from "../../../src/model/lasting.ts"
+import { encoder } from "../../../src/model/values/encoding.ts"
+import { isImmutable, markImmutable } from "../../../src/model/values/immutable-cache.ts"
+import { type InstanceConverter, knownInstances, registerPlainData } from "../../../src/model/values/instance.ts"
 
 /** Throws on an attempt to mutate a state. */
 export const rejectMutation = (): never => {

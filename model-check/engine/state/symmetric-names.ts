@@ -7,10 +7,10 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import { type InstanceConverter, knownInstances } from "../../../src/model/instance.ts"
-import type { Bipartition, NameEncoding } from "../../../src/model/name-encoding.ts"
+import type { Bipartition, NameEncoding } from "../../../src/model/reduction/name-encoding.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { type InstanceConverter, knownInstances } from "../../../src/model/values/instance.ts"
 import { SPLIT_LENGTH, SPLIT_TEXTS } from "../thresholds.ts"
 import { define } from "./snapshot.ts"
 

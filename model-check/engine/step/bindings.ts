@@ -4,17 +4,17 @@
  *
  * @module
  */
-import type { DependentParameters, Each, Parameter, Parameters } from "../../../src/model/action.ts"
-import { isEach, isParameter } from "../../../src/model/definition.ts"
-import { enumerate } from "../../../src/model/domain.ts"
-import { encode } from "../../../src/model/encoding.ts"
+import type { DependentParameters, Each, Parameter, Parameters } from "../../../src/model/actions/action.ts"
 import { DomainNotEnumerable, InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
-import { sampledGuardOf } from "../../../src/model/sampled.ts"
-import { show } from "../../../src/model/show.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
-import { OrderAudit } from "../ask/order-audit.ts"
-import { BindingFailed } from "../ask/question.ts"
-import { matcher } from "../ask/recorder.ts"
+import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
+import { enumerate } from "../../../src/model/variables/domain.ts"
+import { sampledGuardOf } from "../../../src/model/variables/sampled.ts"
+import { BindingFailed } from "../memo/call-cache.ts"
+import { OrderAudit } from "../memo/order-audit.ts"
+import { matcher } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 

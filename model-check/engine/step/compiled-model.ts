@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import { InvalidDefinition, NoInitialState } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { underView } from "../../../src/model/numbers.ts"
+import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"
 import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Model, Refines } from "../../../src/model/model.ts"
-import type { Slot } from "../../../src/model/slot.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
-import type { Recorder, Side } from "../ask/recorder.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { compile } from "./transitions.ts"
 

@@ -11,7 +11,7 @@
  * @module
  */
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import { BindingFailed, type MemoizedCall } from "../ask/question.ts"
+import { BindingFailed, type MemoizedCall } from "../memo/call-cache.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"

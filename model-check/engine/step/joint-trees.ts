@@ -14,10 +14,10 @@
  *
  * @module
  */
-import { ChildTable } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/values/child-table.ts"
 import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTHING } from "../abi.ts"
-import type { MemoizedCall } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Layout } from "../state/layout.ts"
 import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts"
 import { InstanceGroups } from "./instance-groups.ts"

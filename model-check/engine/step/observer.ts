@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { MemoizedCall } from "../ask/question.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
 
 /** Evaluates predicates on every new state. It runs between states, where a call may be paused. */
 export interface Labeller {

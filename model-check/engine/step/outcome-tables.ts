@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { ChildTable } from "../../../src/model/children.ts"
+import { ChildTable } from "../../../src/model/values/child-table.ts"
 import { DISABLED } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { NumberLists } from "../../../src/model/number-lists.ts"
+import { NumberLists } from "../../../src/model/values/number-lists.ts"
 import type { Memory } from "../memory.ts"
 
 /** Estimated sizes in bytes: an outcome, and each number in it. */

@@ -6,9 +6,9 @@
  *
  * @module
  */
-import type { Scope } from "../../../src/model/counter-scope.ts"
-import { renumbered, someNumber } from "../../../src/model/renumbering.ts"
-import type { Slot } from "../../../src/model/slot.ts"
+import type { Scope } from "../../../src/model/reduction/counter-scope.ts"
+import { renumbered, someNumber } from "../../../src/model/reduction/renumbering.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Layout } from "../state/layout.ts"
 import { VIEW_RADIX } from "../thresholds.ts"
 import type { Writes } from "./outcomes.ts"

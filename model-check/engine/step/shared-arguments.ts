@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { isPlain } from "../../../src/model/plain.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Bound } from "./bindings.ts"
 
 type Container = { readonly [key: string]: unknown }

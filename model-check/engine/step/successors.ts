@@ -21,8 +21,8 @@ import {
   NUMBER,
   VISITS,
 } from "../abi.ts"
-import type { CallCache } from "../ask/question.ts"
 import type { Address, Heap } from "../heap.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch } from "../state/visited-set.ts"

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { appended, isSequence, isSpread, SEQUENCE, type Sequence } from "../../../src/model/actions/sequence.ts"
+import { FAULT, MILESTONES } from "../../../src/model/actions/update.ts"
 import {
   LostUpdate,
   MissingVariable,
@@ -10,12 +12,10 @@ import {
   SpreadSequence,
   UnknownVariable,
 } from "../../../src/model/errors.ts"
-import { isPlain } from "../../../src/model/plain.ts"
-import { appended, isSequence, isSpread, SEQUENCE, type Sequence } from "../../../src/model/sequence.ts"
-import type { Slot } from "../../../src/model/slot.ts"
-import { FAULT, MILESTONES } from "../../../src/model/update.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import type { CallCache } from "../ask/question.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 

@@ -8,8 +8,8 @@
  */
 import { InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
+import type { Sample } from "../explore/depth-samples.ts"
 import { exercised, remarksOn } from "../explore/findings.ts"
-import type { Sample } from "../explore/levels.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"

@@ -19,7 +19,7 @@ import type { Layout } from "../state/layout.ts"
 import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { after, type Written } from "../step/outcomes.ts"
 import { REBUILD_WORK } from "../thresholds.ts"
-import { nameOf, NoSuchStep } from "./portable-trace.ts"
+import { nameOf, NoSuchStep } from "../transfer/portable-trace.ts"
 import { identify, parentOf, type SearchTree, type StateId } from "./search-tree.ts"
 import { VectorStore } from "./vector-store.ts"
 

@@ -8,9 +8,9 @@
  *
  * @module
  */
+import { type Suspension, SUSPENSIONS } from "../checkpoint/suspension.ts"
 import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
-import { type Suspension, SUSPENSIONS } from "./suspension.ts"
 
 /** The status of a thread. A positive value means idle in that level. A thread that has not arrived counts as busy. */
 const [BUSY, CLAIMED, FED, JOINING] = [0, -1, -2, -3] as const

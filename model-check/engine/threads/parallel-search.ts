@@ -8,8 +8,11 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
+import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
+import { type OpenFolder, release } from "../checkpoint/checkpoint-folder.ts"
+import { isSuspension } from "../checkpoint/suspension.ts"
+import type { Sample } from "../explore/depth-samples.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
-import type { Sample } from "../explore/levels.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { inMemory } from "../explore/parts.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
@@ -17,15 +20,19 @@ import type { Search } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { THREAD_SIZES } from "../thresholds.ts"
+import { identityOf } from "../transfer/identity.ts"
+import {
+  interimReport,
+  mergeCounts,
+  mergeFindings,
+  type PartialReport,
+  withArguments,
+} from "../transfer/partial-report.ts"
+import type { PortableTrace } from "../transfer/portable-trace.ts"
+import { revived } from "../transfer/portable.ts"
+import { probe } from "../transfer/probe.ts"
 import { CanonicalPaths, confinedTo } from "./canonical-paths.ts"
-import { CheckpointFailed } from "./checkpoint-failed.ts"
-import { type OpenFolder, release } from "./checkpoint-folder.ts"
 import { FirstCounterexamples } from "./first-counterexamples.ts"
-import { identityOf } from "./identity.ts"
-import { interimReport, mergeCounts, mergeFindings, type PartialReport, withArguments } from "./partial-report.ts"
-import type { PortableTrace } from "./portable-trace.ts"
-import { revived } from "./portable.ts"
-import { probe } from "./probe.ts"
 import { SearchThread } from "./search-thread.ts"
 import { NO_TREE } from "./search-tree.ts"
 import {
@@ -36,7 +43,6 @@ import {
   type Sizes,
   tableBytes,
 } from "./shared-memory.ts"
-import { isSuspension } from "./suspension.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
 
 /** Why a search cannot be split across threads, runners or checkpointed runs; `undefined` if it can. */

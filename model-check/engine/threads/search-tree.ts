@@ -4,8 +4,8 @@
  * @module
  */
 import type { Exploration } from "../explore/exploration.ts"
-import { type PartitionedTraceStore, REMOTE_BASE } from "./far-traces.ts"
-import { nameOf } from "./portable-trace.ts"
+import { type PartitionedTraceStore, REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
+import { nameOf } from "../transfer/portable-trace.ts"
 
 /** The states of one thread, in the order in which it found them, and so by level. */
 export interface SearchTree {

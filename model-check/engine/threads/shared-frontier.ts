@@ -6,12 +6,12 @@
  */
 import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import type { PartitionedTraceStore } from "./far-traces.ts"
+import { LevelFrontier } from "../transfer/level-frontier.ts"
+import type { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
+import { NotPortable } from "../transfer/portable.ts"
+import { pack, type StateTransfer, type StateVisitor } from "../transfer/state-transfer.ts"
 import type { LevelBarrier } from "./level-barrier.ts"
-import { LevelFrontier } from "./level-frontier.ts"
-import { NotPortable } from "./portable.ts"
 import type { Sizes } from "./shared-memory.ts"
-import { pack, type StateTransfer, type StateVisitor } from "./state-transfer.ts"
 
 /** The services that a frontier needs from its thread. */
 export interface Host {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RunFolder } from "./checkpoint.ts"
+import type { RunFolder } from "../checkpoint/checkpoint.ts"
 
 /** The indices of the shared control words. */
 export const Word = {

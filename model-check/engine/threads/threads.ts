@@ -5,9 +5,9 @@
  */
 import type { MessagePort, Worker } from "node:worker_threads"
 import type { SearchOptions } from "../explore/search-options.ts"
-import type { SearchIdentity } from "./identity.ts"
-import type { PartialReport } from "./partial-report.ts"
-import type { PortableTrace } from "./portable-trace.ts"
+import type { SearchIdentity } from "../transfer/identity.ts"
+import type { PartialReport } from "../transfer/partial-report.ts"
+import type { PortableTrace } from "../transfer/portable-trace.ts"
 import type { SearchTree } from "./search-tree.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 

@@ -8,9 +8,9 @@
  * @module
  */
 import { type Burst, Bursts } from "./burst.ts"
-import { draw } from "./draw.ts"
-import { NoveltyArchive } from "./novelties.ts"
-import { changes, newPairs, type Outline, Outlines } from "./outline.ts"
+import { changes, newPairs, type Outline, Outlines } from "./counting-abstraction.ts"
+import { NoveltyArchive } from "./novelty-search.ts"
+import { draw } from "./random.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
 import type { ChoicePoint, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 

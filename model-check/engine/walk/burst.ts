@@ -13,7 +13,7 @@
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
-import { draw } from "./draw.ts"
+import { draw } from "./random.ts"
 import { fieldOf } from "./step-traits.ts"
 import { type ChoicePoint, hashOf } from "./walk.ts"
 

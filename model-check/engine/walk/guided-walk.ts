@@ -17,7 +17,7 @@ import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BurstWalker } from "./burst-walk.ts"
-import { draw } from "./draw.ts"
+import { draw } from "./random.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
 import { type Segments, SLOW, type Walk, type Walker } from "./walk.ts"
 

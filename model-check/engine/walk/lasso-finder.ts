@@ -11,18 +11,18 @@
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import { maximum } from "../../../src/model/extremes.ts"
-import type { LivenessKind } from "../../../src/model/liveness.ts"
 import type { Model } from "../../../src/model/model.ts"
+import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
 import type { Trace } from "../../../src/model/trace.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
 import { DISABLED } from "../abi.ts"
 import { memoizePredicate } from "../check/predicates.ts"
 import { type Fulfilment, NO_ROLE, Obligations } from "../liveness/obligations.ts"
 import type { FairnessWitness } from "../report.ts"
 import { bind } from "../step/bindings.ts"
-import { validateLasso } from "./lasso-judge.ts"
+import { validateLasso } from "./lasso-validation.ts"
 import { perWalker } from "./renewing-walker.ts"
 import type { ChoicePoint, Violation, Walker, WalkPath } from "./walk.ts"
 

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { draw, type Random } from "./draw.ts"
+import { draw, type Random } from "./random.ts"
 import type { StepTraits, Traits } from "./step-traits.ts"
 import { type ChoicePoint, NO_STEP, type Scheduler } from "./walk.ts"
 

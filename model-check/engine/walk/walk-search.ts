@@ -4,21 +4,21 @@
  *
  * @module
  */
-import { oneOf } from "../../../src/model/definition.ts"
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
-import { shrinkList } from "../../../src/model/shorten.ts"
-import { show } from "../../../src/model/show.ts"
+import { oneOf } from "../../../src/model/validation/definition.ts"
+import { show } from "../../../src/model/values/show.ts"
+import { shrinkList } from "../../../src/model/values/shrink.ts"
+import type { Sample } from "../explore/depth-samples.ts"
 import { remarksOn } from "../explore/findings.ts"
-import type { Sample } from "../explore/levels.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
-import { draw } from "./draw.ts"
 import { Fuzzer } from "./fuzzer.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
 import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.ts"
+import { draw } from "./random.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
 import type { Walk, Walker, WalkPath } from "./walk.ts"
 

@@ -13,11 +13,11 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import { maximum } from "../../../src/model/extremes.ts"
 import type { Model, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
 import { CHANGE, DISABLED, FRESH, HEADER, HI, LO } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"

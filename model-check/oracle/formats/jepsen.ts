@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import { show } from "../../../src/model/show.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
 import { type RecordableName, type RecordableObject, recordableObjects } from "../histories/recordable-object.ts"
 import type { HistoryEvent, RecordedOperation } from "../histories/recorded-operation.ts"
 import { EdnWord, ednWord, parseEdn } from "./edn.ts"

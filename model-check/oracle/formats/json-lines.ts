@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { jsonSchemaOf } from "../../../src/model/json-schema.ts"
+import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import type { RecordableObject } from "../histories/recordable-object.ts"
 import type { HistoryEvent } from "../histories/recorded-operation.ts"
 import { byTag, JsonText, type Validator, validator } from "./json-text.ts"

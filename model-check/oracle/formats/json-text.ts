@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { findNodeAtLocation, type Node, type ParseErrorCode, parseTree, stripComments, visit } from "jsonc-parser"
-import { typoCandidates } from "../../../src/model/nearest.ts"
+import { typoCandidates } from "../../../src/model/validation/nearest.ts"
 import { flatStruct } from "./flat-struct.ts"
 import { positionsIn, type WrittenValue } from "./text-values.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"

@@ -4,7 +4,7 @@
  * @module
  */
 import { Data } from "effect"
-import { writeFailurePage } from "../../report/failure-page.ts"
+import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
 import { explain } from "./explanation.ts"

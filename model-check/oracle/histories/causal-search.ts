@@ -7,10 +7,10 @@
  *
  * @module
  */
-import { ValueInterner } from "../../../src/history/numbered.ts"
 import type { Recorded, Transitions } from "../../../src/history/transitions.ts"
+import { ValueInterner } from "../../../src/history/value-interner.ts"
 import type { Entry, SearchOutcome } from "../../../src/history/witness.ts"
-import { IsolatedReplica } from "./lone-replica.ts"
+import { IsolatedReplica } from "./causal-pruning.ts"
 
 /** An update, with the vector clock of its process's replica when it was made. */
 interface Update {

@@ -8,7 +8,7 @@
 import type { During, NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
 import { ANY_RESULT, type Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
-import { encode } from "../../../src/model/encoding.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { CausalSearch } from "./causal-search.ts"
 import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Transitions } from "../../../src/history/transitions.ts"
-import { shrinkList } from "../../../src/model/shorten.ts"
+import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"

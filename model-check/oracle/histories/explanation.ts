@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { maximum } from "../../../src/model/extremes.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText, resultText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"

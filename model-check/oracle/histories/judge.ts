@@ -4,10 +4,10 @@
  * @module
  */
 import { Data } from "effect"
+import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
-import { operationSchemasOf, unknownOperation } from "../../../src/history/words.ts"
-import { oneOf, withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { CONSISTENCIES, type Consistency, criterionOf, withStaleReads } from "./consistency.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"

@@ -8,8 +8,8 @@
  */
 import { linearizeRegister, NEVER, type RegisterHistory } from "../../../src/history/register-search.ts"
 import { type Registers, registersOf } from "../../../src/history/registers.ts"
-import { encode } from "../../../src/model/encoding.ts"
 import { UnencodableValue } from "../../../src/model/errors.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** Shorter histories are left to the general search, which is fast enough for them. */

@@ -10,11 +10,11 @@
  * @module
  */
 import { Data } from "effect"
+import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
-import { operationSchemasOf, unknownOperation } from "../../../src/history/words.ts"
-import { encode } from "../../../src/model/encoding.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { show } from "../../../src/model/show.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
 const isTagged = (value: unknown): value is { readonly _tag: string } =>

@@ -3,10 +3,10 @@
  *
  * @module
  */
+import { findMalformed, type OperationSchemas, operationSchemasOf } from "../../../src/history/operation-schemas.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
-import { findMalformed, type OperationSchemas, operationSchemasOf } from "../../../src/history/words.ts"
-import { encode } from "../../../src/model/encoding.ts"
-import { minimum } from "../../../src/model/extremes.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { minimum } from "../../../src/model/values/extremes.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
 import { type Core, coreOf } from "./core.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"

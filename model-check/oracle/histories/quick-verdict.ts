@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { checkCausalRegisters } from "../../../src/history/causes.ts"
-import { checkLockHistory } from "../../../src/history/locked.ts"
-import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queued.ts"
+import { checkCausalRegisters } from "../../../src/history/causal-registers.ts"
+import { checkLockHistory } from "../../../src/history/lock-linearizability.ts"
+import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queue-linearizability.ts"
 import { checkGrowOnlySetHistory } from "../../../src/history/set-linearizability.ts"
 import type { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"

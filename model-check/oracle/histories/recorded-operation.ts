@@ -4,8 +4,8 @@
  * @module
  */
 import { Data, Effect } from "effect"
-import { knownOptions } from "../../../src/model/options.ts"
-import { show } from "../../../src/model/show.ts"
+import { knownOptions } from "../../../src/model/validation/options.ts"
+import { show } from "../../../src/model/values/show.ts"
 
 /**
  * The outcome of an operation (Jepsen's `:ok`, `:fail` and `:info`):

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { maximum } from "../../../src/model/extremes.ts"
-import { escaped } from "../../report/markup.ts"
-import { THEME, withColours } from "../../report/theme.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
+import { THEME, withColours } from "../../report/diagram/theme.ts"
+import { escaped } from "../../report/text/markup.ts"
 import { explain } from "./explanation.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
+import { show } from "../../../src/model/values/show.ts"
 
 /**
  * The window of requests in which a backend deviated most from its fair share.

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import { isPlain } from "../../../src/model/plain.ts"
-import { asJson } from "../../report/json.ts"
-import { isWildcard, matchesWildcard } from "./anybody.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
+import { asJson } from "../../report/reporters/json.ts"
+import { isWildcard, matchesWildcard } from "./wildcards.ts"
 
 /**
  * A value of a sum type as other tools write it: a tag and an optional payload. In a model it is

@@ -5,21 +5,21 @@
  * @module
  */
 import { Data, Option, Schema } from "effect"
-import { isEach, isParameter } from "../../../src/model/definition.ts"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { typoCandidates } from "../../../src/model/nearest.ts"
-import { isPlain } from "../../../src/model/plain.ts"
-import { sampledSchemaOf } from "../../../src/model/sampled.ts"
-import { show } from "../../../src/model/show.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
-import type { Variable, Variables } from "../../../src/model/variable.ts"
-import { at } from "../../report/trace.ts"
-import { showValue } from "../../report/value.ts"
+import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
+import { typoCandidates } from "../../../src/model/validation/nearest.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
+import { show } from "../../../src/model/values/show.ts"
+import { sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
+import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
+import { showValue } from "../../report/text/value.ts"
+import { at } from "../../report/trace/trace.ts"
 import { agrees, areMembers, hasMembers } from "./agreement.ts"
-import { hasWildcard } from "./anybody.ts"
 import { type Domain, impossible } from "./logged-domain.ts"
 import type { TraceEvent } from "./trace-event.ts"
+import { hasWildcard } from "./wildcards.ts"
 
 type Values = { readonly [name: string]: unknown }
 

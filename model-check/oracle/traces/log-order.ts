@@ -9,7 +9,7 @@
  * @module
  */
 import { Data } from "effect"
-import { show } from "../../../src/model/show.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { LogicalClock, TraceEvent } from "./trace-event.ts"
 
 /**

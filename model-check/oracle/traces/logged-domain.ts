@@ -4,12 +4,12 @@
  * @module
  */
 import { Result, Schema, SchemaAST } from "effect"
-import { values } from "../../../src/model/domain.ts"
-import { typoCandidates } from "../../../src/model/nearest.ts"
-import { isPlain } from "../../../src/model/plain.ts"
-import { showValue } from "../../report/value.ts"
+import { typoCandidates } from "../../../src/model/validation/nearest.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
+import { values } from "../../../src/model/variables/domain.ts"
+import { showValue } from "../../report/text/value.ts"
 import { agrees, hasMembers, Variant } from "./agreement.ts"
-import { isWildcard } from "./anybody.ts"
+import { isWildcard } from "./wildcards.ts"
 
 /** The domain of a variable, of a set's members or of an argument: a Schema, or an array of values. */
 export type Domain = Schema.Top | ReadonlyArray<unknown>

@@ -5,9 +5,9 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
-import { withWildcards } from "./anybody.ts"
 import { Expected } from "./expected-event.ts"
 import type { logOrder } from "./log-order.ts"
+import { withWildcards } from "./wildcards.ts"
 
 /** Per log, how many of its events are explained. */
 export type Done = ReadonlyArray<number>

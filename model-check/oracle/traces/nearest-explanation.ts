@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Action } from "../../../src/model/action.ts"
-import { isEach } from "../../../src/model/definition.ts"
+import type { Action } from "../../../src/model/actions/action.ts"
+import { isEach } from "../../../src/model/validation/definition.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
-import { readOf } from "../../report/reason.ts"
-import { showAction, showValue } from "../../report/value.ts"
+import { readOf } from "../../report/diagnosis/reason.ts"
+import { showAction, showValue } from "../../report/text/value.ts"
 import type { Expected } from "./expected-event.ts"
 import { type Explanation, isEqual } from "./explanation.ts"
 import type { LoggedEvents } from "./logged-events.ts"

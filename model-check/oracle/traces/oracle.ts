@@ -13,10 +13,9 @@
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { withoutView } from "../../../src/model/numbers.ts"
-import { show } from "../../../src/model/show.ts"
+import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
+import { show } from "../../../src/model/values/show.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
-import { TraceSymmetry } from "./alike-names.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { clockedModel, Expected, withoutReading } from "./expected-event.ts"
 import { logOrder } from "./log-order.ts"
@@ -24,6 +23,7 @@ import { LoggedEvents } from "./logged-events.ts"
 import { type CoverageGaps, TraceCoverage } from "./trace-coverage.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { TraceSearch } from "./trace-search.ts"
+import { TraceSymmetry } from "./trace-symmetry.ts"
 import { type OracleOptions, type TraceVerdict, validate } from "./trace-verdict.ts"
 
 /** Whether an event has a clock reading. */

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { maximum } from "../../../src/model/extremes.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
 import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"

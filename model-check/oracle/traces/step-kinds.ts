@@ -6,13 +6,13 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import { json } from "./agreement.ts"
-import { hasWildcard } from "./anybody.ts"
 import type { Expected } from "./expected-event.ts"
+import { hasWildcard } from "./wildcards.ts"
 
 /** No name. */
 const NO_NAME = -1

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import { type InstanceConverter, knownInstances } from "../../../src/model/instance.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { type InstanceConverter, knownInstances } from "../../../src/model/values/instance.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledState } from "../../engine/step/compiled-model.ts"

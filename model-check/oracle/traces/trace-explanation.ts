@@ -4,8 +4,8 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { stepLines } from "../../report/trace.ts"
-import { showAction, showValue } from "../../report/value.ts"
+import { showAction, showValue } from "../../report/text/value.ts"
+import { stepLines } from "../../report/trace/trace.ts"
 import { modelOf } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { type AllowedStep, STEPS, type TraceVerdict } from "./trace-verdict.ts"

@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { jsonSchemaOf } from "../../../src/model/json-schema.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { isPlain } from "../../../src/model/plain.ts"
+import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
 import { JsonText, validator } from "../formats/json-text.ts"
 import { TextValues, type WrittenValue } from "../formats/text-values.ts"
 import { UnreadableHistory } from "../formats/unreadable-history.ts"

@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { jsonSchemaOf } from "../../../src/model/json-schema.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { asJson } from "../../report/json.ts"
-import { TraceJson } from "../../report/result-schema.ts"
+import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
+import { asJson } from "../../report/reporters/json.ts"
+import { TraceJson } from "../../report/reporters/result-schema.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
 import type { Trace } from "../../../src/model/trace.ts"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { Difference } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import { oneOf } from "../../../src/model/definition.ts"
-import { knownOptions } from "../../../src/model/options.ts"
+import { oneOf } from "../../../src/model/validation/definition.ts"
+import { knownOptions } from "../../../src/model/validation/options.ts"
 import type { Evidence } from "../histories/evidence.ts"
 import { InvalidLimit } from "../histories/judge.ts"
 import type { Anomaly, AnomalyName } from "./anomaly.ts"

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { jsonSchemaOf } from "../../../src/model/json-schema.ts"
+import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { outcomeIn, Process, Time } from "../formats/json-lines.ts"
 import { byTag, JsonText, validator } from "../formats/json-text.ts"
 import type { WrittenValue } from "../formats/text-values.ts"

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import { show } from "../../../src/model/show.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
 import { type HistoryFormat, jepsenReader, valuesOf } from "../formats/history-reader.ts"
 import { type JepsenOperation, naming, NO_PROCESS } from "../formats/jepsen.ts"
 import { RecordingReader } from "../formats/recording-reader.ts"

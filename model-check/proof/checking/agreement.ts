@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
-import { encode } from "../../../src/model/encoding.ts"
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { candidates, type Environment, evaluate, type Structure } from "../logic/structure.ts"
 import { INT } from "../logic/vocabulary.ts"
 import type { Occurrence, Snapshot } from "../result.ts"

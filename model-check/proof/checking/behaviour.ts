@@ -5,9 +5,9 @@
  * @module
  */
 import { createHash } from "node:crypto"
-import { encode } from "../../../src/model/encoding.ts"
-import { instantiate } from "../../../src/system/proof-instance.ts"
-import type { Proof } from "../../../src/system/proof.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { instantiate } from "../../../src/system/proof/instance.ts"
+import type { Proof } from "../../../src/system/proof/proof.ts"
 import { judgeOf } from "./snapshot.ts"
 import { Walker } from "./walker.ts"
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { Snapshot } from "../result.ts"
 import { claimsNeedingMessages } from "../translation/polarity.ts"
 import type { Translation } from "../translation/translation.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Envelope } from "../../../src/system/network.ts"
+import type { Envelope } from "../../../src/system/environment/network.ts"
 import {
   assignment,
   type Environment,

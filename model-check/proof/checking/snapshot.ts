@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/encoding.ts"
-import { effectsOf } from "../../../src/system/effects.ts"
-import type { Envelope } from "../../../src/system/network.ts"
-import type { Command } from "../../../src/system/process.ts"
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
-import { afterCrash } from "../../../src/system/proof-model.ts"
-import { statementHolds, viewsOf } from "../../../src/system/proof-view.ts"
-import { react } from "../../../src/system/reaction.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { effectsOf } from "../../../src/system/compile/effects.ts"
+import type { Envelope } from "../../../src/system/environment/network.ts"
+import type { Command } from "../../../src/system/process/process.ts"
+import { react } from "../../../src/system/process/reaction.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
+import { afterCrash } from "../../../src/system/proof/model.ts"
+import { statementHolds, viewsOf } from "../../../src/system/proof/view.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 
 /** The distinct elements, in a canonical order. */

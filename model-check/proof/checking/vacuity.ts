@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { FALSE, TRUE } from "../logic/formula.ts"
 import { mayBeMember } from "../logic/vocabulary.ts"
 import type { Prover } from "../solving/induction.ts"

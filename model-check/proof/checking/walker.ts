@@ -5,10 +5,10 @@
  * @module
  */
 import type { PlainState } from "../../../src/model/trace.ts"
-import type { Timer } from "../../../src/system/clock.ts"
-import { type Envelope, unordered } from "../../../src/system/network.ts"
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
-import { definitionOf } from "../../../src/system/proof-model.ts"
+import type { Timer } from "../../../src/system/environment/clock.ts"
+import { type Envelope, unordered } from "../../../src/system/environment/network.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
+import { definitionOf } from "../../../src/system/proof/model.ts"
 import { system } from "../../../src/system/system.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Occurrence, Snapshot } from "../result.ts"

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { range, subsets } from "../../../src/model/domain.ts"
+import { range, subsets } from "../../../src/model/variables/domain.ts"
 import { and, apply, equal, exists, forall, type Formula, implies, less, not, numeral, or, within } from "./formula.ts"
 import type { Tuple, Value } from "./structure.ts"
 

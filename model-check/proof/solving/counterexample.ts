@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
-import { isSameValue } from "../../../src/model/encoding.ts"
-import { instantiate, type ProofInstance } from "../../../src/system/proof-instance.ts"
-import type { ProofDefinition } from "../../../src/system/proof-language.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import { instantiate, type ProofInstance } from "../../../src/system/proof/instance.ts"
+import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { Agreement } from "../checking/agreement.ts"
 import { decodeSnapshot } from "../checking/interpretation.ts"
 import { advance, initialSnapshot, judgeOf } from "../checking/snapshot.ts"

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
+import { range } from "../../../src/model/variables/domain.ts"
 import { binders, type Formula, not, numeral } from "../logic/formula.ts"
 import { type Environment, product, type Structure, type Tuple, type Value } from "../logic/structure.ts"
 import { BOOL, INT, NONLINEAR, type Sort } from "../logic/vocabulary.ts"

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
+import { range } from "../../../src/model/variables/domain.ts"
 import type { Formula } from "../logic/formula.ts"
 import type { Goal } from "../translation/statement.ts"
 import { stepAlong, STUTTER } from "../translation/step.ts"

@@ -5,10 +5,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { names, range } from "../../../src/model/domain.ts"
-import { knownOptions } from "../../../src/model/options.ts"
+import { knownOptions } from "../../../src/model/validation/options.ts"
+import { names, range } from "../../../src/model/variables/domain.ts"
 import { named } from "../../../src/system/blueprint.ts"
-import { ghost } from "../../../src/system/ghost.ts"
+import { ghost } from "../../../src/system/process/ghost.ts"
 import { round } from "./arithmetic.ts"
 import { isEqual, isTruthy } from "./comparison.ts"
 import { type Callback, callOnList, flatten, isList, partsOf } from "./list.ts"

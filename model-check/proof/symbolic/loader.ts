@@ -14,7 +14,7 @@ const EXTENSION = extname(new URL(import.meta.url).pathname)
 const ROOT = new URL("../../../", import.meta.url).href
 const own = (path: string): string => `${ROOT}${path}${EXTENSION}`
 
-const MACHINES = [own("src/system/machine"), own("src/system/shipped-machine")]
+const MACHINES = [own("src/system/process/machine"), own("src/system/process/shipped-machine")]
 const STAND_IN = own("model-check/proof/symbolic/machine")
 
 /** The languages and the checker. Calling a function of theirs is refused, unless it is in one of `FOLLOWED`. */
@@ -23,7 +23,7 @@ const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
   own("model-check/touchstone"),
   ...MACHINES,
-  ...["process", "budget", "ticks"].map((name) => own(`src/system/${name}`)),
+  ...["process/process", "faults/budget", "environment/ticks"].map((name) => own(`src/system/${name}`)),
 ])
 
 const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")

@@ -1,12 +1,12 @@
 /**
- * Stands in for `src/system/machine.ts` in rewritten modules, and is rewritten itself. It builds the same processes
+ * Stands in for `src/system/process/machine.ts` in rewritten modules, and is rewritten itself. It builds the same processes
  * without validating them against their Schemas, which cannot inspect symbolic values. The finite instances that every
  * proof also runs use the real `machine`.
  *
  * @module
  */
-import { type Behaviour, untyped } from "../../../src/system/machine.ts"
-import type { AnyProcess } from "../../../src/system/process.ts"
+import { type Behaviour, untyped } from "../../../src/system/process/machine.ts"
+import type { AnyProcess } from "../../../src/system/process/process.ts"
 
 export { untyped }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Command } from "../../../src/system/process.ts"
+import type { Command } from "../../../src/system/process/process.ts"
 import { and, not, or } from "../logic/formula.ts"
 import { isNameSort } from "../logic/vocabulary.ts"
 import { partsOf } from "../symbolic/list.ts"

@@ -1,14 +1,14 @@
 /**
- * Runs every handler of a symbolic system, as `src/system/step.ts` runs it on a concrete one: the start, inputs, timers,
+ * Runs every handler of a symbolic system, as `src/system/compile/step.ts` runs it on a concrete one: the start, inputs, timers,
  * messages, and a crash with its restart.
  *
  * @module
  */
-import type { Envelope } from "../../../src/system/network.ts"
-import type { AnyProcess, Event, Reaction } from "../../../src/system/process.ts"
-import type { ProofSystem } from "../../../src/system/proof-language.ts"
-import { lostWrites } from "../../../src/system/proof-model.ts"
-import { requireClock } from "../../../src/system/proof-view.ts"
+import type { Envelope } from "../../../src/system/environment/network.ts"
+import type { AnyProcess, Event, Reaction } from "../../../src/system/process/process.ts"
+import type { ProofSystem } from "../../../src/system/proof/language.ts"
+import { lostWrites } from "../../../src/system/proof/model.ts"
+import { requireClock } from "../../../src/system/proof/view.ts"
 import {
   and,
   apply,

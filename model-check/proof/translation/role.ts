@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { enumerate } from "../../../src/model/domain.ts"
-import { encode } from "../../../src/model/encoding.ts"
-import { sampledSchemaOf } from "../../../src/model/sampled.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { enumerate } from "../../../src/model/variables/domain.ts"
+import { sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
 import type { Named } from "../../../src/system/blueprint.ts"
-import type { Ghosts } from "../../../src/system/ghost.ts"
-import type { AnyProcess, Fields } from "../../../src/system/process.ts"
-import type { ProofSystem } from "../../../src/system/proof-language.ts"
+import type { Ghosts } from "../../../src/system/process/ghost.ts"
+import type { AnyProcess, Fields } from "../../../src/system/process/process.ts"
+import type { ProofSystem } from "../../../src/system/proof/language.ts"
 import { apply, type Formula } from "../logic/formula.ts"
 import { isNameSort, mayBeMember, type NameSort } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"

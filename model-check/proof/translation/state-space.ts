@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { fieldsOf } from "../../../src/system/process.ts"
+import { fieldsOf } from "../../../src/system/process/process.ts"
 import { BOOL, INT, mayBeMember, type Sort, type Vocabulary } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { fieldsOf, type Tagged } from "../../../src/system/process.ts"
-import type { ProofSystem, Statement } from "../../../src/system/proof-language.ts"
-import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from "../../../src/system/proof-view.ts"
+import { fieldsOf, type Tagged } from "../../../src/system/process/process.ts"
+import type { ProofSystem, Statement } from "../../../src/system/proof/language.ts"
+import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from "../../../src/system/proof/view.ts"
 import { cases, type Formula, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"

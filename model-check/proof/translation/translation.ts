@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { ProofInstance } from "../../../src/system/proof-instance.ts"
-import type { ProofDefinition } from "../../../src/system/proof-language.ts"
+import type { ProofInstance } from "../../../src/system/proof/instance.ts"
+import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { type Formula, symbolsOf } from "../logic/formula.ts"
 import { type Rigid, Vocabulary } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"

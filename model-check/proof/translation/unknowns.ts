@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { range } from "../../../src/model/domain.ts"
-import type { Budget } from "../../../src/system/budget.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import type { Budget } from "../../../src/system/faults/budget.ts"
 import {
   type ProofDefinition,
   type ProofSystem,
   type Statement,
   statementConstructors,
-} from "../../../src/system/proof-language.ts"
+} from "../../../src/system/proof/language.ts"
 import { apply, forall, type Formula, less, not, numeral, termsOf, TRUE, within } from "../logic/formula.ts"
 import type { Structure, Tuple, Value } from "../logic/structure.ts"
 import {

@@ -6,9 +6,9 @@
 import { type BalancedSystem, type LoadBalancing, loadBalancing } from "../../../spec/balance/load-balancing.ts"
 import { type Backend, backends, type Balancer, type Membership } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Pairwise } from "../../suite-definition/witness.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 
 /** Overrides of a suite's default environment. */
 export interface BalancerScenario<S extends Membership, C>

@@ -6,8 +6,13 @@
  */
 import { abortsForCause, atomicCommitment, nonBlocking, terminates } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
+import {
+  decidedIsChosen,
+  instanceVotes,
+  refinesPaxosCommit,
+  withMessages,
+} from "../../../spec/commit/paxos-commit-refinement.ts"
 import { allLiveProcessesDecide, decidesEarly, instancesAgree } from "../../../spec/commit/paxos-commit.ts"
-import { decidedIsChosen, instanceVotes, refinesPaxosCommit, withMessages } from "../../../spec/commit/said-messages.ts"
 import { leadersWait, participantsWait } from "../../../spec/commit/timer-discipline.ts"
 import { paxosCommit, type PaxosCommitRoles } from "../../../src/commit/index.ts"
 import { inBallot } from "../../../src/commit/paxos-commit/message.ts"
@@ -24,7 +29,7 @@ import {
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"

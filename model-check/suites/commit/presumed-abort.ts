@@ -42,11 +42,11 @@ import {
   unordered,
   variant,
 } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
-import type { AnyProcess } from "../../../src/system/process.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
+import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"

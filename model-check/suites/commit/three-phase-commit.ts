@@ -25,7 +25,7 @@ import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/ind
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"

@@ -42,7 +42,7 @@ import {
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { omitting } from "../claims.ts"
+import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"

@@ -24,7 +24,7 @@ import { type Faults, names, type Properties, type Ticks, unordered } from "../.
 import { fencedLease, type Fencing, minLease } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

@@ -27,10 +27,10 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import { minLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
-import type { AnyProcess } from "../../../src/system/process.ts"
+import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"

@@ -18,7 +18,7 @@ import {
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { next, without } from "../sabotage.ts"

@@ -11,7 +11,7 @@ import { andThen, type Faults, names, type Network, unordered } from "../../../s
 import { ricartAgrawala } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type HandlerOverride, neverReleasing, next, without } from "../sabotage.ts"

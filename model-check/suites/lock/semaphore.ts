@@ -12,7 +12,7 @@ import { type Clock, type Faults, fifo, type Model, names } from "../../../src/i
 import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, next, sabotaged, without } from "../sabotage.ts"

@@ -27,10 +27,10 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import { chainReplication } from "../../../src/replication/index.ts"
-import { untyped } from "../../../src/system/machine.ts"
+import { untyped } from "../../../src/system/process/machine.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

@@ -31,7 +31,7 @@ import {
   names,
   system,
 } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import {
   failover,
   failoverByHeartbeats,
@@ -41,7 +41,7 @@ import {
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

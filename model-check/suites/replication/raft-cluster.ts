@@ -8,9 +8,9 @@ import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../shipped-suite.ts"
+import type { InitialDisks } from "./raft-cluster/initial-disks.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
-import type { InitialDisks } from "./raft-cluster/past.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
 import {
   afterCrash,

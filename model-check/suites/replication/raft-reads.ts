@@ -5,7 +5,6 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
-import { ruleInvariants, ruleViolations } from "../../../spec/replication/conduct.ts"
 import {
   leaseIsExclusive,
   mayReadInOneRound,
@@ -13,6 +12,7 @@ import {
   replicatedService,
 } from "../../../spec/replication/index.ts"
 import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/replication/raft-lemmas.ts"
+import { ruleInvariants, ruleViolations } from "../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type Budget,
@@ -39,7 +39,7 @@ import {
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"

@@ -10,7 +10,7 @@ import { type Budget, ignore, names, unordered, view } from "../../../src/index.
 import { type KeyOf, redundantWorkers } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { redundantWorkersPage } from "./redundant-workers/page.ts"

@@ -8,9 +8,9 @@
  * @module
  */
 import { andThen, defer, ignore } from "../../../src/index.ts"
-import type { AnyProcess } from "../../../src/system/process.ts"
+import type { AnyProcess } from "../../../src/system/process/process.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { omitting } from "../claims.ts"
+import { omitting } from "../configuration-rows.ts"
 import { changed, type HandlerOverride, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"

@@ -15,7 +15,7 @@ import {
   type SequentialObject,
   variant,
 } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
 import { type Change, type HandlerOverride, next } from "../sabotage.ts"
 

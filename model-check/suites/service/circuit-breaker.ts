@@ -31,7 +31,7 @@ import {
   unordered,
   view,
 } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import {
   type BreakerState,
   caller,
@@ -41,7 +41,7 @@ import {
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

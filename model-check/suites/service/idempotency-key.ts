@@ -16,7 +16,7 @@ import {
 } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { type Journaled, type Sagas, withJournal } from "../../../spec/service/index.ts"
 import { defer, names } from "../../../src/index.ts"
-import type { AnyState } from "../../../src/model/action.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { SagaStep } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { atLeast } from "../constants.ts"

@@ -7,7 +7,7 @@ import { isolated, sagaEnds, type Sagas, type ServiceData, withJournal } from ".
 import { type Faults, type Network, unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation/page.ts"

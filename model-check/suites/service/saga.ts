@@ -9,7 +9,7 @@ import { lasts } from "../../../spec/timer-discipline.ts"
 import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { suite } from "../shipped-suite.ts"
 import {
   accepted,

@@ -10,7 +10,7 @@ import { andThen, type Budget, type Clock, names, unordered } from "../../../src
 import { transactionalOutbox } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../claims.ts"
+import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next, send } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"

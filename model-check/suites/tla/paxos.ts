@@ -7,7 +7,7 @@ import { Paxos, Paxos1a, Paxos1b, Paxos2a, promises } from "../../../spec/tla/pa
 import type { ConsensusConstants } from "../../../spec/tla/voting.ts"
 import { add, majorities, type Model, names, range, type State, variant } from "../../../src/index.ts"
 import { holds, type Suite, suite, symbolic, violated } from "../../suite-definition/suite.ts"
-import { omitting } from "../claims.ts"
+import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { paxosPage } from "./paxos/page.ts"
 

@@ -26,7 +26,7 @@ import {
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialConsensusPage } from "./paxos/page.ts"

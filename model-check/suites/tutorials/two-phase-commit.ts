@@ -9,7 +9,7 @@ import { tutorialCommit, type TutorialCommitRules } from "../../../src/commit/in
 import { type Faults, fifo, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, type PropertySource, type Timing } from "../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialCommitPage } from "./two-phase-commit/page.ts"

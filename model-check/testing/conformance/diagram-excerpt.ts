@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { SpaceTime } from "../../report/space-time.ts"
+import type { SpaceTime } from "../../report/diagram/space-time.ts"
 import { count } from "../simulation/report.ts"
 
 /** Keeps `kept` rows at each end of a simulation's diagram, and replaces the rest with one. */

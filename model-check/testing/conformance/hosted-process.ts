@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { show } from "../../../src/model/show.ts"
-import { checkMessage, checkTimer } from "../../../src/system/conformance.ts"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { show } from "../../../src/model/values/show.ts"
 import {
   type AnyProcess,
   type Event,
@@ -18,8 +17,9 @@ import {
   type StateOf,
   surviving,
   type Tagged,
-} from "../../../src/system/process.ts"
-import { react } from "../../../src/system/reaction.ts"
+} from "../../../src/system/process/process.ts"
+import { checkMessage, checkTimer } from "../../../src/system/process/reaction-validation.ts"
+import { react } from "../../../src/system/process/reaction.ts"
 import type { Disk } from "../simulation/index.ts"
 
 type Arguments = { readonly [parameter: string]: unknown }

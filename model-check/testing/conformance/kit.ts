@@ -4,8 +4,8 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import { writeFailurePage } from "../../report/failure-page.ts"
-import { tracePage } from "../../report/page.ts"
+import { writeFailurePage } from "../../report/reporters/failure-page.ts"
+import { tracePage } from "../../report/reporters/page.ts"
 import {
   type Scenario,
   simulate,

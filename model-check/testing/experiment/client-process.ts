@@ -7,7 +7,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises"
 import { inspect } from "node:util"
-import { draw } from "../../engine/walk/draw.ts"
+import { draw } from "../../engine/walk/random.ts"
 import type { Client, ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { Gates } from "./gates.ts"
 import { HistoryFile } from "./history-file.ts"

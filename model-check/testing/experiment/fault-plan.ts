@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { oneOf, withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { draw } from "../../engine/walk/draw.ts"
+import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { draw } from "../../engine/walk/random.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { show } from "../../../src/model/show.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { Server } from "./server.ts"
 
 /**

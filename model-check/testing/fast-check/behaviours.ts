@@ -5,17 +5,17 @@
  * @module
  */
 import * as fc from "fast-check"
-import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { isModel, type Model, type PlainStateOf } from "../../../src/model/model.ts"
-import { show } from "../../../src/model/show.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { show } from "../../../src/model/values/show.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
 import type { Violation, Walk, Walker, WalkPath } from "../../engine/walk/walk.ts"
-import { showAction, showArguments } from "../../report/value.ts"
+import { showAction, showArguments } from "../../report/text/value.ts"
 
 /**
  * A trace of a model, with the verdicts of the model's properties on it. It prints as a list of its steps.

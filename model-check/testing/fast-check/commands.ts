@@ -4,12 +4,12 @@
  * @module
  */
 import * as fc from "fast-check"
-import { withKnownKeys } from "../../../src/model/definition.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import { withoutView } from "../../../src/model/numbers.ts"
-import type { Plain, Variables } from "../../../src/model/variable.ts"
-import { showAction } from "../../report/value.ts"
+import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import type { Plain, Variables } from "../../../src/model/variables/variable.ts"
+import { showAction } from "../../report/text/value.ts"
 import { type Acting, performStep } from "../perform-step.ts"
 import { BehaviourArbitrary, type BehaviourOptions, validateArguments } from "./behaviours.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { Effect } from "effect"
-import { writeFailurePage } from "../../report/failure-page.ts"
-import { tracePage } from "../../report/page.ts"
+import { writeFailurePage } from "../../report/reporters/failure-page.ts"
+import { tracePage } from "../../report/reporters/page.ts"
 import { NotAsExpected } from "../not-as-expected.ts"
 import { OPTIONS, type SimulationOptions } from "./options.ts"
 import type { Scenario } from "./scenario.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LaneStatus, Message, SpaceTime } from "../../report/space-time.ts"
+import type { LaneStatus, Message, SpaceTime } from "../../report/diagram/space-time.ts"
 import type { Actor } from "./actor.ts"
 import type { TracedStep } from "./trace.ts"
 

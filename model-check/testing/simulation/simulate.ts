@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { SpaceTime } from "../../report/space-time.ts"
+import type { SpaceTime } from "../../report/diagram/space-time.ts"
 import { currentActor } from "./actor.ts"
 import { Assumptions } from "./assumptions.ts"
 import { underControl } from "./control/control.ts"

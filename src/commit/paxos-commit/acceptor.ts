@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../../model/options.ts"
-import { ignore } from "../../system/process.ts"
-import { machine } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine } from "../../system/process/shipped-machine.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { knownOptions } from "../../model/options.ts"
-import type { Budget } from "../../system/budget.ts"
-import { machine } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import type { Budget } from "../../system/faults/budget.ts"
+import { machine } from "../../system/process/shipped-machine.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
 import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 

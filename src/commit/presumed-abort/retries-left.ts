@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Budget } from "../../system/budget.ts"
+import type { Budget } from "../../system/faults/budget.ts"
 
 /** The number of remaining retries. */
 export const RetriesLeft = Schema.Union([Schema.Int, Schema.Literal("unbounded")])

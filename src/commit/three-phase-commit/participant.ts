@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Budget } from "../../system/budget.ts"
-import { andThen, ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import type { Budget } from "../../system/faults/budget.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
 import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"

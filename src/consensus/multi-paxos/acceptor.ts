@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { ignore } from "../../system/process/process.ts"
 import type { SlotVote } from "./message.ts"
 import { server, type State } from "./state.ts"
 

@@ -7,11 +7,11 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { range } from "../../model/domain.ts"
-import { encode } from "../../model/encoding.ts"
-import { maximum } from "../../model/extremes.ts"
-import { andThen, ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { maximum } from "../../model/values/extremes.ts"
+import { range } from "../../model/variables/domain.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
 import { hasQuorum, type QuorumSystem } from "../quorum-system.ts"
 import { withVotes } from "./acceptor.ts"
 import type { ChosenEntry, LogEntry } from "./message.ts"

@@ -4,9 +4,9 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import type { MachineCommand } from "../../system/machine.ts"
-import { ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import type { MachineCommand } from "../../system/process/machine.ts"
+import { ignore } from "../../system/process/process.ts"
 import type { ChosenEntry, LogEntry } from "./message.ts"
 import { type Applied, type Commands, server, type State, type Step } from "./state.ts"
 

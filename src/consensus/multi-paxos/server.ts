@@ -4,9 +4,9 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { knownOptions } from "../../model/options.ts"
-import { atMost, type Budget } from "../../system/budget.ts"
-import { roles } from "../../system/role.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { roles } from "../../system/composition/role.ts"
+import { atMost, type Budget } from "../../system/faults/budget.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
 import { acceptor } from "./acceptor.ts"
 import { leader } from "./leader.ts"

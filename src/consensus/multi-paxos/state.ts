@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Next } from "../../system/process.ts"
-import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
+import type { Next } from "../../system/process/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { ChosenEntry, LogEntry, LogMessage, SlotVote } from "./message.ts"
 
 /** A server's role, besides being an acceptor. */

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import type { NondeterministicObject } from "../sequential-object.ts"
-import { withResultTags } from "./own-answers.ts"
+import { withResultTags } from "./result-tags.ts"
 
 /**
  * The operations of a {@link backendPool}.

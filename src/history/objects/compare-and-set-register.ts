@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { encode } from "../../model/encoding.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { withOperationSchemas } from "../operation-schemas.ts"
 import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link compareAndSetRegister}.

@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
+import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of {@link consensus}. An instance is one decision, such as a log position or an election.

@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { encode } from "../../model/encoding.ts"
+import { encode } from "../../model/values/encoding.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
-import { withResultTags } from "./own-answers.ts"
+import { withResultTags } from "./result-tags.ts"
 
 /**
  * The operations of a {@link growOnlySet}.

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { encode } from "../../model/encoding.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
-import { operationSchemasOf, withOperationSchemas } from "../words.ts"
 
 /**
  * An operation with the name of the {@link independentObjects | independent object} that it targets.

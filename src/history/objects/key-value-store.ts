@@ -5,9 +5,9 @@
  */
 import { Schema } from "effect"
 import { keyed } from "../keyed.ts"
+import { withOperationSchemas } from "../operation-schemas.ts"
 import { withRegisters } from "../registers.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link keyValueStore}.

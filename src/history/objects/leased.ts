@@ -12,9 +12,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { oneOf, withKnownKeys } from "../../model/definition.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
-import { show } from "../../model/show.ts"
+import { oneOf, withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
+import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import {
   type Answer,
   type During,
@@ -22,7 +23,6 @@ import {
   TIME_UNITS,
   type TimeUnit,
 } from "../sequential-object.ts"
-import { operationSchemasOf, withOperationSchemas } from "../words.ts"
 
 /**
  * The operation that {@link leased} adds to a lock.

@@ -11,9 +11,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../../model/options.ts"
+import { knownOptions } from "../../model/validation/options.ts"
 import type { Answer, NondeterministicObject } from "../sequential-object.ts"
-import { withResultTags } from "./own-answers.ts"
+import { withResultTags } from "./result-tags.ts"
 
 /**
  * The operations of a {@link mutex}. `owner` identifies the caller: a process, a connection or a token.

@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { encode } from "../../model/encoding.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
-import { withOperationSchemas } from "../words.ts"
 
 /**
  * The operations of a {@link setOfValues}.

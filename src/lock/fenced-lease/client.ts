@@ -4,11 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../../model/options.ts"
-import { atMost, type Budget } from "../../system/budget.ts"
-import { ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine } from "../../system/shipped-machine.ts"
+import { machine } from "../../system/process/shipped-machine.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
 /**

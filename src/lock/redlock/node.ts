@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { ignore } from "../../system/process.ts"
-import { machine } from "../../system/shipped-machine.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine } from "../../system/process/shipped-machine.ts"
 import { RedlockMessage } from "./message.ts"
 
 /**

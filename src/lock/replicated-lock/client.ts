@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { atMost, type Budget } from "../../system/budget.ts"
-import { ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { LockPhase } from "../phase.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { defer, ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import { defer, ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
 /**

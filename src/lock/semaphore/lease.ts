@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Clock, clock as clockOf } from "../../system/clock.ts"
-import { type Ticks, ticks, wholeTicks } from "../../system/ticks.ts"
+import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
+import { type Ticks, ticks, wholeTicks } from "../../system/environment/ticks.ts"
 import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
 
 /**

@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { andThen, ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { SharedLockMessage, SharedLockMode } from "./message.ts"
 
 const SharedRequest = Schema.Struct({ client: Schema.String, request: Schema.Int, mode: SharedLockMode })

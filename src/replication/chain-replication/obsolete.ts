@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { StateOf } from "../../system/process.ts"
+import type { StateOf } from "../../system/process/process.ts"
 import type { ObsoleteRule } from "../obsolete.ts"
 import type { ChainReplicationMessage } from "./message.ts"
 import type { chainServer } from "./server.ts"

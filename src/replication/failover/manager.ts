@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { knownOptions } from "../../model/options.ts"
-import { ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
 import type { ReplicaView } from "../view.ts"
 import { FailoverMessage } from "./message.ts"

@@ -4,9 +4,9 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { knownOptions } from "../../model/options.ts"
-import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { primaryBackupServer, primaryBackupState } from "../primary-backup/server.ts"
 import { latestResponse, type SessionLimit } from "../sessions.ts"

@@ -5,9 +5,9 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { knownOptions } from "../../model/options.ts"
-import { defer, ignore, type Next } from "../../system/process.ts"
-import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { defer, ignore, type Next } from "../../system/process/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { PrimaryBackupMessage } from "./message.ts"

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { ignore } from "../../system/process/process.ts"
 import { isMajority } from "./members.ts"
 import type { Settings } from "./options.ts"
 import { including, server, type State, type Step } from "./state.ts"

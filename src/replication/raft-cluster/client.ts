@@ -5,11 +5,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../../model/options.ts"
-import { atMost } from "../../system/budget.ts"
-import { ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { atMost } from "../../system/faults/budget.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"
 import type { SessionLimit } from "../sessions.ts"

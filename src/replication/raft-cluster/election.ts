@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { andThen, ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
 import { checkQuorum } from "./check-quorum.ts"
 import { committedMembers, isMajority, membersOf, peersOf } from "./members.ts"
 import { checkLearner } from "./membership.ts"

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { andThen } from "../../system/process.ts"
+import { andThen } from "../../system/process/process.ts"
 import { peersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import { andThen, ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
 import { sendAppend } from "./flow-control.ts"
 import { hasOpenChange, membersOf } from "./members.ts"
 import type { Settings } from "./options.ts"

@@ -4,11 +4,11 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { withKnownKeys } from "../../model/definition.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
-import { show } from "../../model/show.ts"
-import { atMost, type Budget } from "../../system/budget.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { atMost, type Budget } from "../../system/faults/budget.ts"
 import type { SessionLimit } from "../sessions.ts"
 import type { RaftTiming } from "./timing.ts"
 

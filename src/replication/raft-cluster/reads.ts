@@ -10,8 +10,8 @@
  *
  * @module
  */
-import { andThen, defer, ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { andThen, defer, ignore } from "../../system/process/process.ts"
 import type { ClientRequest } from "../sessions.ts"
 import { isMajority, peersOf } from "./members.ts"
 import type { Settings } from "./options.ts"

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { withLogMigration } from "../../model/log-migration.ts"
-import { isPlain } from "../../model/plain.ts"
+import { isPlain } from "../../model/values/plain.ts"
 
 const Buckets = Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.Array(Schema.Json)))
 

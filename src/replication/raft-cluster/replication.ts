@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { range } from "../../model/domain.ts"
-import { andThen, ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import { range } from "../../model/variables/domain.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
 import { type ClientRequest, isApplied, responseTo } from "../sessions.ts"
 import { sendAppend, sendHeartbeats, sendNewEntry, withTransfer } from "./flow-control.ts"
 import { hasOpenChange, isMajority, membersOf } from "./members.ts"

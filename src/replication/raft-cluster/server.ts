@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { knownOptions } from "../../model/options.ts"
-import type { Budget } from "../../system/budget.ts"
-import { roles } from "../../system/role.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { roles } from "../../system/composition/role.ts"
+import type { Budget } from "../../system/faults/budget.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"

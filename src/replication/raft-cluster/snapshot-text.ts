@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPlain } from "../../model/plain.ts"
+import { isPlain } from "../../model/values/plain.ts"
 import type { RaftSnapshot } from "./message.ts"
 
 /** Snapshots are immutable, so each is serialized once, not once per chunk. */

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { ignore } from "../../system/process.ts"
-import type { MachineRole } from "../../system/role.ts"
+import type { MachineRole } from "../../system/composition/role.ts"
+import { ignore } from "../../system/process/process.ts"
 import { sendAppend, withTransfer } from "./flow-control.ts"
 import { committedMembers } from "./members.ts"
 import type { RaftSnapshot } from "./message.ts"

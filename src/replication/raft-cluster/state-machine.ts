@@ -9,7 +9,7 @@
  */
 import type { Schema } from "effect"
 import { keyingOf } from "../../history/keyed.ts"
-import { withDerivedField } from "../../system/valid-change.ts"
+import { withDerivedField } from "../../system/process/valid-change.ts"
 import { applyOnce, type ClientRequest, type Sessions } from "../sessions.ts"
 import { hash } from "./hash.ts"
 import type { Settings } from "./options.ts"

@@ -6,8 +6,8 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Next } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import type { Next } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { RaftClusterMessage, RaftLogEntry, RaftSnapshot } from "./message.ts"
 import { RecentWrites } from "./recent-writes.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { andThen } from "../../system/process.ts"
+import { andThen } from "../../system/process/process.ts"
 import { hash } from "./hash.ts"
 import type { Settings } from "./options.ts"
 import { server, type State, type Step } from "./state.ts"

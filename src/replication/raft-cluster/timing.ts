@@ -4,8 +4,8 @@
  * @module
  */
 import { Data } from "effect"
-import { clock as clockOf } from "../../system/clock.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { clock as clockOf } from "../../system/environment/clock.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
 import { type HeartbeatClock, minTimeout, TimeoutTooShort } from "../heartbeat.ts"
 
 /**

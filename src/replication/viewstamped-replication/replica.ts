@@ -5,9 +5,9 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
-import { knownOptions } from "../../model/options.ts"
-import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process.ts"
-import { machine, type MachineCommand, type MachineState } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { replicaSet } from "../replica-set.ts"
 import {

@@ -6,7 +6,7 @@
 import { Effect, FiberSet, type Scope } from "effect"
 import { createServer, type Socket } from "node:net"
 import { createServer as createTlsServer } from "node:tls"
-import { show } from "../../model/show.ts"
+import { show } from "../../model/values/show.ts"
 import { type AnswerPeer, ListenFailed, MalformedMessage, type Receive } from "../ports.ts"
 import { handshakeFailure, looksLikeTls, type TlsSettings } from "../tls.ts"
 import { type Address, SOCKET_OPTIONS } from "./client.ts"

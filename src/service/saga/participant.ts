@@ -7,7 +7,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { defer, type Deferred } from "../../system/process.ts"
+import { defer, type Deferred } from "../../system/process/process.ts"
 import { InvalidSaga, type SagaStep } from "./step.ts"
 
 /** The durable state of a participant. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { Data } from "effect"
-import { defer, type Deferred } from "../../system/process.ts"
+import { defer, type Deferred } from "../../system/process/process.ts"
 
 /**
  * The steps do not form a valid saga, or belong to no known service. The message states the reason and the remedy.

@@ -6,11 +6,11 @@
  */
 import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
-import { knownOptions } from "../../model/options.ts"
-import { atMost, type Budget } from "../../system/budget.ts"
-import { andThen } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
-import { wholeTicks } from "../../system/ticks.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { wholeTicks } from "../../system/environment/ticks.ts"
+import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { andThen } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 
 /**

@@ -4,9 +4,9 @@
  * @module
  */
 import { Predicate, Schema } from "effect"
-import { knownOptions } from "../../model/options.ts"
-import { defer, ignore } from "../../system/process.ts"
-import { machine, type MachineState } from "../../system/shipped-machine.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { defer, ignore } from "../../system/process/process.ts"
+import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 import { isPerClient, type KeyScope } from "../key-scope.ts"
 import { RoutedMessage } from "./load-balancer.ts"

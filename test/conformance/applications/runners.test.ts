@@ -10,7 +10,7 @@ import { createRequire } from "node:module"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
-import { emptyFolder } from "../../packed-package.ts"
+import { emptyFolder } from "../../package/packed-package.ts"
 import { declare } from "./runner-cases.ts"
 
 const fail = (): void => expect(1).toBe(2)

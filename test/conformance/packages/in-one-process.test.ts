@@ -15,7 +15,7 @@ import {
   type SemaphoreResult,
 } from "../../../model-check/oracle/index.ts"
 import "../../../model-check/testing/vitest.ts"
-import { models, replay } from "../../replay.ts"
+import { models, replay } from "../../support/replay.ts"
 
 const PERMITS = 2
 

@@ -1,6 +1,6 @@
 import { Mutex } from "redis-semaphore"
 import { describe, expect, it } from "vitest"
-import { statusWithin } from "./answer.ts"
+import { statusWithin } from "./call-status.ts"
 import { startOwner } from "./owner-process.ts"
 import { threeServers } from "./three-servers.ts"
 

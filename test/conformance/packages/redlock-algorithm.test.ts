@@ -7,7 +7,7 @@
  * @module
  */
 import { describe, expect, it } from "vitest"
-import { statusWithin } from "./answer.ts"
+import { statusWithin } from "./call-status.ts"
 import { redisSemaphore } from "./clients/redis-semaphore.ts"
 import { redlockUniversal } from "./clients/redlock-universal.ts"
 import { redlock } from "./clients/redlock.ts"

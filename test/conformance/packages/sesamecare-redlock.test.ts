@@ -1,7 +1,7 @@
 import { Redlock } from "@sesamecare-oss/redlock"
 import { setTimeout } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
-import { statusWithin } from "./answer.ts"
+import { statusWithin } from "./call-status.ts"
 import { threeServers } from "./three-servers.ts"
 
 const fixture = threeServers()

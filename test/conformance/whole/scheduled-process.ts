@@ -6,7 +6,7 @@
 import { Clock, Context, Duration, Effect, Exit, Layer, Scope } from "effect"
 import { join } from "node:path"
 import { environment, type Receive, sqliteStore, start, Transport } from "../../../src/runtime/index.ts"
-import type { FromHost, ToHost } from "./players.ts"
+import type { FromHost, ToHost } from "./host-pool.ts"
 import { TICK } from "./schedule.ts"
 import type { ProcessSettings } from "./scheduled-run.ts"
 import { schedules } from "./schedules.ts"

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { HistoryRecorder } from "../../../model-check/oracle/index.ts"
-import type { HostPool, NodeHost } from "./players.ts"
+import type { HostPool, NodeHost } from "./host-pool.ts"
 
 /** Identifies the node that a host runs. */
 export interface ProcessSettings {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../../../docs/demo/cluster.ts"
+import type { Fault } from "../../../docs/demo/nemesis.ts"
 import { observe, type Observed } from "../../../docs/demo/observed.ts"
 import type { SystemChoice } from "../../../docs/demo/settings.ts"
-import type { Fault } from "../../../docs/demo/troubles.ts"
 import { explain } from "../../../model-check/oracle/index.ts"
-import { all, models, replay } from "../../replay.ts"
+import { all, models, replay } from "../../support/replay.ts"
 
 /** The duration of fault injection on a correct system; a minute with `TOUCHSTONE_MODELS=60`. */
 const SECONDS = models(8)

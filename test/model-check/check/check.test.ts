@@ -12,7 +12,7 @@ import {
 import type { Progress, Report } from "../../../model-check/engine/report.ts"
 import { Paxos, TwoPhase } from "../../../spec/tla/index.ts"
 import { add, type Model, range, record, remove, set, struct, variables } from "../../../src/index.ts"
-import { slow } from "../../slow.ts"
+import { slow } from "../../support/slow.ts"
 
 const run = (model: Model<any>, options?: CheckOptions): Promise<Report> => Effect.runPromise(check(model, options))
 

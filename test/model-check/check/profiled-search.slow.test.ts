@@ -3,11 +3,11 @@ import * as fc from "fast-check"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import type { FunctionProfile, Report } from "../../../model-check/engine/report.ts"
-import { checkResult } from "../../../model-check/report/json.ts"
-import { outcomeText } from "../../../model-check/report/outcome-text.ts"
-import { bottleneckAdvice } from "../../../model-check/report/profile.ts"
-import { CheckResult } from "../../../model-check/report/result-schema.ts"
-import { count, plain } from "../../../model-check/report/text.ts"
+import { bottleneckAdvice } from "../../../model-check/report/diagnosis/profile.ts"
+import { checkResult } from "../../../model-check/report/reporters/json.ts"
+import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
+import { CheckResult } from "../../../model-check/report/reporters/result-schema.ts"
+import { count, plain } from "../../../model-check/report/reporters/text.ts"
 import { TwoPhase } from "../../../spec/tla/two-phase.ts"
 import {
   add,
@@ -24,8 +24,8 @@ import {
   unordered,
   variables,
 } from "../../../src/index.ts"
-import { randomModel, soundDescription } from "../../random-model.ts"
-import { models, replay } from "../../replay.ts"
+import { randomModel, soundDescription } from "../../support/random-model.ts"
+import { models, replay } from "../../support/replay.ts"
 
 const checked = (model: Model<any>, options: CheckOptions = {}): Report => Effect.runSync(check(model, options))
 

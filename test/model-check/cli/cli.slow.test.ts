@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import type { CheckResult } from "../../../model-check/report/result-schema.ts"
-import { long } from "../../slow.ts"
+import type { CheckResult } from "../../../model-check/report/reporters/result-schema.ts"
+import { long } from "../../support/slow.ts"
 import { root, type Run, start, touchstone, touchstoneWith } from "../touchstone.ts"
 
 const fixture = (name: string): string => `test/model-check/fixtures/${name}`

@@ -1,14 +1,14 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { CallCache } from "../../../model-check/engine/ask/question.ts"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
+import { CallCache } from "../../../model-check/engine/memo/call-cache.ts"
 import { LimitReached, Memory } from "../../../model-check/engine/memory.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { Layout } from "../../../model-check/engine/state/layout.ts"
 import { add, append, bag, type Model, range, remove, set, tail, variables } from "../../../src/index.ts"
-import { slots } from "../../../src/model/slot.ts"
-import { long } from "../../slow.ts"
+import { slots } from "../../../src/model/variables/slot.ts"
+import { long } from "../../support/slow.ts"
 
 describe("memory accounting", () => {
   it("counts allocations, including the temporary copy of a growing array", () => {

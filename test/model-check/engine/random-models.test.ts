@@ -2,11 +2,16 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../src/index.ts"
-import { agree, choices } from "../../agreement.ts"
-import { constrained } from "../../random-constraint.ts"
-import { modelDescription, randomModel, soundDescription } from "../../random-model.ts"
-import { largeModel, largeModelDescription, randomValueModel, valueModelDescription } from "../../random-value-model.ts"
-import { models, replay } from "../../replay.ts"
+import { agree, choices } from "../../support/agreement.ts"
+import { constrained } from "../../support/random-constraint.ts"
+import { modelDescription, randomModel, soundDescription } from "../../support/random-model.ts"
+import {
+  largeModel,
+  largeModelDescription,
+  randomValueModel,
+  valueModelDescription,
+} from "../../support/random-value-model.ts"
+import { models, replay } from "../../support/replay.ts"
 
 /** Generates models from `described`. The naive twin is slow, so it skips those with more than `most` states. */
 const generator = <A>(

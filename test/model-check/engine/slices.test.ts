@@ -5,10 +5,15 @@ import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-sea
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { type Model, names, type Properties, range, record, variables } from "../../../src/index.ts"
-import { modelDescription, randomModel } from "../../random-model.ts"
-import { largeModel, largeModelDescription, randomValueModel, valueModelDescription } from "../../random-value-model.ts"
-import { models, replay } from "../../replay.ts"
-import { slow, slowRows } from "../../slow.ts"
+import { modelDescription, randomModel } from "../../support/random-model.ts"
+import {
+  largeModel,
+  largeModelDescription,
+  randomValueModel,
+  valueModelDescription,
+} from "../../support/random-value-model.ts"
+import { models, replay } from "../../support/replay.ts"
+import { slow, slowRows } from "../../support/slow.ts"
 
 /** Erases time and memory, which depends on the tables that existed when it was measured. */
 const withoutCosts = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { inBrowser } from "../../browser.ts"
+import { inBrowser } from "../../support/browser.ts"
 import { run } from "../cli/in-process.ts"
 import { root, start } from "../touchstone.ts"
 

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { orderedInRounds } from "../../../model-check/explorer/story-order.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
-import { eventOf } from "../../../model-check/report/flight.ts"
+import { eventOf } from "../../../model-check/report/trace/flight.ts"
 import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import type { Trace } from "../../../src/index.ts"
 

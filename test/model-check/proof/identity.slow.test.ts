@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { type Proof, prove } from "../../../model-check/proof/index.ts"
-import { models, replay } from "../../replay.ts"
+import { models, replay } from "../../support/replay.ts"
 import { IMPORTS, ROOT, written } from "./modules.ts"
 
 /** A factory of proofs that a counter with some limit stays within a bound. The exported one has a limit that does. */

@@ -9,8 +9,8 @@ import { dirname, join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { importSymbolic } from "../../../model-check/proof/symbolic/loader.ts"
 import { translate, type Translation } from "../../../model-check/proof/translation/translation.ts"
-import { instantiate } from "../../../src/system/proof-instance.ts"
-import { type Proof, proofsIn } from "../../../src/system/proof.ts"
+import { instantiate } from "../../../src/system/proof/instance.ts"
+import { type Proof, proofsIn } from "../../../src/system/proof/proof.ts"
 
 export const ROOT = new URL("../../../", import.meta.url)
 

@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { check } from "../../../model-check/check/check.ts"
-import { proof } from "../../../src/system/proof.ts"
+import { proof } from "../../../src/system/proof/proof.ts"
 import { proofsOf } from "./modules.ts"
 
 /** Chooses one of some options. */

@@ -7,7 +7,7 @@ import { type ProveOptions, withDefaults } from "../../../model-check/proof/opti
 import type { ProofResult } from "../../../model-check/proof/result.ts"
 import { type Solver, startSolver } from "../../../model-check/proof/solving/solver.ts"
 import { decide } from "../../../model-check/proof/verdict.ts"
-import type { Proof } from "../../../src/system/proof.ts"
+import type { Proof } from "../../../src/system/proof/proof.ts"
 
 let started: Promise<Solver> | undefined
 

@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { optionsFor } from "../../../model-check/check/configured-search.ts"
-import { differences, statusOf } from "../../../model-check/report/judgement.ts"
+import { differences, statusOf } from "../../../model-check/report/outcome/judgement.ts"
 import { extentOf } from "../../../model-check/suite-definition/extent.ts"
 import { pairwiseMatrix } from "../../../model-check/suite-definition/pairwise.ts"
 import {

@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { suites } from "../../../model-check/suites/index.ts"
-import { all, replay } from "../../replay.ts"
+import { all, replay } from "../../support/replay.ts"
 
 const configurations = suites.flatMap((suite) =>
   suite.configurations.map((configuration) => ({ ...configuration, name: `${suite.name}/${configuration.name}` }))

@@ -2,9 +2,9 @@ import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { type Change, type Sabotage, sabotage, without } from "../../../model-check/suites/sabotage.ts"
 import { andThen, ignore, machine, named, range, react, system, unordered } from "../../../src/index.ts"
-import { untyped } from "../../../src/system/machine.ts"
-import type { AnyProcess } from "../../../src/system/process.ts"
-import { naiveTwin } from "../../naive-twin.ts"
+import { untyped } from "../../../src/system/process/machine.ts"
+import type { AnyProcess } from "../../../src/system/process/process.ts"
+import { naiveTwin } from "../../support/naive-twin.ts"
 
 const { input, next, process, reply, send, setTimer } = machine({
   durable: { count: Schema.Int },

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { commandsOf } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
 import { append, list, range, tail, unordered, variables } from "../../../src/index.ts"
-import { slow } from "../../slow.ts"
+import { slow } from "../../support/slow.ts"
 
 const { action, model } = variables({ waiting: list(["a", "b"], 4), served: ["nobody", "a", "b"] })
 const queue = model({

@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest"
 import { behaviours, commands, type FuzzedBehaviour } from "../../../model-check/testing/fast-check/index.ts"
 import { fuzz } from "../../../model-check/testing/testing.ts"
 import { encode, fair, type Model, range, variables } from "../../../src/index.ts"
-import { naiveReplay } from "../../naive-twin.ts"
-import { randomSystem, systemDescription } from "../../random-system.ts"
-import { inFull, models, replay } from "../../replay.ts"
+import { naiveReplay } from "../../support/naive-twin.ts"
+import { randomSystem, systemDescription } from "../../support/random-system.ts"
+import { inFull, models, replay } from "../../support/replay.ts"
 
 const { action, always, deadlockFree, eventually, model, reachable } = variables({ n: Schema.Int, noise: range(0, 2) })
 const actions = {

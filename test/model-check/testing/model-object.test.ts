@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { judge, recorded, type RecordedOperation } from "../../../model-check/oracle/index.ts"
 import { objectOf } from "../../../model-check/testing/testing.ts"
 import { record, variables } from "../../../src/index.ts"
-import { models, replay } from "../../replay.ts"
+import { models, replay } from "../../support/replay.ts"
 import { randomHistory, type Subject, subjects } from "../oracle/histories/random-history.ts"
 
 const cell = variables({ value: [0, 1, 2] })

@@ -3,11 +3,11 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
-import { asJson, checkResult } from "../../../model-check/report/json.ts"
+import { asJson, checkResult } from "../../../model-check/report/reporters/json.ts"
 import { replay, traceCodec } from "../../../model-check/testing/testing.ts"
 import { encode, isModelError, type Model, type Trace, variables } from "../../../src/index.ts"
-import { randomValueModel, valueModelDescription } from "../../random-value-model.ts"
-import { inFull, models, replay as seeded } from "../../replay.ts"
+import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
+import { inFull, models, replay as seeded } from "../../support/replay.ts"
 
 /** A trace after a round trip through JSON. */
 const written = (model: Model<any>, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))

@@ -12,7 +12,7 @@ import {
 } from "../../../src/balance/index.ts"
 import { encode, names } from "../../../src/index.ts"
 import { fits } from "./chi-squared.ts"
-import { seededRandom } from "./dice.ts"
+import { seededRandom } from "./seeded-random.ts"
 
 const equal = (count: number) => backends(Object.fromEntries(names("b", count).map((name) => [name, 1])))
 

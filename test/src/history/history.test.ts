@@ -12,7 +12,7 @@ import {
   type RegisterOperation,
   returned,
 } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../support/replay.ts"
 
 /** An invocation or a response. */
 type Event =

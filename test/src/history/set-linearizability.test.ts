@@ -2,8 +2,8 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { growOnlySet, independentObjects, judge, type RecordedOperation } from "../../../model-check/oracle/index.ts"
 import { range } from "../../../src/index.ts"
-import { models, replay } from "../../replay.ts"
-import { slow } from "../../slow.ts"
+import { models, replay } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 
 type Recorded = RecordedOperation<any, any>
 

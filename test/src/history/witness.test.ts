@@ -11,7 +11,7 @@ import type { NondeterministicObject, SequentialObject } from "../../../src/hist
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { encode, register } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../support/replay.ts"
 
 type Threads = ReadonlyArray<ReadonlyArray<Entry>>
 interface Recorded {

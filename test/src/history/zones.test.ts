@@ -4,7 +4,7 @@ import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { checkByZones } from "../../../src/history/zones.ts"
 import { register } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../replay.ts"
+import { inFull, models, replay } from "../../support/replay.ts"
 
 const when = fc.record({ invoked: fc.nat(24), lasts: fc.nat(6) })
 const entries = fc.record({

@@ -3,7 +3,7 @@ import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-sea
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { type Clock, unordered } from "../../../src/index.ts"
 import { leaderElection, type LeaderLease, minDuration } from "../../../src/lock/index.ts"
-import { all } from "../../replay.ts"
+import { all } from "../../support/replay.ts"
 
 const network = unordered({ delay: { min: 0, max: 1 } })
 

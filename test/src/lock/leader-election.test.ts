@@ -10,7 +10,7 @@ import {
   NoTimeToRenew,
   NoTimeToStepDown,
 } from "../../../src/lock/index.ts"
-import { slow } from "../../slow.ts"
+import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const lease = { duration: 5, renewDeadline: 2, retryPeriod: 1, timeout: 3, judgedBy: "change" } as const

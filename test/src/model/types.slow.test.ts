@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { edit, open } from "../../language-service.ts"
+import { edit, open } from "../../support/language-service.ts"
 
 const prelude = `
 import { Schema } from "effect"

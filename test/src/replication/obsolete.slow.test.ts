@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { type Model, register, unordered } from "../../../src/index.ts"
 import { chainReplication, raftCluster } from "../../../src/replication/index.ts"
-import { all } from "../../replay.ts"
+import { all } from "../../support/replay.ts"
 
 const writer = { operations: [{ _tag: "Write", value: 1 }], requests: 1 }
 const reader = { operations: [{ _tag: "Read" }], requests: 1 }

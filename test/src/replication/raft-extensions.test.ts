@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { type KeyValueOperation, keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { type Envelope, fifo, names, range, react } from "../../../src/index.ts"
 import { raftCluster, raftObject, raftServer } from "../../../src/replication/index.ts"
-import { models, replay } from "../../replay.ts"
+import { models, replay } from "../../support/replay.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const object = keyValueStore()

@@ -13,7 +13,7 @@ import {
   serviceClient,
   viewstampedReplication,
 } from "../../../src/replication/index.ts"
-import { inFull, models } from "../../replay.ts"
+import { inFull, models } from "../../support/replay.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 /** Appends each operation, so the state shows how often each was executed. */

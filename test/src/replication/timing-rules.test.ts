@@ -9,7 +9,7 @@ import { check } from "../../../model-check/touchstone.ts"
 import { backOff, range, register, unordered } from "../../../src/index.ts"
 import { minTimeout, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
 import { minAllowance, minKeyLifetime } from "../../../src/service/index.ts"
-import { models } from "../../replay.ts"
+import { models } from "../../support/replay.ts"
 
 const between = (min: number, max: number) =>
   fc.tuple(fc.integer({ min, max }), fc.integer({ min, max }))

@@ -7,8 +7,8 @@ import { unordered } from "../../../src/index.ts"
 import { pessimisticLock } from "../../../src/lock/index.ts"
 import type { RunnableSystem } from "../../../src/runtime/index.ts"
 import { callsWithDeadline, idempotencyKey } from "../../../src/service/index.ts"
-import { models } from "../../replay.ts"
-import { seededRandom } from "../balance/dice.ts"
+import { models } from "../../support/replay.ts"
+import { seededRandom } from "../balance/seeded-random.ts"
 import { pass, running, simulated } from "./simulated.ts"
 
 /** Maps the true time to a clock's reading, in milliseconds. */

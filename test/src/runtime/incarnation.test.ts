@@ -9,8 +9,8 @@ import {
   start,
   Transport,
 } from "../../../src/runtime/index.ts"
-import { models } from "../../replay.ts"
-import { seededRandom } from "../balance/dice.ts"
+import { models } from "../../support/replay.ts"
+import { seededRandom } from "../balance/seeded-random.ts"
 import { collectedLog } from "./logged.ts"
 import { notes } from "./notes.ts"
 import { pass, simulated, type StoreContents } from "./simulated.ts"

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { defer, fifo, machine, named, system, unordered } from "../../../src/index.ts"
 import { environment, inMemoryStore, type Receive, start, Transport } from "../../../src/runtime/index.ts"
 import { Lines } from "../../../src/runtime/tcp/lines.ts"
-import { models } from "../../replay.ts"
+import { models } from "../../support/replay.ts"
 import { collectedLog } from "./logged.ts"
 import { pass, simulated, type StoreContents } from "./simulated.ts"
 

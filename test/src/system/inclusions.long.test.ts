@@ -6,9 +6,9 @@
  */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { restartDefaults, type SystemDescription, systemDescription, systemOf } from "../../random-system.ts"
-import { models, replay } from "../../replay.ts"
-import { type Core, reach, simulator, text } from "../../system-simulator.ts"
+import { restartDefaults, type SystemDescription, systemDescription, systemOf } from "../../support/random-system.ts"
+import { models, replay } from "../../support/replay.ts"
+import { type Core, reach, simulator, text } from "../../support/system-simulator.ts"
 
 const MAX_STATES = 300
 

@@ -13,8 +13,8 @@ import {
   modelOf,
   propertiesOf,
   weakenings,
-} from "../../random-live-system.ts"
-import { models, replay } from "../../replay.ts"
+} from "../../support/random-live-system.ts"
+import { models, replay } from "../../support/replay.ts"
 
 /** A larger system is left `incomplete`, which contradicts nothing. */
 const MAX_STATES = 200

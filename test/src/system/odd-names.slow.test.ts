@@ -2,9 +2,9 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
-import { checkResult } from "../../../model-check/report/json.ts"
-import { outcomeText } from "../../../model-check/report/outcome-text.ts"
-import { plain } from "../../../model-check/report/text.ts"
+import { checkResult } from "../../../model-check/report/reporters/json.ts"
+import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
+import { plain } from "../../../model-check/report/reporters/text.ts"
 import {
   emptyHistory,
   fifo,

@@ -10,8 +10,8 @@ import {
   register,
   variant,
 } from "../../../src/index.ts"
-import { agree, choices } from "../../agreement.ts"
-import { explore } from "../../explore.ts"
+import { agree, choices } from "../../support/agreement.ts"
+import { explore } from "../../support/explore.ts"
 import {
   checked,
   namesOf,
@@ -20,9 +20,9 @@ import {
   type SystemDescription,
   systemDescription,
   systemOf,
-} from "../../random-system.ts"
-import { models, replay } from "../../replay.ts"
-import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../system-simulator.ts"
+} from "../../support/random-system.ts"
+import { models, replay } from "../../support/replay.ts"
+import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../support/system-simulator.ts"
 
 /** The simulator and the twin are slow. */
 const MAX_STATES = 400

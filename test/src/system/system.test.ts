@@ -25,8 +25,8 @@ import {
   UnknownProcess,
   unordered,
 } from "../../../src/index.ts"
-import { type AnyProcess } from "../../../src/system/process.ts"
-import { explore } from "../../explore.ts"
+import { type AnyProcess } from "../../../src/system/process/process.ts"
+import { explore } from "../../support/explore.ts"
 import { distinct, seen, steps } from "../explored.ts"
 
 const Ask = Schema.TaggedStruct("Ask", { n: Schema.Int })

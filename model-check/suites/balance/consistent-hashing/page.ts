@@ -5,8 +5,8 @@
  */
 import { consistentHashing } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle } from "../balancer-look.ts"
-import { CACHES_ARE_EMPTY, hashingStyle, moduloStory } from "../hashing-look.ts"
+import { balancerStyle } from "../balancer-style.ts"
+import { CACHES_ARE_EMPTY, hashingStyle, moduloStory } from "../hashing-style.ts"
 
 const style = hashingStyle(consistentHashing({ points: 3 }))
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle, chosenIn } from "../balancer-look.ts"
+import { balancerStyle, chosenIn } from "../balancer-style.ts"
 
 /** The broken server is the last one. */
 const brokenOf = ({ load }: any): string => Object.keys(load).at(-1) ?? ""

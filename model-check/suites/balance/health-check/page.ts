@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-style.ts"
 
 const isAvailable = (s: any, backend: string): boolean =>
   s.health[backend].healthy && !s.ejections.ejected.includes(backend)

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle } from "../balancer-look.ts"
+import { balancerStyle } from "../balancer-style.ts"
 
 /** The page of the herd effect. */
 export const herdPage: ProtocolPage = {

@@ -5,7 +5,7 @@
  */
 import { backends, jumpHashing } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { CACHES_ARE_EMPTY, hashingStyle } from "../hashing-look.ts"
+import { CACHES_ARE_EMPTY, hashingStyle } from "../hashing-style.ts"
 
 const style = hashingStyle(jumpHashing)
 

@@ -5,7 +5,7 @@
  */
 import { maglev } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { CACHES_ARE_EMPTY, hashingStyle, rejectedKeysStory } from "../hashing-look.ts"
+import { CACHES_ARE_EMPTY, hashingStyle, rejectedKeysStory } from "../hashing-style.ts"
 
 const style = hashingStyle(maglev(31))
 

@@ -4,8 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle } from "../balancer-look.ts"
-import { unfairRandomStory } from "../same-for-ever.ts"
+import { balancerStyle } from "../balancer-style.ts"
+import { unfairRandomStory } from "../unfair-random-story.ts"
 
 /** The page of the power of two choices. */
 export const powerOfTwoChoicesPage: ProtocolPage = {

@@ -5,7 +5,7 @@
  */
 import { rendezvous } from "../../../../src/balance/index.ts"
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { hashingStyle, moduloStory, rejectedKeysStory } from "../hashing-look.ts"
+import { hashingStyle, moduloStory, rejectedKeysStory } from "../hashing-style.ts"
 
 const style = hashingStyle(rendezvous)
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle, requestsReceived } from "../balancer-look.ts"
+import { balancerStyle, requestsReceived } from "../balancer-style.ts"
 
 /** The page of smooth weighted round robin. */
 export const smoothWeightedRoundRobinPage: ProtocolPage = {

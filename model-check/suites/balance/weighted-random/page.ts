@@ -4,8 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle, requestsReceived } from "../balancer-look.ts"
-import { unfairRandomStory } from "../same-for-ever.ts"
+import { balancerStyle, requestsReceived } from "../balancer-style.ts"
+import { unfairRandomStory } from "../unfair-random-story.ts"
 
 /** The page of weighted random. */
 export const weightedRandomPage: ProtocolPage = {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { transactionStyle } from "../../transaction-look.ts"
+import { transactionStyle } from "../../transaction-style.ts"
 
 const isParticipant = (process: string): boolean => process.startsWith("p")
 

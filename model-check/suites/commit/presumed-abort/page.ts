@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionStyle } from "../../transaction-look.ts"
+import { called, COORDINATOR, transactionStyle } from "../../transaction-style.ts"
 
 const decided = (s: any, process: string): string => {
   if (process !== COORDINATOR) return s.decision[process]

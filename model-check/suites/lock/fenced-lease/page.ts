@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { clientStyle } from "../shared-lock-look.ts"
+import { clientStyle } from "../shared-lock-style.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { sharedLockStyle } from "../shared-lock-look.ts"
+import { sharedLockStyle } from "../shared-lock-style.ts"
 
 /** The page of the reader–writer lock. */
 export const readerWriterLockPage: ProtocolPage = {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { lastResultOf, narrateInvocation } from "../../service-telling.ts"
+import { lastResultOf, narrateInvocation } from "../../service-narration.ts"
 
 const isClient = (process: string): boolean => /^c\d/.test(process)
 

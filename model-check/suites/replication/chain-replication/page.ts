@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../../service-narration.ts"
 
 /** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { nameOf, narrateInvocation } from "../../service-telling.ts"
+import { nameOf, narrateInvocation } from "../../service-narration.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../../service-telling.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../../service-narration.ts"
 
 /** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {

@@ -6,7 +6,6 @@
 import { Schema } from "effect"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
-import { ruleInvariants, ruleViolations } from "../../../../spec/replication/conduct.ts"
 import {
   catchUp,
   changingMembers,
@@ -22,6 +21,7 @@ import {
 import { lastIndex } from "../../../../spec/replication/raft-cluster.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
 import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
+import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
   type AnyNetwork,
@@ -47,10 +47,10 @@ import {
   type raftServer,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { configurationRows, type PropertySource, type Timing } from "../../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
-import { type InitialDisks, withInitialDisks } from "./past.ts"
+import { type InitialDisks, withInitialDisks } from "./initial-disks.ts"
 import { stepsWhen } from "./steps-when.ts"
 
 /** The constants of a configuration. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { isSent, lastResultOf, narrateInvocation, serviceNarration } from "../../service-telling.ts"
+import { isSent, lastResultOf, narrateInvocation, serviceNarration } from "../../service-narration.ts"
 
 /** A step, as passed to narration functions. */
 type NarratedEvent = Parameters<typeof narrateInvocation>[0]

@@ -5,7 +5,6 @@
  */
 import { Schema } from "effect"
 import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
-import { ruleInvariants, ruleViolations } from "../../../../spec/replication/conduct.ts"
 import {
   clientsFinish,
   noPendingOperations,
@@ -17,6 +16,7 @@ import {
   viewstampedLearns,
   viewstampedProperties,
 } from "../../../../spec/replication/index.ts"
+import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { viewstampedLemmas, viewstampedRules } from "../../../../spec/replication/viewstamped-lemmas.ts"
 import {
   type CommonVariables,
@@ -42,7 +42,7 @@ import {
   viewstampedReplicationByHeartbeats,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { configurationRows, type PropertySource, type Timing } from "../../claims.ts"
+import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import {

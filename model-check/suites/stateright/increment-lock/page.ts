@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { THREAD_STATE, THREAD_WORDS } from "../../threads-telling.ts"
+import { THREAD_STATE, THREAD_WORDS } from "../../threads-narration.ts"
 
 /** The page for the counter with a lock. */
 export const incrementLockPage: ProtocolPage = {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { REGISTER_WORDS, registerLanes, registerState, registerStyle } from "../../register-telling.ts"
+import { REGISTER_WORDS, registerLanes, registerState, registerStyle } from "../../register-narration.ts"
 
 /** The page for Paxos behind a register. */
 export const paxosRegisterPage: ProtocolPage = {

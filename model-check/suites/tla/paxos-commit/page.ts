@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-telling.ts"
+import { allCommitted, RM_PROPERTIES, RM_STATE, RM_WORDS } from "../../resource-manager-narration.ts"
 
 /** The value that the leader of a ballot has proposed. */
 const proposed = (messages: ReadonlyArray<any>, { bal, rm }: any): string =>

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../../suite-definition/protocol-page.ts"
-import { balancerStyle, requestsReceived } from "../../balance/balancer-look.ts"
+import { balancerStyle, requestsReceived } from "../../balance/balancer-style.ts"
 
 /** The page for the load balancer of tutorials. */
 export const tutorialRoundRobinPage: ProtocolPage = {

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import type { CheckResult } from "../../../../model-check/report/result-schema.ts"
-import { long } from "../../../slow.ts"
+import type { CheckResult } from "../../../../model-check/report/reporters/result-schema.ts"
+import { long } from "../../../support/slow.ts"
 import { startWith } from "../../touchstone.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-pool-"))

@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import type { Result } from "../../../../model-check/cli/check/ordered-output.ts"
 import { type Listener, Pool, type PoolWorker } from "../../../../model-check/cli/check/pool.ts"
 import type { Instruction } from "../../../../model-check/cli/check/publication.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** The behaviour of a configuration. A `tight` one fits in memory only alone, and a `huge` one never. */
 const KINDS = ["holds", "holds", "holds", "large", "tight", "huge", "hangs", "crashes"] as const

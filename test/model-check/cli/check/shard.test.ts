@@ -3,8 +3,8 @@ import { expect, it } from "vitest"
 import { costOf, parseShard, shardOf } from "../../../../model-check/cli/check/shard.ts"
 import type { Expected } from "../../../../model-check/suite-definition/expected.ts"
 import { range } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { touchstone } from "../../touchstone.ts"
 
 it("parses only an index from 1 to the count", () => {

@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
-import { slow } from "../../../slow.ts"
+import { slow } from "../../../support/slow.ts"
 
 const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
   (await Effect.runPromise(suitesFor(targets))).map(({ name }) => name)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { condenseTypeErrors } from "../../../../model-check/cli/load/type-error.ts"
-import { open } from "../../../language-service.ts"
+import { open } from "../../../support/language-service.ts"
 
 const prelude = `import { Schema } from "effect"
 import { add, names, record, set, struct, variables } from "../src/index.ts"

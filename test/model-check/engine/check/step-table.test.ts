@@ -4,10 +4,10 @@ import { DISABLED } from "../../../../model-check/engine/abi.ts"
 import { Predicates } from "../../../../model-check/engine/check/predicates.ts"
 import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { reserveCopies, walkVectors } from "../../../random-way.ts"
-import { models, replay } from "../../../replay.ts"
-import { lower } from "../../../thresholds.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { reserveCopies, walkVectors } from "../../../support/random-walk.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 // Fields widen and move with nearly every new value, and many predicates read too much for a table.
 beforeEach(() => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, STEP_BITS: 6 }))

@@ -6,11 +6,11 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { range, variables } from "../../../../src/index.ts"
-import { naiveReplay } from "../../../naive-twin.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { naiveReplay } from "../../../support/naive-twin.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Report => {
   while (!search.run(slice));

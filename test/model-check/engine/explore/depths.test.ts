@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { Depths } from "../../../../model-check/engine/explore/depths.ts"
 import { Memory } from "../../../../model-check/engine/memory.ts"
-import { replay } from "../../../replay.ts"
+import { replay } from "../../../support/replay.ts"
 
 it("counts each state once, and reopens it whenever a shorter path is found", () => {
   const event = fc.record({ state: fc.nat(2_000), depth: fc.integer({ min: 1, max: 9 }), expands: fc.boolean() })

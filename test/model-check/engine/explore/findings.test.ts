@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import type { Checks, Found } from "../../../../model-check/engine/check/checks.ts"
-import type { GraphProperties } from "../../../../model-check/engine/check/followers.ts"
+import type { GraphProperties } from "../../../../model-check/engine/check/graph-properties.ts"
 import { Findings } from "../../../../model-check/engine/explore/findings.ts"
 import type { LivenessChecker } from "../../../../model-check/engine/liveness/liveness.ts"
 import { variables } from "../../../../src/index.ts"

@@ -18,10 +18,10 @@ import {
   unordered,
   variables,
 } from "../../../../src/index.ts"
-import { naiveReplay } from "../../../naive-twin.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { naiveReplay } from "../../../support/naive-twin.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** The actions of the trace of a model's only property. */
 const actionsOf = async (model: Model<any>, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {

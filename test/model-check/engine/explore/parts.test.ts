@@ -9,12 +9,12 @@ import { type Interner, OutsideDomain, slotEncoder } from "../../../../model-che
 import type { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
 import { type Model, names, range, record, variables } from "../../../../src/index.ts"
-import type { Slot } from "../../../../src/model/slot.ts"
-import { naiveTwin } from "../../../naive-twin.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
-import { lower } from "../../../thresholds.ts"
+import type { Slot } from "../../../../src/model/variables/slot.ts"
+import { naiveTwin } from "../../../support/naive-twin.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, BATCH: 3 }))
 

@@ -4,11 +4,11 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { difference, identityOf } from "../../../../model-check/engine/threads/identity.ts"
-import { validateLasso } from "../../../../model-check/engine/walk/lasso-judge.ts"
+import { difference, identityOf } from "../../../../model-check/engine/transfer/identity.ts"
+import { validateLasso } from "../../../../model-check/engine/walk/lasso-validation.ts"
 import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { checkResult, outcomeText, plain } from "../../../../model-check/index.ts"
-import { lassoText } from "../../../../model-check/report/forever.ts"
+import { lassoText } from "../../../../model-check/report/trace/lasso-text.ts"
 import {
   fair,
   type FairGroup,

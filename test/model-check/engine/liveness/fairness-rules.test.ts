@@ -3,8 +3,8 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fault, faultsEnd, type Model, variables } from "../../../../src/index.ts"
-import type { Obligation } from "../../../../src/model/fairness-rules.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import type { Obligation } from "../../../../src/model/properties/fairness-rules.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 const STATES = [0, 1, 2]
 const OBLIGATIONS: ReadonlyArray<Obligation> = [

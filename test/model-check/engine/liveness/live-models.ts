@@ -8,8 +8,8 @@ import * as fc from "fast-check"
 import type { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { fair, fault, faultsEnd, type Model, range, system, variables, variant } from "../../../../src/index.ts"
-import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../random-live-system.ts"
-import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
+import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
+import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
 
 /** Models that a failing test prints as their descriptions. */
 export const modelsOf = <A>(

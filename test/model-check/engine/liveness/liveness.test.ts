@@ -6,7 +6,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { PropertyResult } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Fairness, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
 const MAX_STATES = 5

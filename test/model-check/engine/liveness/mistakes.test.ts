@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
-import { naiveLasso, naiveLiveness } from "../../../naive-liveness.ts"
+import { naiveLasso, naiveLiveness } from "../../../support/naive-liveness.ts"
 
 const STATES = range(0, 4)
 const { action, eventually, eventuallyAlways, infinitelyOften, leadsTo, model } = variables({ at: STATES })

@@ -5,7 +5,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { FairComponents } from "../../../../model-check/engine/liveness/fair-components.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Model, range, variables } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { finished, modelsOf } from "./live-models.ts"
 
 afterEach(() => void vi.restoreAllMocks())

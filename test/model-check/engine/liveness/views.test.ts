@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
 import { add, type CounterAbstraction, fair, type Model, remove, set, variables, view } from "../../../../src/index.ts"
-import { slow } from "../../../slow.ts"
+import { slow } from "../../../support/slow.ts"
 
 const resultOf = (model: Model<any>) => {
   const [result] = Effect.runSync(check(model, { maxStates: 5_000 })).properties

@@ -21,9 +21,9 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { jobQueue } from "../../../bench/symmetric-models.ts"
-import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../naive-twin.ts"
-import { all, inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
+import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 const explored = (model: Model<any>, options: SearchOptions = {}) => {
   const search = new ExplicitSearch(model, options)

@@ -6,7 +6,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import type { Transitions } from "../../../../model-check/engine/step/transitions.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { ignore, machine, type Model, named, system, unordered } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const { input, next, process, send } = machine({
   volatile: { phase: Schema.Literals(["idle", "asked"]) },

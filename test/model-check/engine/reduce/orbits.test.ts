@@ -6,9 +6,9 @@ import { Orbits } from "../../../../model-check/engine/reduce/orbits.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { SymmetricNames } from "../../../../model-check/engine/state/symmetric-names.ts"
 import { record, set } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
-import { models, replay } from "../../../replay.ts"
-import { lower } from "../../../thresholds.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 // Small caches, so that signatures and deltas are evicted often.
 beforeEach(() => lower({ SIGNATURE_CACHE: 64, DELTA_CACHE: 1_024 }))

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { growingIn } from "../../../../model-check/report/growth.ts"
+import { growingIn } from "../../../../model-check/report/diagnosis/growth.ts"
 import {
   bag,
   type CounterAbstraction,
@@ -20,9 +20,9 @@ import {
   view,
 } from "../../../../src/index.ts"
 import { callsThroughBreaker } from "../../../../src/service/index.ts"
-import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../naive-twin.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 const checked = (model: Model<any>, options: CheckOptions = {}) => Effect.runSync(check(model, options))
 const errorOf = (model: Model<any>): string => Effect.runSync(Effect.flip(check(model, { maxStates: 200 }))).message

@@ -7,9 +7,9 @@ import { PermutedRun } from "../../../../model-check/engine/reduce/permuted-run.
 import type { Model } from "../../../../src/index.ts"
 import { NotSymmetric } from "../../../../src/model/errors.ts"
 import { jobQueue } from "../../../bench/symmetric-models.ts"
-import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -18,8 +18,8 @@ import {
   timersWhen,
   variant,
 } from "../../../../src/index.ts"
-import { type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** Larger systems are skipped. */
 const MAX_STATES = 120

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { isRejected } from "../../../orbits.ts"
+import { isRejected } from "../../../support/orbits.ts"
 import {
   type Description,
   nearlySymmetricDescription,
@@ -8,9 +8,9 @@ import {
   processesOf,
   symmetricDescription,
   symmetricModel,
-} from "../../../random-symmetry.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+} from "../../../support/random-symmetry.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 

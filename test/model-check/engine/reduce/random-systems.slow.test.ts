@@ -3,8 +3,8 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { isLinearizable, type Model, NotSymmetric, register, system } from "../../../../src/index.ts"
-import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** Removes sends to a fixed process from a description. In message handlers, they become replies to the sender. */
 const repliesOnly = (part: unknown, mayReply: boolean): unknown => {

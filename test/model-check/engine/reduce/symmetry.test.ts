@@ -18,8 +18,8 @@ import {
   variant,
   view,
 } from "../../../../src/index.ts"
-import { machine } from "../../../../src/system/machine.ts"
-import { slow } from "../../../slow.ts"
+import { machine } from "../../../../src/system/process/machine.ts"
+import { slow } from "../../../support/slow.ts"
 
 const explored = (model: Model<any>, options: SearchOptions = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options })

@@ -16,8 +16,8 @@ import {
   variables,
   view,
 } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** The verdict, or the error that rejects the view. */
 const outcomeOf = (model: Model<any>, options: CheckOptions = {}): string | UnsoundView =>

@@ -5,8 +5,8 @@ import { HEADER } from "../../../../model-check/engine/abi.ts"
 import { PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { set } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
-import { models } from "../../../replay.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
+import { models } from "../../../support/replay.ts"
 
 const layout = () => new Layout(slots({ n: Schema.Int, seen: set(Schema.Int) }), 0)
 

@@ -5,8 +5,8 @@ import { LimitReached, Memory } from "../../../../model-check/engine/memory.ts"
 import { LocalInterner, OutsideDomain } from "../../../../model-check/engine/state/interner.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { encode, range, set, UnencodableValue } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
-import { replay } from "../../../replay.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
+import { replay } from "../../../support/replay.ts"
 
 const all = slots({ n: Schema.Int, any: Schema.Unknown, sent: set(Schema.Unknown) })
 const [n, any, sent] = [0, 1, 2]

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { LimitReached } from "../../../../model-check/engine/memory.ts"
 import { Layout, OutsideDomain } from "../../../../model-check/engine/state/layout.ts"
 import { range, record, set, struct } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
 
 const variables = {
   phase: Schema.Literals(["a", "b", "c"]),

@@ -1,8 +1,8 @@
 import { Option, Schema } from "effect"
 import { expect, it } from "vitest"
 import { isUnchanged, snapshot } from "../../../../model-check/engine/state/snapshot.ts"
-import { encode, encoder } from "../../../../src/model/encoding.ts"
-import { instancesOf } from "../../../../src/model/instance.ts"
+import { encode, encoder } from "../../../../src/model/values/encoding.ts"
+import { instancesOf } from "../../../../src/model/values/instance.ts"
 
 it("freezes plain data at any depth, sets, maps and dates too", () => {
   const value = snapshot({

@@ -13,8 +13,8 @@ import {
   type VisitedSet,
 } from "../../../../model-check/engine/state/visited-set.ts"
 import { range } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
-import { slow } from "../../../slow.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
+import { slow } from "../../../support/slow.ts"
 
 type Fingerprint = readonly [lo: number, hi: number]
 

@@ -1,16 +1,16 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it, vi } from "vitest"
-import { DecisionTrees } from "../../../../model-check/engine/ask/decision-tree.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import { DecisionTrees } from "../../../../model-check/engine/memo/decision-tree.ts"
 import { add, remove, set, variables } from "../../../../src/index.ts"
-import { modelDescription, randomModel } from "../../../random-model.ts"
-import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { modelDescription, randomModel } from "../../../support/random-model.ts"
+import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 import { liveSystems, modelsOf, paintedGraphs } from "../liveness/live-models.ts"
-import { outcome } from "../threads/said.ts"
+import { outcome } from "../threads/report-summary.ts"
 
 const { action, always, model } = variables({
   n: Schema.Int,

@@ -4,8 +4,8 @@ import { expect, it } from "vitest"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { bind } from "../../../../model-check/engine/step/bindings.ts"
 import { range, set, variables } from "../../../../src/index.ts"
-import { encode } from "../../../../src/model/encoding.ts"
-import { slots } from "../../../../src/model/slot.ts"
+import { encode } from "../../../../src/model/values/encoding.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
 
 const domains = { low: set(range(0, 9)), high: set(range(0, 9)), n: Schema.Int }
 const { each } = variables(domains)

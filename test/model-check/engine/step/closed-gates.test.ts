@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, range, variables } from "../../../../src/index.ts"
-import { naiveTwin } from "../../../naive-twin.ts"
+import { naiveTwin } from "../../../support/naive-twin.ts"
 
 it("evaluates gated instances whose count field widens long after the tables were built", () => {
   const { action, each, model } = variables({

@@ -2,12 +2,12 @@ import * as fc from "fast-check"
 import { beforeEach, describe, expect, it } from "vitest"
 import { CompiledModel, type CompiledState } from "../../../../model-check/engine/step/compiled-model.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
-import { slowRows } from "../../../slow.ts"
-import { lower } from "../../../thresholds.ts"
+import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slowRows } from "../../../support/slow.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 // Every new value relocates vectors, which must not affect retained states.
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1 }))

@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { Gates } from "../../../../model-check/engine/step/gates.ts"
 import { bag, range, set } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
 
 /** A sequence of operations, each of which adds an instance or scans a state. */
 const operations = fc.array(

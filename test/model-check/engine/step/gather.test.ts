@@ -4,7 +4,7 @@ import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { gathered, gatherer, runsOf } from "../../../../model-check/engine/step/gather.ts"
 import { WORTH_COMPILING } from "../../../../model-check/engine/thresholds.ts"
 import { range } from "../../../../src/index.ts"
-import { slots } from "../../../../src/model/slot.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
 
 afterEach(() => void vi.unstubAllGlobals())
 

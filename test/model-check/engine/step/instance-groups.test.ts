@@ -5,10 +5,10 @@ import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
-import { agree, choices } from "../../../agreement.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
-import { lower } from "../../../thresholds.ts"
+import { agree, choices } from "../../../support/agreement.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 const SMALL = {
   GROUPED_INSTANCES: 2,

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { denseBits, LookUpTable } from "../../../../model-check/engine/step/look-up-table.ts"
 import { range, set } from "../../../../src/index.ts"
-import { encode } from "../../../../src/model/encoding.ts"
-import { slots } from "../../../../src/model/slot.ts"
+import { encode } from "../../../../src/model/values/encoding.ts"
+import { slots } from "../../../../src/model/variables/slot.ts"
 
 describe("a look-up table", () => {
   it("has a cell of its own for each combination of values", () => {

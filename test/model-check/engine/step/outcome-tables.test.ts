@@ -4,11 +4,11 @@ import { expect, it } from "vitest"
 import { OutcomeTables } from "../../../../model-check/engine/step/outcome-tables.ts"
 import { compile, type Instance } from "../../../../model-check/engine/step/transitions.ts"
 import { range, set, variables } from "../../../../src/index.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { walkVectors } from "../../../random-way.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { lower } from "../../../thresholds.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { walkVectors } from "../../../support/random-walk.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 // Fields widen with nearly every new value, and move. Many read too much for a table.
 const narrow = (bits: number): void => lower({ WORD_BITS: 8, INTERNED_BITS: 1, COUNT_BITS: 1, OUTCOME_BITS: bits })

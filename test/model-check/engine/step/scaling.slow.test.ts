@@ -1,13 +1,13 @@
 /** Pins, by counts of calls and of work, the cliffs that `npm run bench:scaling` measures. */
 import { afterEach, expect, it, vi } from "vitest"
-import { DecisionTrees } from "../../../../model-check/engine/ask/decision-tree.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Parts } from "../../../../model-check/engine/explore/parts.ts"
+import { DecisionTrees } from "../../../../model-check/engine/memo/decision-tree.ts"
 import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { TwoPCwithBTM } from "../../../../spec/tla/two-phase-backup.ts"
 import type { Model } from "../../../../src/index.ts"
-import { ChildTable } from "../../../../src/model/children.ts"
+import { ChildTable } from "../../../../src/model/values/child-table.ts"
 import { dimensions } from "../../../bench/scaling-models.ts"
 
 afterEach(() => void vi.restoreAllMocks())

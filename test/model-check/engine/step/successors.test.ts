@@ -4,10 +4,10 @@ import { DISABLED, HEADER, OWED } from "../../../../model-check/engine/abi.ts"
 import { PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { Successors } from "../../../../model-check/engine/step/successors.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { lower } from "../../../thresholds.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { lower } from "../../../support/thresholds.ts"
 
 const narrow = (bits: number, bytes: number, states: number): void =>
   lower({

@@ -2,8 +2,8 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { range, record, set, variables } from "../../../../src/index.ts"
-import { naiveTwin } from "../../../naive-twin.ts"
-import { slow } from "../../../slow.ts"
+import { naiveTwin } from "../../../support/naive-twin.ts"
+import { slow } from "../../../support/slow.ts"
 
 slow("lists correct steps after a clustered action first writes a new field", () => {
   const FLAGS = range(1, 7)

@@ -10,12 +10,12 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import { type SymbolicOptions, SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { isModelError, type ModelError } from "../../../../src/model/errors.ts"
 import type { Model } from "../../../../src/model/model.ts"
-import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { constrained } from "../../../random-constraint.ts"
-import { modelDescription, randomModel } from "../../../random-model.ts"
-import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { randomValueModel, valueModelDescription } from "../../../random-value-model.ts"
+import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
+import { constrained } from "../../../support/random-constraint.ts"
+import { modelDescription, randomModel } from "../../../support/random-model.ts"
+import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { randomValueModel, valueModelDescription } from "../../../support/random-value-model.ts"
 
 /** Generators of models. Each value is a function, so that fast-check does not print the model. */
 export const generators: ReadonlyArray<{ readonly what: string; readonly modelOf: fc.Arbitrary<() => Model<any>> }> = [

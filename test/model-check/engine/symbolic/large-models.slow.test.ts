@@ -10,7 +10,7 @@ import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import type { Model } from "../../../../src/index.ts"
-import { all } from "../../../replay.ts"
+import { all } from "../../../support/replay.ts"
 import { compareWithPinned, expectAsExplicit } from "./pinned-results.ts"
 
 const reportOf = (model: Model<any>): Report => {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slowRows } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slowRows } from "../../../support/slow.ts"
 import { agree, generators, limits, Reached } from "./agreement.ts"
 
 const KINDS = ["always", "step", "reachable", "deadlockFree", "refines"]

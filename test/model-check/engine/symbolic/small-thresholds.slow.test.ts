@@ -5,9 +5,9 @@ import { Examiner } from "../../../../model-check/engine/symbolic/examiner.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { range, variables, variant } from "../../../../src/index.ts"
-import { thresholds } from "../../../random-thresholds.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { lower } from "../../../thresholds.ts"
+import { thresholds } from "../../../support/random-thresholds.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { lower } from "../../../support/thresholds.ts"
 import { agree, generators, limits, Reached } from "./agreement.ts"
 
 beforeEach(() => lower({}))

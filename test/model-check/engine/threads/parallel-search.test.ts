@@ -10,10 +10,10 @@ import {
 } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { Model } from "../../../../src/index.ts"
-import { naiveReplay, naiveTwin } from "../../../naive-twin.ts"
-import { inFull, isSlice, replay } from "../../../replay.ts"
+import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
+import { inFull, isSlice, replay } from "../../../support/replay.ts"
 import { everyKind, load, options } from "./random-source.ts"
-import { outcome, runToEnd, verdicts } from "./said.ts"
+import { outcome, runToEnd, verdicts } from "./report-summary.ts"
 
 /** Pools of one and two workers, reused by all searches. */
 const pools = [new Threads(1), new Threads(2)]

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Model } from "../../../../src/index.ts"
-import { type CheckpointBug, checkpointProtocol } from "./checkpoint-protocol.ts"
+import { type CheckpointBug, checkpointProtocol } from "../checkpoint/checkpoint-protocol.ts"
 import { type BarrierBug, levelProtocol } from "./level-protocol.ts"
 import { type TableBug, tableProtocol } from "./table-protocol.ts"
 

@@ -7,12 +7,12 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { add, bag, implies, type Model, variables } from "../../../../src/index.ts"
-import { constrained } from "../../../random-constraint.ts"
-import { modelDescription, randomModel } from "../../../random-model.ts"
-import { symmetricDescription, symmetricModel } from "../../../random-symmetry.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { randomValueModel, valueModelDescription } from "../../../random-value-model.ts"
-import { models } from "../../../replay.ts"
+import { constrained } from "../../../support/random-constraint.ts"
+import { modelDescription, randomModel } from "../../../support/random-model.ts"
+import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { randomValueModel, valueModelDescription } from "../../../support/random-value-model.ts"
+import { models } from "../../../support/replay.ts"
 
 /** Random search options. */
 export const options: fc.Arbitrary<SearchOptions> = fc.record({

@@ -4,7 +4,7 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { load } from "../../fixtures/closed-over.ts"
 import { touchstone } from "../../touchstone.ts"
 import { runnersInMemory, searchAsRunner } from "../cluster/runners-in-memory.ts"
-import { runToEnd } from "./said.ts"
+import { runToEnd } from "./report-summary.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())

@@ -1,15 +1,15 @@
 import { afterAll, expect, it, vi } from "vitest"
 import { FRESH } from "../../../../model-check/engine/abi.ts"
 import { KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
-import { identityOf } from "../../../../model-check/engine/threads/identity.ts"
 import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { DecisionConflict, SharedDecisions } from "../../../../model-check/engine/threads/shared-decisions.ts"
 import { createSharedMemory, tableBytes } from "../../../../model-check/engine/threads/shared-memory.ts"
 import { SharedSet } from "../../../../model-check/engine/threads/shared-set.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import { identityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { runToEnd } from "./said.ts"
+import { runToEnd } from "./report-summary.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())

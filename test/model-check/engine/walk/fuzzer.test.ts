@@ -4,7 +4,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { checkResult, outcomeText } from "../../../../model-check/index.ts"
 import { fuzz } from "../../../../model-check/testing/testing.ts"
 import { fault, type Model, range, variables } from "../../../../src/index.ts"
-import { capturedWarnings } from "../../../warnings.ts"
+import { capturedWarnings } from "../../../support/warnings.ts"
 
 const fuzzed = (model: Model<any>, options: CheckOptions) =>
   Effect.runSync(check(model, { search: "walk", ...options }))

@@ -4,10 +4,10 @@ import { describe, expect, it } from "vitest"
 import { guidedWalks, numbersOf } from "../../../../model-check/engine/walk/guided-walk.ts"
 import { type Walk, walks } from "../../../../model-check/engine/walk/walk.ts"
 import { encode, names, NoInitialState, range, record, variables, variant } from "../../../../src/index.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { long, slowRows } from "../../../slow.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { long, slowRows } from "../../../support/slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })

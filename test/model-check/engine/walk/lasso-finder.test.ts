@@ -13,8 +13,8 @@ import {
   variables,
   view,
 } from "../../../../src/index.ts"
-import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../random-live-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 const fuzzed = (model: Model<any>, options: CheckOptions = { walks: 50, depth: 40 }) =>
   Effect.runSync(check(model, { search: "walk", keepGoing: true, ...options })).properties

@@ -7,10 +7,10 @@ import { walks } from "../../../../model-check/engine/walk/walk.ts"
 import { paxosRegister } from "../../../../spec/stateright/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { encode, InvalidDefinition, type Model, type Trace, variables } from "../../../../src/index.ts"
-import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../naive-twin.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { randomSystem, systemDescription } from "../../../random-system.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../support/naive-twin.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 const walked = (model: Model<any>, options: WalkOptions = {}): Report => {
   const search = new WalkSearch(model, options)

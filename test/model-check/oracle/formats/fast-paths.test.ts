@@ -5,7 +5,7 @@ import { flatStruct } from "../../../../model-check/oracle/formats/flat-struct.t
 import { TextValues } from "../../../../model-check/oracle/formats/text-values.ts"
 import { isCounted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { HistoryReader, UnreadableHistory } from "../../../../model-check/oracle/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** The values of a text and the error that ends it, if any. */
 const split = (notation: "json" | "edn", pieces: ReadonlyArray<string>): ReadonlyArray<unknown> => {

@@ -11,9 +11,9 @@ import {
   type RecordableName,
   recordableObjects,
 } from "../../../../model-check/oracle/index.ts"
-import { replay } from "../../../replay.ts"
+import { replay } from "../../../support/replay.ts"
+import { parseErrorOf } from "../histories/parse-error.ts"
 import { randomHistory, subjects } from "../histories/random-history.ts"
-import { parseErrorOf } from "../histories/refusal.ts"
 
 const read = (lines: ReadonlyArray<string>, object: RecordableName = "register", options?: ReadingOptions) => {
   const reader = new HistoryReader(object, options)

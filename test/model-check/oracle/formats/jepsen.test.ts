@@ -10,8 +10,8 @@ import {
   type RecordableName,
   recordableObjects,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
-import { parseErrorOf } from "../histories/refusal.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { parseErrorOf } from "../histories/parse-error.ts"
 
 const readerOf = (text: string, as: RecordableName, options: ReadingOptions) => {
   const reader = new HistoryReader(as, options)

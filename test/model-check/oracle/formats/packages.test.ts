@@ -9,7 +9,7 @@ import { setImmediate } from "node:timers/promises"
 import pLimit from "p-limit"
 import { describe, expect, it } from "vitest"
 import { countingSemaphore, judge, mutex, recorded } from "../../../../model-check/oracle/index.ts"
-import { replay } from "../../../replay.ts"
+import { replay } from "../../../support/replay.ts"
 
 /** For each client and acquisition: the delay before taking the lock, and the time for which it is held. */
 const clients = fc.array(fc.array(fc.tuple(fc.nat(3), fc.nat(3)), { maxLength: 3 }), { minLength: 2, maxLength: 4 })

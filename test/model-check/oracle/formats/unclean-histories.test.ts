@@ -17,7 +17,7 @@ import {
   TransactionReader,
   UnreadableHistory,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const lines = [
   `{"process":"a","_tag":"Invoked","operation":{"_tag":"Write","value":"x {[, // y"}}`,

@@ -17,7 +17,7 @@ import {
   thrown,
   weightedRandom,
 } from "../../../../src/balance/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 /** Random events: a request, a response, a backend failing or recovering, or the balancer noticing that. */
 const steps = fc.array(fc.record({ what: fc.nat(9), who: fc.nat(2), dice: fc.nat(99) }), { maxLength: 40, size: "max" })

@@ -13,8 +13,8 @@ import {
 import { Transitions } from "../../../../src/history/transitions.ts"
 import type { Entry } from "../../../../src/history/witness.ts"
 import type { SequentialObject } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** The replicated objects, and the operations to sample for each. */
 const subjects: ReadonlyArray<{

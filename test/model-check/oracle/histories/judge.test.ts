@@ -18,8 +18,8 @@ import {
   sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow, slowRows } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
 import {
   bruteForce,
   type BruteForceOptions,

@@ -17,7 +17,7 @@ import {
   recorded,
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 type History = ReadonlyArray<RecordedOperation<any, any>>
 

@@ -4,9 +4,9 @@ import { criterionOf } from "../../../../model-check/oracle/histories/consistenc
 import { isCompleted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { explain, judge, keyValueStore, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
 import { linearizeJointly } from "../../../../src/history/joint-registers.ts"
-import { readsFrom } from "../../../../src/history/sources.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { readsFrom } from "../../../../src/history/reads-from.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { bruteForce, type Subject } from "./random-history.ts"
 
 type Recorded = RecordedOperation<any, any>

@@ -14,8 +14,8 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type SequentialObject } from "../../../../src/index.ts"
 import { below, concurrentEvents } from "../../../bench/generated-histories.ts"
-import { all, inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 type Spec = SequentialObject<any, any, any>
 type History = ReadonlyArray<RecordedOperation<any, any>>

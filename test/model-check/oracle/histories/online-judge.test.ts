@@ -9,8 +9,8 @@ import {
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow, slowRows } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 /** The events of a history, in real-time order. */

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { judge, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
 import { queue } from "../../../../src/history/objects/queue.ts"
 import { register } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 import { bruteForce, randomHistory, subjects, wildHistory } from "./random-history.ts"
 
 const completed = (process: string, operation: object, result: object, invoked: number, at: number) =>

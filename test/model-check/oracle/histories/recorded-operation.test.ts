@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { judge, judgeTransactions, leased, mutex } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const lock = (changes: object): any => ({
   process: "a",

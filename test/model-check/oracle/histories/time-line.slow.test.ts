@@ -10,7 +10,7 @@ import {
   timeLinePage,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { replay } from "../../../replay.ts"
+import { replay } from "../../../support/replay.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
 const parser = new (new Window().DOMParser)()

@@ -6,9 +6,9 @@ import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-eve
 import { TraceReader } from "../../../../model-check/oracle/traces/trace-reader.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { type Clock as ClockDefinition, machine, type Model, named, system, unordered } from "../../../../src/index.ts"
-import { naiveInitial, naiveSteps, plain, type State, text } from "../../../naive-twin.ts"
-import { namesOf, randomSystem, type SystemDescription, systemDescription } from "../../../random-system.ts"
-import { models, replay } from "../../../replay.ts"
+import { naiveInitial, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
+import { namesOf, randomSystem, type SystemDescription, systemDescription } from "../../../support/random-system.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { choices, chooser } from "./naive-judge.ts"
 
 /** The time bound of the models, beyond the readings that are compared. */

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { TraceReader } from "../../../../model-check/oracle/traces/trace-reader.ts"
 import { type Model, range, variables } from "../../../../src/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const NODES = range(0, 3)
 const { action, model } = variables({ at: NODES })

@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { logOrder } from "../../../../model-check/oracle/traces/log-order.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const MACHINES = ["a", "b", "c"] as const
 

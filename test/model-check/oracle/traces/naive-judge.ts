@@ -7,7 +7,7 @@
 import * as fc from "fast-check"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import type { Model } from "../../../../src/index.ts"
-import { naiveInitial, naiveSteps, plain, text } from "../../../naive-twin.ts"
+import { naiveInitial, naiveSteps, plain, text } from "../../../support/naive-twin.ts"
 
 type Values = { readonly [name: string]: unknown }
 

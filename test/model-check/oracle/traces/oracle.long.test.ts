@@ -6,7 +6,7 @@ import { explainTrace } from "../../../../model-check/oracle/traces/trace-explan
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { names, range, record, unordered, variables } from "../../../../src/index.ts"
-import { all as long } from "../../../replay.ts"
+import { all as long } from "../../../support/replay.ts"
 
 const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
 const times = (count: number, action: string) => named(...Array<string>(count).fill(action))

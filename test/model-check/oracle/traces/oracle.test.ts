@@ -9,9 +9,9 @@ import type { OracleOptions, TraceVerdict } from "../../../../model-check/oracle
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { append, type Model, names, range, record, sampled, set, unordered, variables } from "../../../../src/index.ts"
-import { randomModel, soundDescription } from "../../../random-model.ts"
-import { models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 
 /** The number of events that a verdict reports as explained. */

@@ -10,8 +10,8 @@ import {
   type TransactionStep,
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { seededRandom } from "../../../src/balance/dice.ts"
+import { seededRandom } from "../../../src/balance/seeded-random.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
 import { bruteForce } from "./brute-force.ts"
 import { record } from "./database.ts"
 

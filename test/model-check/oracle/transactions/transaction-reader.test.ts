@@ -2,7 +2,7 @@ import { Result } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { judgeTransactions, TransactionReader } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 const read = (...lines: ReadonlyArray<string>) => {
   const reader = new TransactionReader("jepsen")

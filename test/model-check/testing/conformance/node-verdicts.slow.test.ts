@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { all } from "../../../replay.ts"
+import { all } from "../../../support/replay.ts"
 import { commits } from "./subjects/commits.ts"
 import { consensus } from "./subjects/consensus.ts"
 import { stores } from "./subjects/stores.ts"

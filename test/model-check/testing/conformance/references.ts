@@ -32,7 +32,7 @@ import {
 } from "../../../../src/lock/index.ts"
 import { raftServer } from "../../../../src/replication/index.ts"
 import { keyedClient, keyedService } from "../../../../src/service/index.ts"
-import type { AnyProcess } from "../../../../src/system/process.ts"
+import type { AnyProcess } from "../../../../src/system/process/process.ts"
 
 /** Roles are named as in the suites. */
 export type Seed = <P extends AnyProcess>(role: string, process: P) => P

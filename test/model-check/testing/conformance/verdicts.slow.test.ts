@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { all } from "../../../replay.ts"
+import { all } from "../../../support/replay.ts"
 import { balancers } from "./subjects/balancers.ts"
 import { handlers } from "./subjects/handlers.ts"
 import { locks } from "./subjects/locks.ts"

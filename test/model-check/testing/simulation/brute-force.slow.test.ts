@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { simulate } from "../../../../model-check/testing/simulation/index.ts"
-import { all, inFull, models, replay } from "../../../replay.ts"
+import { all, inFull, models, replay } from "../../../support/replay.ts"
 import { bruteForce } from "./brute-force.ts"
 import { programs, scenarioOf } from "./random-program.ts"
 

@@ -12,7 +12,7 @@ import { promisify } from "node:util"
 import { brotliCompress, createGunzip, createGzip, gunzip } from "node:zlib"
 import { describe, expect, it } from "vitest"
 import { simulate, simulationLayer } from "../../../../model-check/testing/simulation/index.ts"
-import { slow } from "../../../slow.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** The distinct results of a single process. */
 const resultsOf = async (body: () => unknown): Promise<ReadonlyArray<unknown>> => {

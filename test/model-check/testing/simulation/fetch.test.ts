@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { simulate, type World } from "../../../../model-check/testing/simulation/index.ts"
-import { slow } from "../../../slow.ts"
+import { slow } from "../../../support/slow.ts"
 import { logsOf } from "./outcomes.ts"
 
 const SHOP = "http://shop.test"

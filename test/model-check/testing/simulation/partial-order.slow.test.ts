@@ -8,7 +8,7 @@ import { byDeviations } from "../../../../model-check/testing/simulation/search/
 import { byPartialOrder } from "../../../../model-check/testing/simulation/search/partial-order.ts"
 import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
 import type { Enumeration } from "../../../../model-check/testing/simulation/search/schedule.ts"
-import { all, inFull, models, replay } from "../../../replay.ts"
+import { all, inFull, models, replay } from "../../../support/replay.ts"
 import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "./isolated-program.ts"
 
 /** Runs one enumeration alone, since in `simulate` the other would hide its gaps. It continues after a deadlock. */

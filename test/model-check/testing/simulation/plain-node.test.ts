@@ -7,8 +7,8 @@ import * as fc from "fast-check"
 import { setImmediate as turn } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { simulate } from "../../../../model-check/testing/simulation/index.ts"
-import { inFull, models, replay } from "../../../replay.ts"
-import { slow } from "../../../slow.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { ACTIONS, callsOf, instantiate, type Platform, type Statement, statements } from "./application-program.ts"
 
 type Program = ReadonlyArray<ReadonlyArray<Statement>>

@@ -11,7 +11,7 @@ import {
 } from "../../../../model-check/testing/simulation/index.ts"
 import { parseToken } from "../../../../model-check/testing/simulation/search/replay-token.ts"
 import "../../../../model-check/testing/vitest.ts"
-import { replay } from "../../../replay.ts"
+import { replay } from "../../../support/replay.ts"
 
 const counter = (processes: number, how: "racy" | "atomic"): Scenario => (world) => {
   let count = 0

@@ -1,0 +1,103 @@
+/**
+ * Feeds the states and steps of a search to properties of the whole state graph.
+ *
+ * @module
+ */
+import { InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { GraphObserver } from "../../../src/model/properties/property.ts"
+import { show } from "../../../src/model/values/show.ts"
+import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { Labeller, Observer } from "../step/observer.ts"
+import type { Instance, Transitions } from "../step/transitions.ts"
+import { memoizePredicate } from "./predicates.ts"
+
+/** A graph property, with its follower and the calls that compute its labels. */
+interface TrackedProperty {
+  readonly name: string
+  readonly follower: GraphObserver
+  readonly labels: ReadonlyArray<MemoizedCall>
+}
+
+/** Checks the graph properties of one search. */
+export class GraphProperties implements Observer, Labeller {
+  readonly #transitions: Transitions
+  readonly #tracked: ReadonlyArray<TrackedProperty>
+  /** The number of states labelled so far. */
+  #labelled = 0
+
+  constructor(model: Model<any>, transitions: Transitions) {
+    const { questions } = transitions
+    this.#transitions = transitions
+    this.#tracked = Object.entries(model.properties).flatMap(([name, property]) => {
+      if (property.about !== "graph") return []
+      const asked: ModelCall = { kind: "property", name, parameters: {} }
+      const labels = property.labels.map((label) =>
+        memoizePredicate(questions, asked, () => label(questions.recorder.view(0)))
+      )
+      return [{ name, follower: property.follow(), labels }]
+    })
+  }
+
+  /** Whether the model has no graph properties. */
+  get isEmpty(): boolean {
+    return this.#tracked.length === 0
+  }
+
+  /** The calls that are evaluated on each state. */
+  get asked(): ReadonlyArray<MemoizedCall> {
+    return this.#tracked.flatMap(({ labels }) => labels)
+  }
+
+  /**
+   * Computes the labels of a new state and passes them to the followers.
+   *
+   * @throws `Paused`; retrying notifies no follower twice.
+   */
+  label(state: number, words: Int32Array, base: number): void {
+    if (state < this.#labelled) return
+    const values = this.#tracked.map(({ labels }) =>
+      labels.map((label) => this.#transitions.questions.answer(label, words, base) !== 0)
+    )
+    this.#labelled = state + 1
+    this.#notify(({ follower }, index) => follower.state(state, values[index] as ReadonlyArray<boolean>))
+  }
+
+  step(from: number, instance: number, to: number, isFault: boolean): void {
+    const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
+    this.#notify(({ follower }) => follower.step(from, to, name, parameters, isFault))
+  }
+
+  expanded(state: number): void {
+    this.#notify(({ follower }) => follower.expanded(state))
+  }
+
+  /** The violated properties, each with the last state of its counterexample. Requires a complete search. */
+  violated(): ReadonlyArray<readonly [property: string, state: number]> {
+    const violated: Array<readonly [property: string, state: number]> = []
+    this.#notify(({ follower, name }) => {
+      const state = follower.violatedIn()
+      if (state === undefined) return
+      if (!Number.isInteger(state) || state < 0 || state >= this.#labelled) {
+        const reason = `the property ${name} is violated in ${
+          show(state)
+        }, which is not a state that its follower received`
+        throw new InvalidDefinition({ reason })
+      }
+      violated.push([name, state])
+    })
+    return violated
+  }
+
+  /** Calls each follower, and wraps any exception in a typed error that names the property. */
+  #notify(callback: (tracked: TrackedProperty, index: number) => void): void {
+    this.#tracked.forEach((tracked, index) => {
+      try {
+        callback(tracked, index)
+      } catch (cause) {
+        if (isModelError(cause)) throw cause
+        throw this.#transitions.questions.error({ kind: "property", name: tracked.name, parameters: {} }, cause)
+      }
+    })
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * The sample of a checkpoint's states that `audit.ts` explores again. It includes the ancestors of its states, so it is
+ * a subtree of the search tree.
+ *
+ * A state's *id* is its number, plus `REMOTE_BASE` times the runner that found it.
+ *
+ * @module
+ */
+import { NUMBER } from "../abi.ts"
+import { AUDITED } from "../thresholds.ts"
+import type { Counts } from "../transfer/partial-report.ts"
+import { REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
+import { nameOf } from "../transfer/portable-trace.ts"
+import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
+import { Stored } from "./checkpoint.ts"
+
+/** A stored state, and the name of the instance that first led to it. The parent of an initial state is -1. */
+export type SampledState = readonly [lo: number, hi: number, parent: number, step: string]
+
+/** One search's contribution to an audit. */
+export interface AuditSample {
+  readonly states: ReadonlyMap<number, SampledState>
+  /** The decided properties, each with the state that decides it, or whose step does. */
+  readonly decided: ReadonlyArray<{ readonly property: string; readonly id: number; readonly isStep: boolean }>
+  readonly counts: Pick<Counts, "coverage" | "distinct" | "outside" | "stuttering">
+}
+
+/** Chooses the sample of a search that has loaded a checkpoint. */
+export class Sampler {
+  readonly sample: AuditSample
+  readonly search: CheckpointedSearch
+  readonly writer: CheckpointWriter
+  readonly #states = new Map<number, SampledState>()
+  readonly #names: Array<string> = []
+  readonly #runner: number
+  readonly #foreign: Array<number> = []
+
+  /** @param firstUses - for each action instance, the first state that it led to: some actions are rarely taken. */
+  constructor(
+    search: CheckpointedSearch,
+    writer: CheckpointWriter,
+    { firstUses, runner = 0, size = AUDITED }: {
+      readonly firstUses: ReadonlyArray<number>
+      readonly runner?: number
+      readonly size?: number | undefined
+    },
+  ) {
+    this.search = search
+    this.writer = writer
+    this.#runner = runner
+    const { exploration, exploration: { checks: { found }, counts: { outside, stuttering } }, traces: { count } } =
+      search
+    const addOwn = (state: number) => this.add(this.#idOf(state))
+    for (const { state } of found.values()) addOwn(state)
+    for (let state = 0; state < Math.min(size, count); state++) addOwn(state)
+    for (let state = count - 1; state >= size; state -= Math.ceil(32 * count / size)) addOwn(state)
+    for (const state of firstUses) if (this.#states.size < 4 * size) addOwn(state)
+    this.sample = {
+      states: this.#states,
+      decided: Array.from(found, ([property, { instance, state }]) => ({
+        property,
+        id: this.#idOf(state),
+        isStep: instance >= 0,
+      })),
+      counts: { coverage: exploration.coverage(), distinct: count, outside, stuttering },
+    }
+  }
+
+  #idOf(state: number): number {
+    if (state < 0) return -1
+    if (state < REMOTE_BASE) return this.#runner * REMOTE_BASE + state
+    const { origins } = this.search.traces
+    return origins[2 * (state - REMOTE_BASE)]! * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]!
+  }
+
+  /** The number by which this search refers to the state with an id. */
+  numberOf(id: number): number {
+    const runner = Math.floor(id / REMOTE_BASE)
+    return runner === this.#runner ? id % REMOTE_BASE : this.search.traces.addRemote(runner, id % REMOTE_BASE)
+  }
+
+  /** Adds a state and its ancestors, as far as this runner has found them. */
+  add(id: number): void {
+    while (id >= 0 && !this.#states.has(id)) {
+      if (Math.floor(id / REMOTE_BASE) !== this.#runner) return void this.#foreign.push(id)
+      const record = this.writer.record(id % REMOTE_BASE)
+      const [parent, instance] = [this.#idOf(record[Stored.parent]!), record[Stored.instance]!]
+      const step = parent < 0 ? "" : this.#names[instance] ??= nameOf(this.search.exploration, instance)
+      this.#states.set(id, [record[Stored.lo]!, record[Stored.hi]!, parent, step])
+      id = parent
+    }
+  }
+
+  /** The ids that other runners must add, since the last call. */
+  takeForeign(): ReadonlyArray<number> {
+    return this.#foreign.splice(0)
+  }
+
+  /** The ids of the sampled states on this search's frontier, given the sample of each runner. */
+  unexpanded(samples: ReadonlyArray<AuditSample>): ReadonlyArray<number> {
+    const { coming, stride, waiting } = this.search.frontier
+    const ids: Array<number> = []
+    for (const { count, words } of [...waiting, ...coming]) {
+      for (let record = 0; record < count; record++) {
+        const id = this.#idOf(words[record * stride + NUMBER]!)
+        if (samples[Math.floor(id / REMOTE_BASE)]!.states.has(id)) ids.push(id)
+      }
+    }
+    return ids
+  }
+}

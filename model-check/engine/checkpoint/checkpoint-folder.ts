@@ -1,0 +1,192 @@
+/**
+ * The checkpoint folder: `search.json` identifies the search, `lock` names the process that is using the folder, and
+ * each `run-N` holds the checkpoints of one process.
+ *
+ * @module
+ */
+import { isRecord } from "../../../src/model/validation/definition.ts"
+import { difference, fromFormat2, type SearchIdentity } from "../transfer/identity.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
+import {
+  damaged,
+  hadCheckpoint,
+  latestCheckpoint,
+  node,
+  type Part,
+  PRIVATE_FILE,
+  PRIVATE_FOLDER,
+  removeOtherRuns,
+  replaceFile,
+  type RunFolder,
+  runsIn,
+  syncFolder,
+  withFileErrors,
+} from "./checkpoint.ts"
+
+/**
+ * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
+ * migrated. Format 1 cannot be trusted: the part of a thread may lack states of the frontier.
+ */
+const [OLDEST_FORMAT, FORMAT] = [2, 3]
+
+/** Format 4 adds the labels of a search with liveness properties. Other searches still write format 3. */
+export const LIVENESS_FORMAT = 4
+
+/** The folder, within that of a search with liveness properties, for the checkpoints of its safety phase. */
+export const safetyFolderIn = (folder: string): string => node().join(folder, "safety")
+
+const UNFINISHED = "search.json.unfinished"
+
+/** The entries that an unused folder may contain. A fresh volume has `lost+found`. */
+const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
+
+/** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
+export interface OpenFolder {
+  readonly place: RunFolder
+  readonly parts: ReadonlyArray<Part> | undefined
+  /** See {@link takeFolder}. */
+  readonly upgrade: () => void
+}
+
+/** The search identity stored in a folder; `undefined` if it has no `search.json`. */
+export const readIdentity = (folder: string): SearchIdentity | undefined => descriptionIn(folder)?.search
+
+const descriptionIn = (folder: string): { readonly format: number; readonly search: SearchIdentity } | undefined =>
+  withFileErrors({ folder }, () => {
+    const { fs, join } = node()
+    const path = join(folder, "search.json")
+    if (!fs.existsSync(path)) return undefined
+    const { format, search } = parsed(fs.readFileSync(path, "utf8"))
+    const isKnown = format === OLDEST_FORMAT || format === FORMAT || format === LIVENESS_FORMAT
+    const isIdentity = isRecord(search) && Object.values(search).every((text) => typeof text === "string")
+    if (isKnown && isIdentity) return { format, search: search as SearchIdentity }
+    const reason = format === undefined || isKnown
+      ? "has an unrecognised search.json"
+      : `has format ${String(format)}, but this version reads ${OLDEST_FORMAT} to ${LIVENESS_FORMAT}`
+    throw new CheckpointFailed(folder, `${reason}; use a different folder`)
+  })
+
+const parsed = (text: string): { readonly [name: string]: unknown } => {
+  try {
+    return Object(JSON.parse(text)) as { readonly [name: string]: unknown }
+  } catch {
+    return {}
+  }
+}
+
+const isRunning = (pid: number): boolean => {
+  try {
+    return globalThis.process.kill(pid, 0)
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EPERM"
+  }
+}
+
+/**
+ * Locks out other processes, which would delete this one's checkpoints. A lock is taken over if its process has exited,
+ * or is on another host and so cannot be checked.
+ */
+const lock = (folder: string): void => {
+  const { fs, hostname, join } = node()
+  const [path, own] = [join(folder, "lock"), { host: hostname(), pid: globalThis.process.pid }]
+  const { host, pid } = fs.existsSync(path) ? parsed(fs.readFileSync(path, "utf8")) : {}
+  if (host === own.host && typeof pid === "number" && pid > 0 && pid !== own.pid && isRunning(pid)) {
+    throw new CheckpointFailed(
+      folder,
+      `is in use by process ${pid}; stop it first, or delete ${path} if that process is not a search`,
+    )
+  }
+  fs.writeFileSync(path, JSON.stringify(own), { mode: PRIVATE_FILE })
+}
+
+/** Unlocks the folder. */
+export const release = (folder: string): void => {
+  const { fs, join } = node()
+  try {
+    fs.rmSync(join(folder, "lock"))
+  } catch {
+    // A leftover lock is taken over once this process has exited.
+  }
+}
+
+const writeDescription = (folder: string, search: SearchIdentity, format: number): void =>
+  withFileErrors({ folder }, () => {
+    const { join } = node()
+    const bytes = new TextEncoder().encode(`${JSON.stringify({ format, search }, undefined, 2)}\n`)
+    replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
+  })
+
+/**
+ * Locks a folder for a search, and creates it and its parents if necessary.
+ *
+ * @returns a function that brings `search.json` to the current format. Call it once the checkpoint has passed its
+ * audit, and before writing another: a rejected model must leave the folder usable.
+ * @throws CheckpointFailed if the folder is unwritable, is in use, or belongs to another search; the error then names
+ * the difference.
+ */
+export const takeFolder = (folder: string, search: SearchIdentity, format = FORMAT): () => void => {
+  const stored = descriptionIn(folder)
+  let isOld = stored?.format === OLDEST_FORMAT
+  const different = stored && difference(isOld ? fromFormat2(stored.search, search) : stored.search, search)
+  if (different !== undefined) {
+    throw new CheckpointFailed(
+      folder,
+      `belongs to a different search: ${different}; use a different folder, or delete this one to start over`,
+    )
+  }
+  withFileErrors({ folder }, () => {
+    const { dirname, fs } = node()
+    if (!fs.existsSync(folder)) {
+      fs.mkdirSync(dirname(folder), { recursive: true })
+      fs.mkdirSync(folder, { mode: PRIVATE_FOLDER, recursive: true })
+      syncFolder(dirname(folder))
+    }
+    if (stored === undefined) {
+      if (!fs.readdirSync(folder).every((name) => HARMLESS.has(name))) {
+        throw new CheckpointFailed(
+          folder,
+          "needs its own folder, but this one contains other files; use a different folder",
+        )
+      }
+      writeDescription(folder, search, format)
+    }
+    lock(folder)
+  })
+  return () => {
+    if (isOld) writeDescription(folder, search, format)
+    isOld = false
+  }
+}
+
+/** Whether a folder has had a complete checkpoint. If none can be read, starting over would destroy the evidence. */
+export const hadAnyCheckpoint = (folder: string): boolean =>
+  withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
+
+/**
+ * Creates the `run-N` folder of this process.
+ *
+ * @param from - the checkpoint from which it resumes. All other runs are deleted.
+ */
+export const createRunFolder = (folder: string, from: Part | undefined): RunFolder =>
+  withFileErrors({ folder }, () => {
+    const { fs, join } = node()
+    const place = { folder, run: `run-${1 + Number(runsIn(folder)[0]?.slice(4) ?? 0)}` }
+    removeOtherRuns(folder, from?.place.run)
+    fs.mkdirSync(join(folder, place.run), PRIVATE_FOLDER)
+    syncFolder(folder)
+    return place
+  })
+
+/** Locks a folder and opens its latest checkpoint; see {@link takeFolder}. */
+export const openFolder = (folder: string, search: SearchIdentity, format = FORMAT): OpenFolder => {
+  const upgrade = takeFolder(folder, search, format)
+  const parts = withFileErrors(
+    { folder },
+    () => runsIn(folder).values().map((run) => latestCheckpoint({ folder, run })).find(Boolean),
+  )
+  if (parts === undefined && hadAnyCheckpoint(folder)) {
+    release(folder)
+    throw damaged(folder)
+  }
+  return { place: createRunFolder(folder, parts?.[0]), parts, upgrade }
+}

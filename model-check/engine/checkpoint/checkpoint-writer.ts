@@ -1,0 +1,161 @@
+/**
+ * The checkpoint writer of one thread or runner: journals the states that it finds, and writes its part of each
+ * checkpoint.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import { FRESH } from "../abi.ts"
+import type { Found } from "../check/checks.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import type { Batch } from "../state/visited-set.ts"
+import { JOURNAL_BATCH, TRANSFER_PAGES } from "../thresholds.ts"
+import type { LevelFrontier } from "../transfer/level-frontier.ts"
+import type { Counts } from "../transfer/partial-report.ts"
+import type { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
+import { nameOf } from "../transfer/portable-trace.ts"
+import { instanceCodecOf, NotPortable, portable } from "../transfer/portable.ts"
+import { pack, type StateTransfer } from "../transfer/state-transfer.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
+import { Journal, type PartHeader, RECORD, type RunFolder, Stored } from "./checkpoint.ts"
+
+/** The error text for a class without a Schema, whose instances could not be reconstructed. */
+const WITHOUT_SCHEMA = "cannot store class instances that are not described by a Schema of the model's variables"
+
+/** The search whose checkpoints are written. */
+export interface CheckpointedSearch {
+  readonly exploration: Exploration
+  readonly frontier: LevelFrontier
+  readonly traces: PartitionedTraceStore
+  readonly counts: () => Counts
+}
+
+/** The header fields that identify a checkpoint. */
+export type CheckpointId = Pick<PartHeader, "helpers" | "liveness" | "number" | "session"> & {
+  /** Whether other states of the current level may have been expanded, by any thread. */
+  readonly isMidLevel?: boolean
+}
+
+/** Buffers new states, and writes them to the journal. */
+export class CheckpointWriter {
+  readonly #thread: number
+  readonly folder: string
+  readonly #journal: Journal
+  /** The buffered fingerprints. They belong to the `#buffered` states that follow the first `#written`. */
+  #lanes = new Int32Array(4 * JOURNAL_BATCH)
+  #buffered = 0
+  #written = 0
+
+  constructor(place: RunFolder, thread: number) {
+    this.#thread = thread
+    this.folder = place.folder
+    this.#journal = new Journal(place, thread)
+  }
+
+  /** Buffers the new states of a batch that was looked up. */
+  buffer(batch: Batch): void {
+    const { count, found, hi, lo } = batch
+    if (2 * (this.#buffered + count) > this.#lanes.length) {
+      const longer = new Int32Array(2 * this.#lanes.length + 2 * count)
+      longer.set(this.#lanes)
+      this.#lanes = longer
+    }
+    for (let index = 0; index < count; index++) {
+      if (found[index] !== FRESH) continue
+      this.#lanes[2 * this.#buffered] = lo[index] as number
+      this.#lanes[2 * this.#buffered++ + 1] = hi[index] as number
+    }
+  }
+
+  /**
+   * Writes the buffered states once they fill a batch. The trace store must have all of them.
+   *
+   * @throws CheckpointFailed
+   */
+  flushIfFull(traces: PartitionedTraceStore): void {
+    if (this.#buffered >= JOURNAL_BATCH) this.flush(traces)
+  }
+
+  /**
+   * Writes a checkpoint. No page of the frontier may be half expanded.
+   *
+   * @throws CheckpointFailed
+   */
+  checkpoint(search: CheckpointedSearch, id: CheckpointId, attachments: Iterable<Int32Array> = []): void {
+    this.flush(search.traces)
+    try {
+      this.#writeCheckpoint(search, id, attachments)
+    } catch (error) {
+      throw error instanceof NotPortable ? new CheckpointFailed(this.folder, WITHOUT_SCHEMA) : error
+    }
+  }
+
+  /** Appends the buffered states to the journal. */
+  flush(traces: PartitionedTraceStore): void {
+    const records = new Int32Array(RECORD * this.#buffered)
+    for (let index = 0; index < this.#buffered; index++) {
+      const at = RECORD * index
+      records[at + Stored.lo] = this.#lanes[2 * index] as number
+      records[at + Stored.hi] = this.#lanes[2 * index + 1] as number
+      ;[records[at + Stored.parent], records[at + Stored.instance]] = traces.step(this.#written + index)
+    }
+    this.#journal.add(records)
+    this.#written += this.#buffered
+    this.#buffered = 0
+    traces.spill(this.#written, (state) => {
+      const [, , parent = -1, instance = 0] = this.record(state)
+      return [parent, instance]
+    })
+  }
+
+  /** Reads a state that has been flushed; see {@link Stored}. */
+  record(state: number): Int32Array {
+    return this.#journal.record(state)
+  }
+
+  #writeCheckpoint(
+    { counts, exploration, frontier, traces }: CheckpointedSearch,
+    { isMidLevel = false, ...id }: CheckpointId,
+    attachments: Iterable<Int32Array>,
+  ): void {
+    const { checks: { found }, names, transitions: { actions, instances, layout } } = exploration
+    const known = instanceCodecOf(layout.slots)
+    const { elementFields } = layout
+    const elements = elementFields.flatMap((fields, slot) =>
+      fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot] as Slot)] as const)
+    )
+    const thread = this.#thread
+    function* waiting(): Generator<StateTransfer> {
+      for (const pages of [frontier.waiting, frontier.coming]) {
+        for (let at = 0; at < pages.length; at += TRANSFER_PAGES) {
+          yield pack(layout, pages.slice(at, at + TRANSFER_PAGES), thread)
+        }
+      }
+    }
+    this.#journal.checkpoint(
+      {
+        ...id,
+        unfinished: isMidLevel ? Math.ceil(frontier.waiting.length / TRANSFER_PAGES) : 0,
+        states: this.#written,
+        counts: counts(),
+        found: new Map(
+          Array.from(found, ([property, one]) => {
+            const parameters = portable(one.parameters, known) as Found["parameters"]
+            return [property, { ...one, parameters }]
+          }),
+        ),
+        far: traces.origins,
+        elements,
+        instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action] as string]),
+        areSets: names?.areSets ?? new Map(),
+      },
+      waiting(),
+      attachments,
+    )
+  }
+
+  /** Closes the journal. */
+  close(): void {
+    this.#journal.close()
+  }
+}

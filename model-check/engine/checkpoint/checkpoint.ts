@@ -1,0 +1,383 @@
+/**
+ * The files of a checkpoint.
+ *
+ * Each process writes into a folder of its own, `run-N`. There thread T appends the states that it finds to
+ * `T.states`. At the end of a level, and when the search is suspended, it writes everything else, alternately to `T.0`
+ * and `T.1`, so a crash leaves the previous part intact. A checkpoint consists of the parts that have the same number.
+ *
+ * @module
+ */
+import type { Found } from "../check/checks.ts"
+import type { SafetyResults } from "../explore/phased-search.ts"
+import type { Counts } from "../transfer/partial-report.ts"
+import type { StateTransfer } from "../transfer/state-transfer.ts"
+import { CheckpointFailed } from "./checkpoint-failed.ts"
+
+/** The words per stored state: the two fingerprint lanes, the parent state, and the action instance. */
+export const RECORD = 4
+/** The offsets of the words in a record. They are part of the file format. */
+export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
+
+/** The error for a checkpoint whose model turns out to differ. */
+export const differentSearch = (folder: string, reason: string): CheckpointFailed =>
+  new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
+
+/** The error for a checkpoint whose model has the same identity but behaves differently. */
+export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>
+  differentSearch(folder, `the model behaves differently now (${how})`)
+
+/** The error for corrupt checkpoint files. */
+export const damaged = (folder: string): CheckpointFailed =>
+  new CheckpointFailed(folder, "is damaged; delete it to start over")
+
+/** The data that a search with liveness properties stores besides its labels. The field names are stored. */
+export interface StoredLiveness {
+  /** Identifies the predicates whose answers the labels hold. */
+  readonly meaning: string
+  /** The number of the first state of each level. */
+  readonly levels: ReadonlyArray<number>
+  readonly nextCheck: number
+  /** How many arrays precede the frontier's transfers: see `stored-labels.ts`. */
+  readonly attached: number
+  readonly safety?: SafetyResults
+}
+
+/** A thread's part of a checkpoint, apart from its states and its frontier. The field names are stored. */
+export interface PartHeader {
+  /** The number of the checkpoint. */
+  readonly number: number
+  /** A bit mask of the worker threads that have joined. Only the header of thread 0 is authoritative. */
+  readonly helpers: number
+  /** In a cluster: the name of the session, shared by the checkpoints of runners that started together. */
+  readonly session?: string
+  /** How many of the frontier's transfers, from the first on, belong to a level that is half expanded. Since format 3. */
+  readonly unfinished?: number
+  /** The number of states that the thread has found. */
+  readonly states: number
+  readonly counts: Counts
+  readonly found: ReadonlyMap<string, Found>
+  /** For each state received from another thread: that thread, and the state's number in it. */
+  readonly far: ReadonlyArray<number>
+  /** The elements of sets and bags, with their slots. */
+  readonly elements: ReadonlyArray<readonly [slot: number, element: unknown]>
+  /** The names of the instances, and those of their actions. */
+  readonly instances: ReadonlyArray<readonly [name: string, action: string]>
+  /** Under symmetry reduction: which lists of names are treated as sets. */
+  readonly areSets: ReadonlyMap<string, boolean>
+  /** Since format 4. */
+  readonly liveness?: StoredLiveness
+}
+
+/** The checkpoint folder, and the `run-N` subfolder to which one process writes. */
+export interface RunFolder {
+  readonly folder: string
+  readonly run: string
+}
+
+/** Loads Node's modules lazily, because browsers load this module too. */
+export const node = () => {
+  const { process } = globalThis
+  return {
+    fs: process.getBuiltinModule("node:fs"),
+    dirname: process.getBuiltinModule("node:path").dirname,
+    join: process.getBuiltinModule("node:path").join,
+    hostname: process.getBuiltinModule("node:os").hostname,
+    reasonOf: process.getBuiltinModule("node:util").getSystemErrorMessage,
+    v8: process.getBuiltinModule("node:v8"),
+    crc32: process.getBuiltinModule("node:zlib").crc32,
+  }
+}
+
+/** Runs file operations, and turns system errors, such as "no space left on device", into {@link CheckpointFailed}. */
+export const withFileErrors = <A>({ folder }: Pick<RunFolder, "folder">, work: () => A): A => {
+  try {
+    return work()
+  } catch (error) {
+    const { code, errno, message } = error as NodeJS.ErrnoException
+    if (code === undefined || errno === undefined) throw error
+    throw new CheckpointFailed(folder, `cannot be accessed: ${node().reasonOf(errno) || message}`)
+  }
+}
+
+/** The sizes in bytes of one read, of a checksum, and of a value's length prefix. */
+const [CHUNK, CHECKSUM_BYTES, LENGTH_BYTES] = [2 ** 22, 4, 8]
+
+/** The CRC-32 residue: the checksum of any data followed by its own checksum. */
+const CRC_RESIDUE = 0x2144_df1c
+
+/** States may contain sensitive data, so only the owner can read the files and folders. */
+export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
+
+/** Makes the entries of a folder durable: until then, a power failure can undo a rename. */
+export const syncFolder = (folder: string): void => {
+  // Windows cannot open a folder.
+  if (globalThis.process.platform === "win32") return
+  const { fs } = node()
+  try {
+    const descriptor = fs.openSync(folder, "r")
+    try {
+      fs.fsyncSync(descriptor)
+    } finally {
+      fs.closeSync(descriptor)
+    }
+  } catch (error) {
+    // Some file systems cannot sync a folder, and a parent folder need not be readable.
+    if (!["EINVAL", "ENOTSUP", "EACCES"].includes(String((error as NodeJS.ErrnoException).code))) throw error
+  }
+}
+
+/** Replaces a file atomically and durably, by way of another file in its folder. */
+export const replaceFile = (path: string, unfinished: string, write: (file: FileWriter) => void): void => {
+  const { dirname, fs } = node()
+  const file = new FileWriter(unfinished)
+  try {
+    write(file)
+    file.sync()
+  } finally {
+    file.close()
+  }
+  fs.renameSync(unfinished, path)
+  syncFolder(dirname(path))
+}
+
+/** Reads a range of a file. The result is shorter if the file ends first. */
+const bytesAt = (descriptor: number, from: number, length: number): Uint8Array<ArrayBuffer> => {
+  const bytes = new Uint8Array(length)
+  for (let at = 0; at < length;) {
+    const read = node().fs.readSync(descriptor, bytes, at, length - at, from + at)
+    if (read === 0) return bytes.slice(0, at)
+    at += read
+  }
+  return bytes
+}
+
+/** Writes a new file sequentially, and keeps a running checksum. */
+class FileWriter {
+  readonly #descriptor: number
+  sum = 0
+
+  constructor(path: string) {
+    this.#descriptor = node().fs.openSync(path, "w+", PRIVATE_FILE)
+  }
+
+  write(bytes: Uint8Array): void {
+    const { crc32, fs } = node()
+    for (let at = 0; at < bytes.length;) at += fs.writeSync(this.#descriptor, bytes, at)
+    this.sum = crc32(bytes, this.sum)
+  }
+
+  /** Writes a length-prefixed value. */
+  value(value: unknown): void {
+    const bytes = node().v8.serialize(value)
+    this.write(new Uint8Array(Float64Array.of(bytes.length).buffer))
+    this.write(bytes)
+  }
+
+  /** Reads back bytes that were written. */
+  at(from: number, length: number): Uint8Array<ArrayBuffer> {
+    return bytesAt(this.#descriptor, from, length)
+  }
+
+  sync(): void {
+    node().fs.fsyncSync(this.#descriptor)
+  }
+
+  close(): void {
+    node().fs.closeSync(this.#descriptor)
+  }
+}
+
+/** Writes the checkpoint files of one thread. */
+export class Journal {
+  readonly #place: RunFolder
+  readonly #thread: number
+  #states: FileWriter | undefined
+
+  constructor(place: RunFolder, thread: number) {
+    this.#place = place
+    this.#thread = thread
+  }
+
+  /** Adds states, each as {@link RECORD} numbers. */
+  add(states: Int32Array): void {
+    withFileErrors(this.#place, () => {
+      this.#states ??= new FileWriter(pathOf(this.#place, this.#thread, "states"))
+      this.#states.write(new Uint8Array(states.buffer, states.byteOffset, states.byteLength))
+    })
+  }
+
+  /** Reads a journalled state. This also works after the journal is closed. */
+  record(state: number): Int32Array {
+    return withFileErrors(this.#place, () => {
+      const file = this.#states ?? new InputFile(pathOf(this.#place, this.#thread, "states"))
+      try {
+        return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
+      } finally {
+        if (file !== this.#states) file.close()
+      }
+    })
+  }
+
+  /** Fsyncs the journal, then atomically writes the header, the attachments and the frontier. */
+  checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>, attachments: Iterable<Int32Array> = []): void {
+    this.add(new Int32Array(0))
+    withFileErrors(this.#place, () => {
+      this.#states?.sync()
+      const path = (suffix: number | string) => pathOf(this.#place, this.#thread, suffix)
+      replaceFile(path(header.number % 2), path("unfinished"), (file) => {
+        file.value(header)
+        file.value(this.#states?.sum)
+        for (const attachment of attachments) file.value(attachment)
+        for (const transfer of waiting) file.value(transfer)
+        file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
+      })
+    })
+    // All threads have now written this run's first checkpoint, so earlier runs are obsolete.
+    if (this.#thread === 0 && header.number === 2) removeOtherRuns(this.#place.folder, this.#place.run)
+  }
+
+  close(): void {
+    this.#states?.close()
+    this.#states = undefined
+  }
+}
+
+const pathOf = ({ folder, run }: RunFolder, thread: number, suffix: number | string): string =>
+  node().join(folder, run, `${thread}.${suffix}`)
+
+/** Reads a file through one descriptor, so that a concurrent rename over its path has no effect. */
+class InputFile {
+  readonly #descriptor: number
+  readonly size: number
+
+  constructor(path: string) {
+    const { fs } = node()
+    this.#descriptor = fs.openSync(path, "r")
+    this.size = fs.fstatSync(this.#descriptor).size
+  }
+
+  /** Reads a range. The result is shorter if the file ends first. */
+  at(from: number, length: number): Uint8Array<ArrayBuffer> {
+    return bytesAt(this.#descriptor, from, length)
+  }
+
+  /** The first `length` bytes, in chunks. */
+  *bytes(length: number): Generator<Uint8Array<ArrayBuffer>> {
+    for (let at = 0; at < length; at += CHUNK) yield this.at(at, Math.min(CHUNK, length - at))
+  }
+
+  /** The length-prefixed values, in order. */
+  *values(): Generator<unknown> {
+    for (let at = 0; at < this.size - CHECKSUM_BYTES;) {
+      const [length = 0] = new Float64Array(this.at(at, LENGTH_BYTES).buffer)
+      yield node().v8.deserialize(this.at(at + LENGTH_BYTES, length))
+      at += LENGTH_BYTES + length
+    }
+  }
+
+  close(): void {
+    node().fs.closeSync(this.#descriptor)
+  }
+}
+
+/** One thread's part of a checkpoint, open for reading. */
+export class Part {
+  readonly thread: number
+  readonly header: PartHeader
+  readonly place: RunFolder
+  readonly #rest: InputFile
+  readonly #states: InputFile
+
+  private constructor(place: RunFolder, thread: number, rest: InputFile) {
+    this.place = place
+    this.thread = thread
+    this.#rest = rest
+    this.#states = new InputFile(pathOf(place, thread, "states"))
+    const [header] = rest.values()
+    this.header = header as PartHeader
+  }
+
+  /** Opens a part; `undefined` if it is missing or its checksum is wrong. */
+  static read(place: RunFolder, thread: number, parity: number): Part | undefined {
+    const { crc32, fs } = node()
+    const path = pathOf(place, thread, parity)
+    // A crash during the deletion of a checkpoint may leave only some of its files.
+    if (![path, pathOf(place, thread, "states")].every((path) => fs.existsSync(path))) return undefined
+    const file = new InputFile(path)
+    let sum = 0
+    for (const bytes of file.bytes(file.size)) sum = crc32(bytes, sum)
+    if (sum === CRC_RESIDUE) return new Part(place, thread, file)
+    file.close()
+    return undefined
+  }
+
+  /**
+   * The journalled states in chunks, each state as {@link RECORD} numbers.
+   *
+   * @throws CheckpointFailed after the last chunk, if the checksum is wrong.
+   */
+  *states(): Generator<Int32Array> {
+    const [, sum] = this.#rest.values()
+    let read = 0
+    for (const bytes of this.#states.bytes(4 * RECORD * this.header.states)) {
+      read = node().crc32(bytes, read)
+      yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
+    }
+    if (read !== sum) throw damaged(this.place.folder)
+  }
+
+  /** The arrays that a search with liveness properties has attached. */
+  attachments(): Iterator<Int32Array> {
+    return (this.#rest.values() as Generator<Int32Array>).drop(2).take(this.header.liveness?.attached ?? 0)
+  }
+
+  /** The stored frontier. */
+  *waiting(): Generator<StateTransfer> {
+    yield* (this.#rest.values() as Generator<StateTransfer>).drop(2 + (this.header.liveness?.attached ?? 0))
+  }
+
+  close(): void {
+    this.#rest.close()
+    this.#states.close()
+  }
+}
+
+/** The latest checkpoint of a run for which every thread has written its part, if any. */
+export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefined => {
+  const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
+    .toSorted((one, other) => other.header.number - one.header.number)
+  const candidates = firsts.map((first) => {
+    const { helpers, number } = first.header
+    const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
+    const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]
+    return { parts, isWhole: parts.length > others.length && parts.every(({ header }) => header.number === number) }
+  })
+  const last = candidates.find(({ isWhole }) => isWhole)
+  for (const one of candidates) if (one !== last) { for (const part of one.parts) part.close() }
+  return last?.parts
+}
+
+/**
+ * Whether a process has completed a checkpoint, readable or not. Parts are renamed into place, so a crash tears none;
+ * it can only leave the first checkpoint without the parts of other threads.
+ */
+export const hadCheckpoint = (place: RunFolder): boolean => {
+  const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))
+  if (hasEven || !hasOdd) return hasEven === true
+  const only = Part.read(place, 0, 1)
+  only?.close()
+  return only?.header.number !== 1
+}
+
+const RUN = /^run-\d+$/
+
+/** The `run-N` folders, newest first. */
+export const runsIn = (folder: string): ReadonlyArray<string> =>
+  node().fs.readdirSync(folder).filter((name) => RUN.test(name))
+    .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
+
+/** Deletes all `run-N` folders except `kept`. */
+export const removeOtherRuns = (folder: string, kept: string | undefined): void => {
+  const { fs, join } = node()
+  for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })
+}

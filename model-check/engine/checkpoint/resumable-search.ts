@@ -1,0 +1,303 @@
+/**
+ * A search with liveness properties and checkpoints. It runs on one thread, because liveness needs one numbering of all
+ * states.
+ *
+ * Its checkpoints are those of a parallel search, plus the labels of the states (`stored-labels.ts`). Steps are not
+ * stored: a cycle check recomputes the ones that it needs. A checkpoint is written before each cycle check, so an
+ * interrupted check is repeated, but no exploration is.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { Sample } from "../explore/depth-samples.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
+import type { Faults } from "../explore/minimal-faults.ts"
+import { inMemory } from "../explore/parts.ts"
+import type { LivenessSearch, SafetyResults } from "../explore/phased-search.ts"
+import { type SearchOptions, validate } from "../explore/search-options.ts"
+import { Memory } from "../memory.ts"
+import type { Progress, Report, Stopped } from "../report.ts"
+import type { Page } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import { type Batch, FingerprintSet } from "../state/visited-set.ts"
+import { FRONTIER_PAGE } from "../thresholds.ts"
+import { LevelFrontier } from "../transfer/level-frontier.ts"
+import { countsOf } from "../transfer/partial-report.ts"
+import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
+import { stateAfterPath } from "../transfer/portable-trace.ts"
+import type { StateVisitor } from "../transfer/state-transfer.ts"
+import { Sampler } from "./audit-sample.ts"
+import { audit } from "./audit.ts"
+import { type OpenFolder, release } from "./checkpoint-folder.ts"
+import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
+import type { Part } from "./checkpoint.ts"
+import { resume, samplesOf, verifyPath } from "./resume.ts"
+import { restoreLabels, storedLabels } from "./stored-labels.ts"
+import { isNearlyFull, isSuspension, type Suspension } from "./suspension.ts"
+
+/** Tests make these so small that random models have many pages and cycle checks. */
+export interface ResumableSizes {
+  /** The number of states per frontier page. */
+  readonly page: number
+  /** The minimum interval between checkpoints: in seconds, and also as a multiple of the last checkpoint's duration. */
+  readonly rest: number
+  readonly firstCheck?: number
+  readonly kernel?: number
+  readonly audit?: number
+}
+
+const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
+
+/** The milliseconds that an abandoned search has to finish its page. */
+const SUSPEND_TIMEOUT = 5_000
+
+/** A frontier that asks before each page whether the search continues. */
+class GuardedFrontier extends LevelFrontier {
+  /** Whether the current page is taken, but none of its states is expanded: a cycle check comes first. */
+  isHeldBack = false
+  readonly #mayTake: () => boolean
+
+  constructor(layout: Layout, room: number, see: StateVisitor, mayTake: () => boolean) {
+    super(layout, room, see)
+    this.#mayTake = mayTake
+  }
+
+  take(): boolean {
+    if (!this.#mayTake()) return false
+    this.turnIfDone()
+    return this.now.take()
+  }
+
+  turnIfDone(): void {
+    if (this.now.size === 0) this.turn()
+  }
+
+  override get waiting(): ReadonlyArray<Page> {
+    return this.isHeldBack && this.current.count > 0 ? [this.current, ...super.waiting] : super.waiting
+  }
+}
+
+/** One search of a model with liveness properties, by several processes in sequence. */
+export class ResumableSearch implements LivenessSearch {
+  safety: SafetyResults | undefined
+  loading = 0
+
+  readonly #model: Model<any>
+  readonly #options: SearchOptions
+  readonly #folder: OpenFolder
+  readonly #sizes: ResumableSizes
+  readonly #search: ExplicitSearch
+  readonly #writer: CheckpointWriter
+  readonly #traces: PartitionedTraceStore
+  readonly #visited: FingerprintSet
+  #frontier: GuardedFrontier | undefined
+  /** Whether it has found the initial states, and started to load its checkpoint if it has one. */
+  #hasStarted = false
+  #suspension: Suspension | undefined
+  /** The number of the last checkpoint, and the time from which the next one may be written. */
+  #checkpoint = 0
+  #due: number
+  /** The seconds of the earlier processes. */
+  #earlierSeconds = 0
+  /** How many decided properties have had their paths replayed. */
+  #replayed = 0
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SearchOptions, folder: OpenFolder, sizes = SIZES) {
+    validate(options)
+    this.#model = model
+    this.#options = options
+    this.#folder = folder
+    this.#sizes = sizes
+    this.#due = performance.now() + 1000 * sizes.rest
+    const memory = new Memory()
+    const traces = this.#traces = new PartitionedTraceStore(memory)
+    const visited = this.#visited = new FingerprintSet(memory, true, options.expectedStates)
+    const writer = this.#writer = new CheckpointWriter(folder.place, 0)
+    const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
+    // These limits would drop states or end in mid-page. They suspend the search between two pages instead.
+    const { maxDepth: _, maxSeconds: __, maxStates: ___, ...others } = options
+    this.#search = new ExplicitSearch(model, others, {
+      memory,
+      kernel: sizes.kernel,
+      cycles: { first: sizes.firstCheck, before: () => this.#write(true) },
+      stores: {
+        ...inMemory,
+        traces: () => traces,
+        frontier: (layout) => this.#frontier = new GuardedFrontier(layout, sizes.page, see, () => this.#mayTake()),
+        visited: () => ({
+          get count() {
+            return visited.count
+          },
+          insert: (batch) => {
+            visited.insert(batch)
+            writer.buffer(batch)
+          },
+        }),
+      },
+    })
+  }
+
+  /** As {@link LivenessSearch.run}. */
+  run(milliseconds: number, states?: number): boolean {
+    const { maxSeconds = Infinity } = this.#options
+    const left = 1000 * (maxSeconds - this.#search.progress().seconds + this.loading)
+    if (left <= 0) this.stop("max-seconds")
+    const isOver = this.#search.run(left > 0 ? Math.min(milliseconds, left) : milliseconds, states)
+    if (isOver) this.#replayFound()
+    return isOver
+  }
+
+  store(safety: SafetyResults): void {
+    this.safety = safety
+  }
+
+  get reached(): number {
+    return this.#search.reached
+  }
+
+  get nextCheck(): number {
+    return this.#search.nextCheck
+  }
+
+  get stopped(): Stopped | undefined {
+    return this.#search.stopped
+  }
+
+  /** Whether the search is expanding states, and so will come to a point at which it can write a checkpoint. */
+  get #isExploring(): boolean {
+    return this.stopped === undefined && !this.#search.exploration.isExplored && !this.#search.isCheckingCycles
+  }
+
+  /** As {@link Search.stop}. */
+  stop(why: Stopped): void {
+    if (this.#hasStarted && this.#isExploring && isSuspension(why)) this.#suspension ??= why
+    else this.#search.stop(why)
+  }
+
+  /**
+   * Between two pages: loads the checkpoint the first time, does any pending writes, and suspends the search at a
+   * limit.
+   */
+  #mayTake(): boolean {
+    // Cycle checks use the frontier too.
+    if (!this.#isExploring) return true
+    const { checks, counts, memory, questions: { slice } } = this.#search.exploration
+    const frontier = this.#frontier as GuardedFrontier
+    if (!this.#hasStarted) {
+      this.#hasStarted = true
+      const { parts = [] } = this.#folder
+      for (const part of parts) slice.whole(() => this.#load(part))
+    }
+    this.#replayFound()
+    this.#writer.flushIfFull(this.#traces)
+    frontier.turnIfDone()
+    if (frontier.size === 0) return true
+    const { maxDepth, maxStates = Infinity } = this.#options
+    if (counts.distinct > maxStates) this.#suspension ??= "max-states"
+    else if (frontier.isAtBound(maxDepth) && checks.stopDepth === Infinity) this.#suspension ??= "max-depth"
+    else if (isNearlyFull(memory)) this.#suspension ??= "memory"
+    if (this.#suspension !== undefined || performance.now() >= this.#due) this.#write(false)
+    counts.stopped = this.#suspension
+    return counts.stopped === undefined
+  }
+
+  get #checkpointed(): CheckpointedSearch {
+    const { exploration } = this.#search
+    const counts = () => countsOf(exploration, this.progress())
+    return { exploration, frontier: this.#frontier as GuardedFrontier, traces: this.#traces, counts }
+  }
+
+  #write(isBeforeCheck: boolean): void {
+    const { exploration } = this.#search
+    // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
+    if (exploration.checks.stopDepth < Infinity) return
+    const [frontier, startedAt] = [this.#frontier as GuardedFrontier, performance.now()]
+    const { attachments, liveness } = storedLabels(exploration, this.safety)
+    frontier.isHeldBack = isBeforeCheck
+    try {
+      const id = { number: ++this.#checkpoint, helpers: 0, isMidLevel: true, liveness }
+      this.#writer.checkpoint(this.#checkpointed, id, attachments)
+    } finally {
+      frontier.isHeldBack = false
+    }
+    const now = performance.now()
+    this.#due = now + this.#sizes.rest * Math.max(1000, now - startedAt)
+    // The search was to stop at the next page, and this checkpoint serves as well.
+    if (isBeforeCheck && !exploration.isExplored) exploration.counts.stopped = this.#suspension
+  }
+
+  #load(part: Part): void {
+    const [search, writer, startedAt] = [this.#checkpointed, this.#writer, performance.now()]
+    const lookUp = <A>(batches: Generator<Batch, A>): A => {
+      for (let next = batches.next();; next = batches.next()) {
+        if (next.done === true) return next.value
+        this.#visited.insert(next.value)
+      }
+    }
+    try {
+      const firstUses = lookUp(resume([part], search, writer))
+      const sampler = new Sampler(search, writer, { firstUses, size: this.#sizes.audit })
+      const audited = lookUp(audit(this.#model, { ...this.#options, symmetry: false }, sampler))
+      for (const one of samplesOf(search.frontier)) {
+        verifyPath(search.exploration, writer, one, this.#traces.path(one.state))
+      }
+      restoreLabels(search.exploration, part, audited)
+    } finally {
+      part.close()
+    }
+    // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
+    if (search.frontier.size === 0) search.exploration.questions.states = part.header.states
+    this.safety = part.header.liveness?.safety
+    this.#earlierSeconds = part.header.counts.seconds
+    this.loading = (performance.now() - startedAt) / 1000
+  }
+
+  /** Makes room in the layout for the values on the paths to findings, which an earlier process may have explored. */
+  #replayFound(): void {
+    const { exploration } = this.#search
+    const { checks: { found }, findings } = exploration
+    if (this.#folder.parts === undefined || found.size === this.#replayed) return
+    this.#replayed = found.size
+    for (const { instance, state } of found.values()) {
+      const { initial, instances } = this.#traces.path(state)
+      stateAfterPath(exploration, initial, instance < 0 ? instances : [...instances, instance])
+    }
+    findings.forgetTraces()
+  }
+
+  /** Writes a checkpoint if the search was abandoned, and releases the folder. */
+  end(): void {
+    const deadline = performance.now() + SUSPEND_TIMEOUT
+    try {
+      if (this.#hasStarted && this.#isExploring) this.stop("interrupted")
+      while (this.#hasStarted && this.#isExploring && performance.now() < deadline) this.#search.run(0)
+    } catch {
+      // There is no caller to report to, and the previous checkpoint is intact.
+    }
+    if (!this.#hasStarted) { for (const part of this.#folder.parts ?? []) part.close() }
+    this.#writer.close()
+    release(this.#folder.place.folder)
+  }
+
+  /** As {@link Search.progress}. */
+  progress(): Progress {
+    const progress = this.#search.progress()
+    return { ...progress, seconds: progress.seconds + this.#earlierSeconds }
+  }
+
+  /** As {@link Search.report}. */
+  report(): Report {
+    return { ...this.#search.report(), ...this.progress() }
+  }
+
+  /** As {@link Search.samples}. */
+  samples(): ReadonlyArray<Sample> {
+    return this.#search.samples()
+  }
+
+  /** As {@link Search.faults}. */
+  faults(property: string): Faults {
+    return this.#search.faults(property)
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * A search that is confined to the sample of a checkpoint. It enters a state only by the stored step, so it has the
+ * stored paths and depths, and under symmetry the stored member of each orbit.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import { DEPTH, FRESH, NUMBER } from "../abi.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import { inMemory, type Reducible } from "../explore/parts.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { LimitReached, Memory } from "../memory.ts"
+import { PagedFrontier } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import { type Batch, FingerprintSet, KNOWN, type VisitedSet } from "../state/visited-set.ts"
+import { nameOf } from "../transfer/portable-trace.ts"
+import type { AuditSample, SampledState } from "./audit-sample.ts"
+
+/** A batch of fingerprints, given their lanes. */
+export const batchOf = (lo: ReadonlyArray<number>, hi: ReadonlyArray<number>): Batch => ({
+  count: lo.length,
+  lo: Int32Array.from(lo),
+  hi: Int32Array.from(hi),
+  found: new Int32Array(lo.length),
+})
+
+/** A frontier that drops the states which the checkpointed search had not expanded yet. */
+class FilteredFrontier extends PagedFrontier {
+  readonly #isExpanded: (state: number) => boolean
+
+  constructor(layout: Layout, isExpanded: (state: number) => boolean) {
+    super(layout, "bfs")
+    this.#isExpanded = isExpanded
+  }
+
+  override take(): boolean {
+    while (super.take()) {
+      const { current, current: { count, words }, stride } = this
+      current.count = 0
+      for (let at = 0; at < count * stride; at += stride) {
+        if (this.#isExpanded(words[at + NUMBER]!)) words.copyWithin(current.count++ * stride, at, at + stride)
+      }
+      if (current.count > 0) return true
+    }
+    return false
+  }
+}
+
+/** The exploration of a sample, for which it serves as the visited set. */
+export class SampleSearch implements VisitedSet {
+  readonly exploration: Exploration
+  /** The ids of the sampled states. A state's *index* is its position here; those in `outside` follow. */
+  readonly ids: ReadonlyArray<number>
+  /** The fingerprints of the successors that are not in the sample. */
+  readonly outside = { lo: new Array<number>(), hi: new Array<number>() }
+  /** The ids, by the numbers that this search gives the states. */
+  readonly reached: Array<number> = []
+  /** By id: the least depth at which a step has led to a sampled state. */
+  readonly depths = new Map<number, number>()
+  /** With liveness properties: the id of the source of each step, and the index of its target. */
+  readonly steps = { from: new Array<number>(), to: new Array<number>() }
+  /** Whether some state has a shorter path than the stored one. */
+  hasShortcut = false
+
+  /** By index: the sampled states that are not reached yet. */
+  readonly #pending: Array<SampledState | undefined>
+  readonly #indices = new FingerprintSet(new Memory(), true)
+  readonly #names: Array<string> = []
+  #components: Reducible | undefined
+
+  /** @throws a ModelError. */
+  constructor(
+    model: Model<any>,
+    { onCall, seed = 0, symmetry }: SearchOptions,
+    samples: ReadonlyArray<AuditSample>,
+    unexpanded: ReadonlySet<number>,
+  ) {
+    this.ids = samples.flatMap(({ states }) => [...states.keys()])
+    const states = this.#pending = samples.flatMap(({ states }) => [...states.values()])
+    this.#indices.insert(batchOf(states.map(([lo]) => lo), states.map(([, hi]) => hi)))
+    const isExpanded = (state: number) => !unexpanded.has(this.reached[state]!)
+    const options = { keepGoing: true, seed, ...(symmetry !== undefined && { symmetry }), ...(onCall && { onCall }) }
+    this.exploration = new ExplicitSearch(model, options, {
+      kernel: Infinity,
+      cycles: { first: Infinity },
+      inspect: (components) => void (this.#components = components),
+      stores: { ...inMemory, visited: () => this, frontier: (layout) => new FilteredFrontier(layout, isExpanded) },
+    }).exploration
+  }
+
+  /**
+   * Explores and labels the sample, without a search for cycles.
+   *
+   * @throws a ModelError; LimitReached.
+   */
+  run(): void {
+    this.exploration.questions.slice.begin(Infinity)
+    while (this.exploration.next());
+    if (this.exploration.counts.stopped !== undefined) throw new LimitReached()
+  }
+
+  get count(): number {
+    return this.reached.length
+  }
+
+  insert(batch: Batch): void {
+    const { frontier: { current: { words }, stride }, successors } = this.#components!
+    const isInitial = successors.count === 0
+    this.#indices.insert(batch)
+    for (let at = 0; at < batch.count; at++) {
+      const index = batch.found[at] === FRESH ? this.#addOutside(batch.lo[at]!, batch.hi[at]!) : batch.found[at]!
+      const record = successors.parents[at]! * stride
+      const isEntered = isInitial
+        ? this.#enters(index, -1, -1, 1)
+        : this.#enters(
+          index,
+          this.reached[words[record + NUMBER]!]!,
+          successors.instances[at]!,
+          words[record + DEPTH]! + 1,
+        )
+      batch.found[at] = isEntered ? FRESH : KNOWN
+    }
+  }
+
+  #addOutside(lo: number, hi: number): number {
+    this.outside.lo.push(lo)
+    return this.ids.length + this.outside.hi.push(hi) - 1
+  }
+
+  /** Notes a step, and returns whether it is the stored step to a sampled state. */
+  #enters(index: number, from: number, instance: number, depth: number): boolean {
+    if (from >= 0 && this.exploration.liveness !== undefined) {
+      this.steps.from.push(from)
+      this.steps.to.push(index)
+    }
+    const state = this.#pending[index]
+    if (state === undefined) return false
+    const [id, [, , parent, step]] = [this.ids[index]!, state]
+    if (!this.depths.has(id)) this.depths.set(id, depth)
+    if (parent !== from) return false
+    if (from >= 0 && step !== (this.#names[instance] ??= nameOf(this.exploration, instance))) return false
+    this.hasShortcut ||= this.depths.get(id)! < depth
+    this.#pending[index] = undefined
+    this.reached.push(id)
+    return true
+  }
+}

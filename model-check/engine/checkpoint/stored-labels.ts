@@ -1,0 +1,88 @@
+/**
+ * The labels of a liveness search in a checkpoint. They are attached to its part: first the chunks of `labels.ts`, then
+ * for each refinement with liveness the numbers of the abstract states.
+ *
+ * A label is never computed twice, so a resumed search compares a sample with the model: a function may depend on a
+ * value that its source text does not show.
+ *
+ * @module
+ */
+import type { ModelCall } from "../../../src/model/errors.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import type { SafetyResults } from "../explore/phased-search.ts"
+import type { LivenessChecker } from "../liveness/liveness.ts"
+import { AUDITED_STEPS } from "../thresholds.ts"
+import type { Audited } from "./audit.ts"
+import { behavesDifferently, differentSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
+
+/** How many abstract state numbers one attachment holds. */
+const CHUNK = 2 ** 16
+
+/** Identifies the predicate at each position of a label. */
+const meaningOf = ({ asked, countsStutters }: LivenessChecker): string =>
+  encode([countsStutters, asked.map(({ asked: { kind, name, parameters } }) => [kind, name, parameters])])
+
+function* chunksOf(numbers: ReadonlyArray<number>): Generator<Int32Array> {
+  for (let at = 0; at < numbers.length; at += CHUNK) yield Int32Array.from(numbers.slice(at, at + CHUNK))
+}
+
+/** The header fields and attachments that a checkpoint stores for liveness. */
+export const storedLabels = (
+  { cycles, liveness }: Exploration,
+  safety: SafetyResults | undefined,
+): { readonly liveness: StoredLiveness; readonly attachments: Iterable<Int32Array> } => {
+  const checker = liveness as LivenessChecker
+  const { abstractStates, labels, levels } = checker.recorded
+  const { chunks } = labels
+  const attached = chunks.length + abstractStates.length * Math.ceil(labels.states / CHUNK)
+  function* attachments(): Generator<Int32Array> {
+    yield* chunks
+    for (const numbers of abstractStates) yield* chunksOf(numbers)
+  }
+  const stored = { meaning: meaningOf(checker), levels, nextCheck: cycles?.next ?? 0, attached }
+  return { liveness: { ...stored, ...(safety !== undefined && { safety }) }, attachments: attachments() }
+}
+
+const changedResult = ({ kind, name }: ModelCall): string =>
+  `${kind === "constraint" ? "a bound of the model" : `the property ${name}`} has a different result in a stored state`
+
+/** How the stored labels differ from those that the audit has given its sample. */
+const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audited): string | undefined => {
+  const { exploration, reached, steps } = search
+  const changed = checker.firstDifference(exploration.liveness!, reached)
+  if (changed === "steps") return "a stored state has different steps"
+  if (changed !== undefined) return changedResult(changed)
+  const isKnown = steps.from.every((from, step) => checker.accountsFor(from, numbers[steps.to[step]!]!))
+  return isKnown ? undefined : "a stored state has a new step to an earlier state"
+}
+
+/** The same for the first state with each label, since the sample may lack a rare one. */
+const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): string | undefined => {
+  const classes = new Set<number>()
+  for (let state = 0, steps = 0; state < checker.states && steps <= AUDITED_STEPS; state++) {
+    if (classes.size === classes.add(checker.classOf(state)).size) continue
+    const changed = checker.firstChanged(state, paths.vector(state))
+    if (changed !== undefined) return changedResult(changed)
+    steps += checker.depthOf(state)
+  }
+  return undefined
+}
+
+/**
+ * Gives the states of a resumed search their labels.
+ *
+ * @throws CheckpointFailed if the model labels states differently now; a ModelError; LimitReached.
+ */
+export const restoreLabels = (exploration: Exploration, part: Part, audited: Audited): void => {
+  const { counts, cycles, liveness, paths } = exploration
+  const checker = liveness as LivenessChecker
+  const stored = part.header.liveness
+  if (stored?.meaning !== meaningOf(checker)) {
+    throw differentSearch(part.place.folder, "the liveness properties, their order or their arguments have changed")
+  }
+  checker.restore(counts.distinct, stored.levels, part.attachments(), (state) => paths.vector(state))
+  if (cycles !== undefined) cycles.next = stored.nextCheck
+  const difference = differenceInSample(checker, audited) ?? differenceInClasses(checker, exploration)
+  if (difference !== undefined) throw behavesDifferently(part.place.folder, difference)
+}

@@ -1,0 +1,343 @@
+/**
+ * Fair-cycle search: looks for a fair behaviour that stays forever in states where a liveness guarantee is unmet. Those
+ * states are expanded a second time.
+ *
+ * @module
+ */
+import type { Fairness } from "../../../src/model/actions/action.ts"
+import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
+import type { Lasso } from "../check/checks.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { ENTRY_BATCH, MAX_SUBGRAPHS, STEM_WORK } from "../thresholds.ts"
+import { type Expander, type Follow, NOWHERE, UNKNOWN } from "./expander.ts"
+import { FairComponents } from "./fair-components.ts"
+import { Cycles } from "./lasso.ts"
+import type { Obligations, Role } from "./obligations.ts"
+import { StepGraph } from "./step-graph.ts"
+
+/** The state at which the constraint, or another bound of the model, cuts off a potential lasso. */
+export interface CutOff {
+  readonly state: number
+  readonly isOutside: boolean
+}
+
+/** Distinguishes a lasso from a cut-off. */
+export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in found
+
+/** The length of a lasso; infinite for a cut-off, so that any lasso is preferred. */
+export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? found.length : Infinity
+
+/**
+ * The shape of a liveness violation: from an `isEntry` state on, the behaviour stays in `isWithin` states forever, and
+ * visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
+ */
+export interface ViolationPattern {
+  readonly isWithin: (state: number) => boolean
+  readonly isEntry: (state: number) => boolean
+  readonly isVisited: (state: number) => boolean
+  /** A second kind of state to visit infinitely often. If set, only a lasso is a meaningful result. */
+  readonly isAlsoVisited?: (state: number) => boolean
+  /** Whether a step may be taken only finitely often. Default: no step is restricted. */
+  readonly avoids?: (from: number, to: number) => boolean
+}
+
+/** Peak memory per state and per step while the graph is built, in bytes. */
+const PER_STATE = 64
+const PER_STEP = 24
+
+/** The bytes that a fair-cycle search may need in a graph of this size. */
+export const bytesFor = (states: number, steps: number): number => PER_STATE * states + PER_STEP * steps
+
+const always = () => true
+
+const NOT_REACHED = 0
+const ENTERED = -1
+
+/** The breadth-first tree of the states in which a violating behaviour can stay. */
+interface StemTree {
+  /** The states by distance from an initial state, and the end index of each distance. */
+  readonly states: Int32Array
+  readonly ends: ReadonlyArray<number>
+  /** Per state: its incoming step plus 1, and its predecessor. */
+  readonly step: Int32Array<ArrayBuffer>
+  readonly before: Int32Array<ArrayBuffer>
+}
+
+/** A view of a search's states, or of a prefix of them. */
+export interface Explored {
+  readonly states: number
+  /** An upper bound on the number of steps out of these states. */
+  readonly steps: number
+  readonly expander: (obligations: Obligations) => Expander
+  /** Whether a state was expanded: false if it is outside the constraint or still queued. */
+  readonly isExpanded: (state: number) => boolean
+  /** Whether a state has unexplored successors, because it is outside the constraint or at another bound. */
+  readonly isCutOff: (state: number) => boolean
+  /** Whether a bound hides some behaviours from a state, while a lasso through it remains valid. */
+  readonly isPartial: (state: number) => boolean
+  /** Whether only an exhausted process budget or stopped time prevents further steps from a state. */
+  readonly isSpent: (state: number) => boolean
+  /** The number of the first state at a zero-based depth; the state count if there is no such level. */
+  readonly level: (depth: number) => number
+  /** Whether a lasso is no longer worth shortening. */
+  readonly isOutOfTime: () => boolean
+}
+
+/** Finds fair lassos among the states of a search. */
+export class FairCycleSearch {
+  /** Receives each lasso as soon as it is known, since a limit may end the search for a shorter one. */
+  onLasso: (lasso: Lasso) => void = () => {}
+
+  readonly #obligations: Obligations
+  readonly #transitions: Transitions
+  readonly #explored: Explored
+  /** The number of subgraphs requested, and the whole graph once it is worth caching. */
+  #subgraphs = 0
+  #all: StepGraph | undefined
+  /** Whether every successor encountered is a known state. */
+  #isWhole = true
+
+  constructor(obligations: Obligations, transitions: Transitions, explored: Explored) {
+    this.#obligations = obligations
+    this.#transitions = transitions
+    this.#explored = explored
+  }
+
+  /** Finds a shortest lasso that violates a liveness property, or else a cut-off that may hide one. */
+  *decide(
+    kind: LivenessKind,
+    isDone: (state: number) => boolean,
+    isTriggered: (state: number) => boolean,
+  ): Generator<undefined, Lasso | CutOff | undefined> {
+    const isMissing = (state: number) => !isDone(state)
+    switch (kind) {
+      case "eventually": {
+        const isEntry = (state: number) => state < this.#explored.level(1)
+        return yield* this.#find({ isWithin: isMissing, isEntry, isVisited: always })
+      }
+      case "infinitelyOften":
+        return (yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: always })) ?? this.cutOff()
+      case "eventuallyAlways":
+        return (yield* this.#find({ isWithin: always, isEntry: always, isVisited: isMissing })) ?? this.cutOff()
+      case "leadsTo": {
+        const found = yield* this.#find({ isWithin: isMissing, isEntry: isTriggered, isVisited: always })
+        if (found === undefined || !isLasso(found)) return found
+        // A lasso may be shorter if the trigger lies within its cycle.
+        const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isTriggered })
+        return other !== undefined && lengthOf(other) < found.length ? other : found
+      }
+      case "leadsToAlways": {
+        const pattern = { isWithin: always, isEntry: isTriggered, isVisited: isMissing }
+        const found = yield* this.#find(pattern)
+        if (found === undefined || !isLasso(found)) return found
+        // A lasso may be shorter if the trigger lies within its cycle.
+        const inCycle = yield* this.#find({ ...pattern, isEntry: always, isAlsoVisited: isTriggered })
+        return inCycle !== undefined && lengthOf(inCycle) < found.length ? inCycle : found
+      }
+    }
+  }
+
+  /** Like {@link decide}, for a weak or strong fairness condition. */
+  *unfair(
+    strength: Fairness,
+    isEnabled: (state: number) => boolean,
+    isTaken: (from: number, to: number) => boolean,
+  ): Generator<undefined, Lasso | CutOff | undefined> {
+    const [isWithin, isVisited] = strength === "weak" ? [isEnabled, always] : [always, isEnabled]
+    return (yield* this.#find({ isWithin, isEntry: always, isVisited, avoids: isTaken })) ?? this.cutOff()
+  }
+
+  /** Finds any cut-off. A recurrence or persistence property could fail beyond it, and so is undecided. */
+  cutOff(): CutOff | undefined {
+    for (let state = 0; state < this.#explored.states; state++) {
+      if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
+    }
+    return undefined
+  }
+
+  #isOpen(state: number): boolean {
+    return this.#explored.isCutOff(state) || this.#explored.isPartial(state)
+  }
+
+  #role(graph: StepGraph, step: number): Role {
+    return this.#obligations.roles[graph.role(step)] as Role
+  }
+
+  /** Finds a shortest fair lasso that matches the pattern, or else a cut-off. */
+  *#find(pattern: ViolationPattern): Generator<undefined, Lasso | CutOff | undefined> {
+    const { memory } = this.#transitions.layout
+    const graph = yield* this.#graph(pattern)
+    const { avoids = () => false } = pattern
+    graph.mayRecur = (from, step) =>
+      this.#role(graph, step).mayRecur &&
+      !avoids(graph.number(from), graph.number(graph.to[step] as number))
+    const stems = yield* this.#stems(pattern, graph)
+    const open = stems.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
+    const isCutOff = (state: number) => this.#explored.isCutOff(graph.number(state))
+    const isSpent = (state: number) => this.#explored.isSpent(graph.number(state))
+    const isVisited = (state: number) => pattern.isVisited(graph.number(state))
+    const obligations = this.#obligations
+    const components = new FairComponents(graph, obligations, memory)
+    const isPossible = yield* components.find(open, isVisited, (state) => isCutOff(state) || isSpent(state))
+    const { isAlsoVisited = always } = pattern
+    const cycles = new Cycles(graph, obligations, components, isVisited, (state) => isAlsoVisited(graph.number(state)))
+    const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
+    let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
+    if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
+      // A budget leaves a property undecided only if a behaviour violates it by staying where the budget is exhausted.
+      // Pending obligations are ignored: with time stopped they could never be fulfilled, and would hide that
+      // behaviour.
+      const spent = open.filter(isSpent)
+      yield* components.find(spent, isVisited, () => false, false)
+      end = spent.find((state) => components.of(state) !== undefined)
+    }
+    const cut = end !== undefined
+      ? { state: graph.number(end), isOutside: !this.#explored.isExpanded(graph.number(end)) }
+      : this.#isWhole
+      ? undefined
+      : { state: 0, isOutside: true }
+    components.free()
+    memory.free(stems.step)
+    memory.free(stems.before)
+    if (graph !== this.#all) graph.free()
+    return lasso ?? cut
+  }
+
+  /** Releases the cached graph. */
+  free(): void {
+    this.#all?.free()
+    this.#all = undefined
+  }
+
+  /**
+   * A graph that contains the pattern's states. After `MAX_SUBGRAPHS` requests, the whole graph is built once and
+   * reused, if it fits in memory.
+   */
+  *#graph(pattern: ViolationPattern): Generator<undefined, StepGraph> {
+    if (this.#all !== undefined) return this.#all
+    const { states, steps } = this.#explored
+    const buildsWhole = ++this.#subgraphs > MAX_SUBGRAPHS &&
+      this.#transitions.layout.memory.fits(bytesFor(states, steps))
+    const everything: ViolationPattern = {
+      isWithin: always,
+      isEntry: (state) => state < this.#explored.level(1),
+      isVisited: always,
+    }
+    const graph = yield* this.#explore(buildsWhole ? everything : pattern)
+    if (buildsWhole) this.#all = graph
+    return graph
+  }
+
+  /** Builds the subgraph of a pattern. Steps that leave it are recorded only if they enable an obligation. */
+  *#explore({ isEntry, isWithin }: ViolationPattern): Generator<undefined, StepGraph> {
+    const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
+    const expander = this.#explored.expander(this.#obligations)
+    const isNew = (state: number) => graph.add(state) && this.#explored.isExpanded(state)
+    const follow: Follow = (from, role, to) => {
+      if (to === UNKNOWN) this.#isWhole = false
+      const stays = to >= 0 && isWithin(to)
+      if (stays || (this.#obligations.roles[role] as Role).enables.length > 0) {
+        graph.step(from, role, stays ? to : NOWHERE)
+      }
+      return stays && isNew(to)
+    }
+    let waiting = 0
+    for (let state = 0; state < this.#explored.states; state++) {
+      if (!isEntry(state) || !isWithin(state) || !isNew(state)) continue
+      expander.add(state)
+      if (++waiting % ENTRY_BATCH === 0) yield* expander.run(follow)
+    }
+    yield* expander.run(follow)
+    graph.order()
+    return graph
+  }
+
+  /** Breadth-first search for the shortest stem to each state in which a violating behaviour can stay. */
+  *#stems({ isEntry, isWithin }: ViolationPattern, graph: StepGraph): Generator<undefined, StemTree> {
+    const { memory } = this.#transitions.layout
+    const queue = memory.words(graph.states)
+    const [step, before] = [memory.words(graph.states), memory.words(graph.states)]
+    const ends: Array<number> = []
+    let [count, at, entry] = [0, 0, 0]
+    while (at < count || entry < graph.states) {
+      // Add the entry states whose depth equals the current distance.
+      for (const end = graph.below(this.#explored.level(ends.length + 1)); entry < end; entry++) {
+        const number = graph.number(entry)
+        if (step[entry] !== NOT_REACHED || !isWithin(number) || !isEntry(number)) continue
+        step[entry] = ENTERED
+        queue[count++] = entry
+      }
+      const end = count
+      for (; at < end; at++) {
+        const state = queue[at] as number
+        for (let next = graph.begin(state); next < graph.end(state); next++) {
+          const to = graph.to[next] as number
+          if (to < 0 || step[to] !== NOT_REACHED || !isWithin(graph.number(to))) continue
+          step[to] = next + 1
+          before[to] = state
+          queue[count++] = to
+        }
+        if (at % STEM_WORK === 0) yield
+      }
+      ends.push(end)
+    }
+    const states = queue.slice(0, count)
+    memory.free(queue)
+    return { states, ends, step, before }
+  }
+
+  /** The shortest lasso into the fair components. It pauses only after it has reported some lasso. */
+  *#shortest(
+    graph: StepGraph,
+    stems: StemTree,
+    components: FairComponents,
+    cycles: Cycles,
+  ): Generator<undefined, Lasso | undefined> {
+    const { ends, states } = stems
+    let best: Lasso | undefined
+    let distance = 0
+    const report = (state: number, cycle: ReadonlyArray<number>): Lasso => {
+      const lasso = this.#lasso(graph, stems, cycles, state, cycle, distance + Math.max(1, cycle.length))
+      this.onLasso(lasso)
+      return lasso
+    }
+    for (let index = 0; index < states.length && (best === undefined || cycles.hasBudget); index++) {
+      while (index >= (ends[distance] as number)) distance++
+      if (best !== undefined && distance + 1 >= best.length) break
+      const state = states[index] as number
+      const component = components.of(state)
+      if (component === undefined || !cycles.isPossibleIn(component)) continue
+      const search = cycles.shortest(state, (best?.length ?? Infinity) - distance)
+      let turn = search.next()
+      for (; turn.done !== true; turn = search.next()) {
+        best ??= report(state, cycles.greedy(state))
+        if (this.#explored.isOutOfTime()) return best
+        yield
+      }
+      if (turn.value !== undefined) best = report(state, turn.value)
+      best ??= report(state, cycles.greedy(state))
+    }
+    return best
+  }
+
+  #lasso(
+    graph: StepGraph,
+    { before, step }: StemTree,
+    cycles: Cycles,
+    state: number,
+    cycle: ReadonlyArray<number>,
+    length: number,
+  ): Lasso {
+    const stem: Array<number> = []
+    let entry = state
+    for (; step[entry] !== ENTERED; entry = before[entry] as number) stem.push((step[entry] as number) - 1)
+    const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#role(graph, step).instance)
+    return {
+      state: graph.number(entry),
+      stem: instances(stem.toReversed()),
+      cycle: instances(cycle),
+      length,
+      fairness: cycles.fairness(state, cycle),
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * The liveness guarantees of an abstract model, as a refinement carries them over.
+ *
+ * The mapping takes each state to an abstract state, which is numbered here. Every fair behaviour must satisfy the
+ * fairness assumptions and liveness properties of the abstract model on those states.
+ *
+ * @module
+ */
+import type { Refines } from "../../../src/model/model.ts"
+import type { Liveness } from "../../../src/model/properties/liveness.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { show } from "../../../src/model/values/show.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import { bind, type Bound } from "../step/bindings.ts"
+import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
+import { type Evaluate, evaluator } from "../step/evaluator.ts"
+import { fairSteps } from "./fair-steps.ts"
+import { type Numbered, Obligations } from "./obligations.ts"
+
+/** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
+export type AbstractGuarantee =
+  | {
+    readonly words: string
+    readonly kind: Liveness["kind"]
+    readonly holds: (state: number) => boolean
+    readonly after: (state: number) => boolean
+  }
+  | {
+    readonly words: string
+    readonly kind: "weak" | "strong"
+    readonly isEnabled: (state: number) => boolean
+    readonly isTaken: (from: number, to: number) => boolean
+  }
+
+const formatCall = (name: string, parameters: Bound): string => {
+  const args = Object.entries(parameters).map(([parameter, value]) =>
+    `${parameter}: ${typeof value === "object" ? show(value) : String(value)}`
+  ).join(", ")
+  return args === "" ? name : `${name}(${args})`
+}
+
+/** The abstract side of one refinement. */
+export class RefinedLiveness {
+  readonly property: string
+  /** The memoised call that maps a state to its abstract state's number. */
+  readonly question: MemoizedCall
+
+  readonly #abstract: CompiledModel
+  readonly #evaluate: Evaluate
+  readonly #states: Array<CompiledState> = []
+  readonly #numbers = new Map<string, number>()
+
+  constructor(questions: CallCache, property: string, { abstract, mapping }: Refines) {
+    this.property = property
+    this.#abstract = new CompiledModel(abstract, questions.layout.memory)
+    this.#evaluate = evaluator(abstract)
+    const asked = { kind: "mapping", name: property, parameters: {} } as const
+    this.question = questions.add({
+      asked,
+      steps: false,
+      isDerived: true,
+      answer: () =>
+        questions.run(asked, () => {
+          const [s] = questions.recorder.views
+          return this.#number(Object.fromEntries(Object.entries(mapping).map(([name, of]) => [name, of(s)])))
+        }),
+      show: (number) => encode(this.#abstract.plain(this.#states[number] as CompiledState)),
+    })
+  }
+
+  /** All guarantees, evaluated on the abstract states seen so far. */
+  all(): ReadonlyArray<AbstractGuarantee> {
+    return [...this.#fairness(), ...this.#liveness()]
+  }
+
+  #number(given: { readonly [variable: string]: unknown }): number {
+    const state = this.#abstract.state(given)
+    const fingerprint = this.#abstract.fingerprint(state)
+    const number = this.#numbers.get(fingerprint) ?? this.#states.push(state) - 1
+    this.#numbers.set(fingerprint, number)
+    return number
+  }
+
+  #fairness(): ReadonlyArray<AbstractGuarantee> {
+    const obligations = new Obligations(this.#abstract.model, this.#abstract.transitions)
+    const fingerprints = this.#states.map((state) => this.#abstract.fingerprint(state))
+    const states = this.#states.map((state) => fairSteps(this.#abstract, obligations, state))
+    return [...new Set(states.flatMap(({ enables }) => [...enables]))].map((obligation) => {
+      const { action, parameters, strength } = obligations.all[obligation] as Numbered
+      const fulfilling = states.map(({ steps }) =>
+        steps.filter(({ role }) => obligations.fulfilledBy(role).has(obligation)).map(({ to }) => to)
+      )
+      // If an abstract stutter fulfils the obligation, being in the state is enough.
+      const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state] as string))
+      return {
+        words: `${strength} fairness of ${formatCall(action, parameters)}`,
+        kind: strength,
+        isEnabled: (state) => states[state]?.enables.has(obligation) === true && isFulfilledIn[state] === false,
+        isTaken: (from, to) =>
+          isFulfilledIn[from] === true || fulfilling[from]?.includes(fingerprints[to] as string) === true,
+      }
+    })
+  }
+
+  #liveness(): ReadonlyArray<AbstractGuarantee> {
+    const { layout, model } = this.#abstract
+    const states = this.#states.map((state) => this.#abstract.plain(state))
+    return Object.entries(model.properties).flatMap(([name, property]) => {
+      if (property.about !== "cycles") return []
+      const guarantees: Array<AbstractGuarantee> = []
+      bind(layout, `property ${name}`, property.parameters, (parameters) => {
+        const isTrue = (of: Liveness["holds"]) => {
+          const answers = states.map((state) => this.#evaluate(state, name, (s) => of(s, parameters)))
+          return (state: number) => answers[state] === true
+        }
+        guarantees.push({
+          words: formatCall(name, parameters),
+          kind: property.kind,
+          holds: isTrue(property.holds),
+          after: property.after === undefined ? () => true : isTrue(property.after),
+        })
+      })
+      return guarantees
+    })
+  }
+}

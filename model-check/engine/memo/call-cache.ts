@@ -1,0 +1,576 @@
+/**
+ * Memoised calls: a user's function with its arguments bound, evaluated once per distinct sequence of reads.
+ *
+ * The result is looked up in the call's decision tree. On a miss, the function runs and the tree learns the new path. A
+ * function that reads too much to benefit from its tree is evaluated *directly* from then on.
+ *
+ * @module
+ */
+import type { DependentParameters } from "../../../src/model/actions/action.ts"
+import {
+  FunctionThrew,
+  ImpureFunction,
+  InputMutated,
+  InvalidDefinition,
+  LostUpdate,
+  MissingVariable,
+  type ModelCall,
+  NeverEqual,
+  NotSymmetric,
+  OrderDependent,
+  SpreadSequence,
+  UndeclaredRead,
+  UnencodableValue,
+  UnknownVariable,
+  UnsoundView,
+  ValueOutsideDomain,
+} from "../../../src/model/errors.ts"
+import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scope.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { userLocationOf } from "../../../src/model/user-code.ts"
+import { LimitReached } from "../memory.ts"
+import { Slice } from "../slice.ts"
+import type { InsertionOrders } from "../state/insertion-orders.ts"
+import { type Layout, OutsideDomain } from "../state/layout.ts"
+import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
+import type { SymmetricNames } from "../state/symmetric-names.ts"
+import {
+  ALL_TREES_BYTES,
+  ALL_TREES_SHARE,
+  FEW_BYTES,
+  FEW_FULL_PATHS,
+  LONG_PATH,
+  LONG_PATHS,
+  MAX_MISS_RATE,
+  MAX_TREE_BYTES,
+  TREE_ALLOWANCE,
+  YOUNG_PATHS,
+} from "../thresholds.ts"
+import { ArgumentTracker } from "./argument-tracking.ts"
+import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
+import { OrderAudit } from "./order-audit.ts"
+import { ComparedWhole, InvalidLookup, Recorder } from "./recorder.ts"
+import { ReorderedCall } from "./reordered-call.ts"
+import { Undeclared } from "./views.ts"
+
+/** The number of initial calls per function that are repeated immediately, as a purity check. */
+const PURITY_CHECKS = 8
+
+/** Errors that already carry their full context, and are rethrown unchanged. */
+const PASS_THROUGH_ERRORS = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
+
+const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
+
+/** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
+export class BindingFailed extends Error {
+  readonly reason: unknown
+  constructor(reason: unknown) {
+    super()
+    this.reason = reason
+  }
+}
+
+/** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
+export interface ResultDecoder {
+  readonly layout: Layout
+  readonly kind: (answer: number) => number
+  readonly writes: (answer: number) => ReadonlyArray<number>
+}
+
+/** Actions or properties, by name. */
+export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
+
+/** Verifies results before they are memoised. */
+export interface Prover {
+  readonly names: SymmetricNames
+  /** Registers a call before it is first evaluated. */
+  add(memoized: MemoizedCall): void
+  /**
+   * Checks the instances that may never be evaluated. Call it once the parameters are bound.
+   *
+   * @throws a ModelError.
+   */
+  assertClosed(kind: "action" | "property", definitions: Parameterised): void
+  /**
+   * Evaluates a call on the loaded states, and verifies the result. Unless the call is direct, the recorder's log then
+   * holds the reads of both the evaluation and the verification.
+   *
+   * @throws a ModelError, or `PermutedWitness` when searching for an example.
+   */
+  answer(question: MemoizedCall): number
+}
+
+/** Statistics of one function, across all its arguments. */
+interface FunctionStats {
+  /** The number of calls repeated as a purity check. */
+  askedTwice: number
+  hasRead: boolean
+  /** The state objects that it received but did not read, from the first call that had any. */
+  unread: string | undefined
+}
+
+/** One user's function with its arguments bound. */
+export interface MemoizedCall {
+  readonly asked: ModelCall
+  readonly tree: number
+  /** Whether it reads the states before and after a step. */
+  readonly steps: boolean
+  /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
+  readonly answer: () => number
+  /** Formats a result for error messages. */
+  readonly show: (answer: number) => string
+  /** Distinguishes calls that each compute one part of a whole. It is the suffix of the call's name. */
+  readonly part?: string | undefined
+  /** The result that makes a state an example, if the property looks for one. */
+  readonly example?: number | undefined
+  /** Decodes the results, if they stand for writes to a state. */
+  readonly says?: ResultDecoder | undefined
+  /** Whether a result comes from a call that was cut short, and so does not count as a purity check. */
+  readonly isPartial?: ((answer: number) => boolean) | undefined
+  /** Whether it only repeats another memoised call, and so needs no order audit. */
+  readonly isDerived?: boolean | undefined
+  /** Shared by all memoised calls of the same function. */
+  readonly calls: FunctionStats
+  /** Whether its arguments hold an instance of a class. */
+  readonly hasInstances: boolean
+  /** Set when the tree is abandoned in favour of direct evaluation. */
+  direct: boolean
+  /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
+  wholes: number
+  /** The unit of work and the result of the last direct evaluation, so that a resumed unit does not repeat the call. */
+  keptIn: number
+  kept: number
+}
+
+/** The result and the read log of one call. */
+interface Run {
+  readonly answer: number
+  readonly log: ReadonlyArray<number>
+}
+
+const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(names.values())].join(" or ")
+
+/** The context in which a model's functions are called. */
+export interface CallContext {
+  /** The time slice that limits the calls. */
+  readonly slice?: Slice
+  /** Called before each call of a user's function. If it returns a function, that is called afterwards. */
+  readonly onCall?: ((asked: ModelCall, caller: CallCache) => void) | undefined
+  /** Whether the model is the abstract model of a refinement. */
+  readonly isAbstract?: boolean
+  /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
+  readonly refinedBy?: InsertionOrders
+  /** Builds the trace to the current state or step, for errors: see {@link CallCache.about}. */
+  readonly trace?: (state: number, instance: number) => Trace
+}
+
+/** Calls the functions of a model, and memoises their results. */
+export class CallCache {
+  readonly layout: Layout
+  readonly recorder: Recorder
+  readonly trees: DecisionTrees
+  readonly orderAudit: OrderAudit
+  /** The time slice that limits the calls. */
+  readonly slice: Slice
+  /** Optionally verifies results. It must be set before the first call. */
+  prover: Prover | undefined
+  /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
+  onReads: ((asked: ModelCall, log: ReadonlyArray<number>) => void) | undefined
+  /** Calls of the user's functions. */
+  userCalls = 0
+  /** The number of states evaluated so far; set by the search. */
+  states = 0
+
+  readonly #context: CallContext
+  /** By the kind and name of the function. */
+  readonly #stats = new Map<string, FunctionStats>()
+  /** The trees that have learned reads of trials. */
+  readonly #extended = new Set<number>()
+  #state = -1
+  #instance = 0
+
+  constructor(layout: Layout, context: CallContext = {}) {
+    this.layout = layout
+    this.slice = context.slice ?? new Slice()
+    this.#context = context
+    this.recorder = new Recorder(layout)
+    this.trees = new DecisionTrees(layout, this.recorder)
+    this.orderAudit = new OrderAudit(layout.orders)
+  }
+
+  /** Whether the current call is a trial of the order audit, which must leave no mark on the report. */
+  get isTrial(): boolean {
+    return this.layout.orders.reordered !== undefined
+  }
+
+  /** The call context for an abstract model that this model refines. */
+  onBehalf(): CallContext {
+    return {
+      ...this.#context,
+      slice: this.slice,
+      trace: () => this.trace(),
+      isAbstract: true,
+      refinedBy: this.layout.orders,
+    }
+  }
+
+  /** Whether this cache belongs to the abstract model of a refinement. */
+  get isAbstract(): boolean {
+    return this.#context.isAbstract === true
+  }
+
+  /**
+   * Sets the subject of subsequent calls: the state with this number or, unless `instance` is -1, that instance's step
+   * from it. A `state` of -1 means initial state `instance`.
+   */
+  about(state: number, instance: number): void {
+    this.#state = state
+    this.#instance = instance
+  }
+
+  /** The current state or step: see {@link about}. */
+  get subject(): readonly [state: number, instance: number] {
+    return [this.#state, this.#instance]
+  }
+
+  /** The trace to the current state or step. */
+  trace(): Trace {
+    // The error of a trial is discarded, and building a trace would load other states.
+    return (this.isTrial ? undefined : this.#context.trace?.(this.#state, this.#instance)) ?? { steps: [] }
+  }
+
+  /** The state objects that a property received, if it has never read them or anything else. */
+  blind(property: string): string | undefined {
+    const calls = this.#stats.get(`property ${property}`)
+    return calls?.hasRead === false ? calls.unread : undefined
+  }
+
+  /** Creates a memoised call. `answer` must call the user's function through {@link run}. */
+  add(
+    definition: Omit<MemoizedCall, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
+  ): MemoizedCall {
+    const { answer, asked, example, isDerived, isPartial, part, says, show, steps } = definition
+    const name = `${asked.kind} ${asked.name}`
+    const calls = this.#stats.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
+    this.#stats.set(name, calls)
+    // A single object literal gives all calls the same hidden class.
+    const memoized: MemoizedCall = {
+      asked,
+      tree: this.trees.add(),
+      steps,
+      answer,
+      show,
+      part,
+      example,
+      says,
+      isPartial,
+      isDerived,
+      calls,
+      hasInstances: holdsInstance(asked.parameters),
+      direct: false,
+      wholes: 0,
+      keptIn: -1,
+      kept: -1,
+    }
+    this.prover?.add(memoized)
+    return memoized
+  }
+
+  /**
+   * Evaluates a call on a state. Within a unit of work, a direct call must be evaluated on only one state.
+   *
+   * @throws `Paused` when the function would have to be called, and the slice is over.
+   */
+  answer(memoized: MemoizedCall, words: Int32Array, base: number): number {
+    const known = memoized.direct ? this.#cachedResult(memoized) : this.trees.walk(memoized.tree, words, base)
+    if (known >= 0) return known
+    this.slice.beforeCall()
+    this.recorder.load(0, words, base)
+    return this.#compute(memoized)
+  }
+
+  /** Like {@link answer}, for a step. */
+  answerStep(
+    memoized: MemoizedCall,
+    before: Int32Array,
+    beforeBase: number,
+    after: Int32Array,
+    afterBase: number,
+  ): number {
+    const known = memoized.direct
+      ? this.#cachedResult(memoized)
+      : this.trees.walkStep(memoized.tree, before, beforeBase, after, afterBase)
+    if (known >= 0) return known
+    this.slice.beforeCall()
+    this.recorder.load(0, before, beforeBase)
+    this.recorder.load(1, after, afterBase)
+    return this.#compute(memoized)
+  }
+
+  /**
+   * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. It is
+   * not counted in `userCalls`, which would otherwise depend on when reports are requested.
+   */
+  recall(memoized: MemoizedCall, words: Int32Array, base: number): number {
+    const known = memoized.direct ? -1 : this.trees.walk(memoized.tree, words, base)
+    if (known >= 0) return known
+    const { userCalls } = this
+    this.recorder.load(0, words, base)
+    const answer = this.#run(memoized)
+    this.userCalls = userCalls
+    return answer
+  }
+
+  /**
+   * Runs the function again on a state whose result is memoised.
+   *
+   * @throws {@link ImpureFunction} if the result differs.
+   */
+  crossCheck(memoized: MemoizedCall, words: Int32Array, base: number): void {
+    if (memoized.direct || memoized.steps) return
+    const known = this.trees.walk(memoized.tree, words, base)
+    if (known < 0) return
+    this.recorder.load(0, words, base)
+    const answer = this.#run(memoized)
+    if (answer !== known) throw this.#impure(memoized, known, answer)
+  }
+
+  /** Calls a user's function, and converts any exception into a typed error that names the function. */
+  run<A>(asked: ModelCall, call: () => A): A {
+    if (this.isTrial) return call()
+    this.userCalls++
+    const onReturn: unknown = this.#context.onCall?.(asked, this)
+    try {
+      return call()
+    } catch (cause) {
+      throw this.error(asked, cause)
+    } finally {
+      if (typeof onReturn === "function") onReturn()
+    }
+  }
+
+  /** Converts an exception from a user's function into a typed error. */
+  error(asked: ModelCall, cause: unknown): unknown {
+    if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
+    if (cause instanceof BindingFailed) return cause.reason
+    if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
+    if (cause instanceof ViewMismatch) return new UnsoundView({ asked, reason: cause.message, trace: this.trace() })
+    const isSought = cause instanceof InvalidLookup
+    const reason = isSought ? cause.reason : cause
+    const place = userLocationOf(cause)
+    const at = place === undefined ? {} : { at: place }
+    if (reason instanceof OutsideDomain) {
+      const { slot, value } = reason
+      const expected = slot.expected(value)
+      return new ValueOutsideDomain({
+        asked,
+        variable: slot.name,
+        value,
+        isSought,
+        expected,
+        ...at,
+        trace: this.trace(),
+      })
+    }
+    if (reason instanceof UnencodableValue) {
+      const { reason: why, value, variable } = reason
+      return new UnencodableValue({
+        value,
+        ...(why !== undefined && { reason: why }),
+        ...(variable !== undefined && { variable }),
+        asked,
+        isSought,
+        ...at,
+        trace: this.trace(),
+      })
+    }
+    if (cause instanceof Undeclared) {
+      const { known, variable } = cause
+      return new UndeclaredRead({ asked, variable, known, ...at, trace: this.trace() })
+    }
+    if (cause instanceof ComparedWhole) {
+      const { kind, variable } = cause
+      const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
+      const reason =
+        `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
+      return new NeverEqual({ asked, variable, reason, ...at, trace: this.trace() })
+    }
+    if (cause instanceof TypeError && MUTATION.test(cause.message)) {
+      return new InputMutated({ asked, reason: cause.message, ...at, trace: this.trace() })
+    }
+    return new FunctionThrew({ asked, cause, ...at, trace: this.trace() })
+  }
+
+  /** The result of a direct evaluation in the current unit of work, or -1. */
+  #cachedResult({ kept, keptIn }: MemoizedCall): number {
+    return this.slice.isCurrent(keptIn) ? kept : -1
+  }
+
+  #cacheResult(memoized: MemoizedCall, answer: number): number {
+    memoized.keptIn = this.slice.unit
+    memoized.kept = answer
+    return answer
+  }
+
+  #compute(memoized: MemoizedCall): number {
+    if (memoized.direct) {
+      const answer = this.prover?.answer(memoized) ?? this.call(memoized)
+      return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, answer) : answer)
+    }
+    const { calls } = memoized
+    const checked = calls.askedTwice < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
+    if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
+    const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
+    if (this.recorder.log.length > 0) calls.hasRead = true
+    try {
+      this.trees.learn(memoized.tree, answer, memoized.steps)
+    } catch (cause) {
+      if (cause instanceof Inconsistent) throw this.#impure(memoized, answer, answer)
+      throw cause
+    }
+    const { fieldCount, slots } = this.layout
+    if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.wholes++
+    if (this.#shouldAbandon(memoized)) {
+      memoized.direct = true
+      this.trees.forget(memoized.tree)
+      this.#cacheResult(memoized, answer)
+    }
+    return answer
+  }
+
+  /**
+   * Submits the call that was just logged to the order audit, and adds the reads of its trials to the log.
+   *
+   * @returns the result, or a partial one if a trial was cut short.
+   * @throws OrderDependent
+   */
+  #audited(memoized: MemoizedCall, answer: number): number {
+    const { layout, recorder } = this
+    const { asked, direct, isDerived, isPartial, steps, tree } = memoized
+    let partial: number | undefined
+    let further: ReadonlyArray<number> = []
+    if (isDerived !== true && isPartial?.(answer) !== true && this.orderAudit.isDue()) {
+      const call = new ReorderedCall(layout, recorder, asked, answer, () => {
+        const again = this.call(memoized)
+        if (isPartial?.(again) !== true) return again
+        partial = again
+        return answer
+      })
+      this.orderAudit.check(call)
+      further = call.finish()
+    }
+    if (direct) return partial ?? answer
+    if (further.length > 0) this.#extended.add(tree)
+    if (this.#extended.has(tree)) {
+      // Trials differ from call to call, so the log must first follow what the tree has learned from earlier ones.
+      recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
+    }
+    return partial ?? answer
+  }
+
+  /**
+   * Calls a function twice. The second call receives one placeholder for all state objects that the first did not read.
+   *
+   * @throws {@link ImpureFunction} if the results differ, or {@link NeverEqual} if only the placeholder makes them
+   * differ.
+   */
+  #checkPurity(memoized: MemoizedCall): number {
+    const tracker = this.recorder.given = new ArgumentTracker()
+    const isLike = (one: Run, other: Run) => one.answer === other.answer && one.log.join() === other.log.join()
+    try {
+      const first = this.#logged(memoized)
+      if (tracker.unread.size > 0) memoized.calls.unread ??= partsOf(tracker.unread)
+      let replaced = tracker.unread
+      // The checker accesses a written object more often while its value is new, so the access indices of the first
+      // call may differ from those of later calls.
+      for (let tries = 0; tries < 2; tries++) {
+        replaced = tracker.replaced = tracker.unread
+        const second = this.#runReplaced(memoized, tracker)
+        if (second !== undefined && isLike(first, second)) return first.answer
+        tracker.replaced = new Map()
+        const third = second !== undefined && replaced.size === 0 ? second : this.#logged(memoized)
+        if (!isLike(first, third)) throw this.#impure(memoized, first.answer, third.answer)
+      }
+      const reason = "with ===, which is always false for two objects in the state; " +
+        "compare their contents, for example with isDeepStrictEqual from node:util"
+      throw new NeverEqual({ asked: memoized.asked, variable: partsOf(replaced), reason, trace: this.trace() })
+    } finally {
+      this.recorder.given = undefined
+    }
+  }
+
+  /** Calls the function with placeholders. Returns undefined if they make it throw. */
+  #runReplaced(memoized: MemoizedCall, { replaced }: ArgumentTracker): Run | undefined {
+    try {
+      return this.#logged(memoized)
+    } catch (cause) {
+      if (replaced.size === 0 || cause instanceof LimitReached) throw cause
+      return undefined
+    }
+  }
+
+  /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
+  #shouldAbandon({ tree, wholes }: MemoizedCall): boolean {
+    if (wholes > FEW_FULL_PATHS && wholes > MAX_MISS_RATE * this.states) return true
+    const bytes = this.trees.bytesOf(tree)
+    if (bytes > MAX_TREE_BYTES) return true
+    const paths = this.trees.paths(tree)
+    if (paths <= MAX_MISS_RATE * this.states) return false
+    if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
+    if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
+    const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * this.trees.count)
+    const maxBytes = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
+    return this.trees.bytes > maxBytes && bytes * this.trees.count > maxBytes
+  }
+
+  /**
+   * Runs the function. If it searched a set and a new element was discovered during the same call, runs it again, so
+   * that the log covers all elements.
+   */
+  #run(memoized: MemoizedCall): number {
+    for (;;) {
+      const fields = this.layout.fieldCount
+      const answer = this.call(memoized)
+      const { log } = this.recorder
+      if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return answer
+    }
+  }
+
+  /** Like `#run`, but also returns a copy of the log. */
+  #logged(memoized: MemoizedCall): Run {
+    return { answer: this.#run(memoized), log: [...this.recorder.log] }
+  }
+
+  /** Calls the function once, on the recorder's views. */
+  call(memoized: MemoizedCall): number {
+    // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
+    const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
+    this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
+    const answer = memoized.answer()
+    this.onReads?.(memoized.asked, this.recorder.log)
+    // The function may have caught these errors and returned normally.
+    if (this.layout.memory.exceeded) throw new LimitReached()
+    if (this.recorder.compared !== undefined) throw this.error(memoized.asked, this.recorder.compared)
+    if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.asked)
+    return answer
+  }
+
+  /** Checks that the function did not mutate the class instances that it received, which nothing prevents. */
+  #verify(asked: ModelCall): void {
+    const changed = this.recorder.changed()
+    const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))
+    const name = changed ?? (parameter === undefined ? undefined : `its parameter ${parameter}`)
+    if (name === undefined) return
+    const reason = `a class instance in ${name} was modified`
+    throw new InputMutated({ asked, reason, trace: this.trace() })
+  }
+
+  #impure(memoized: MemoizedCall, first: number, second: number): ImpureFunction {
+    return new ImpureFunction({
+      asked: memoized.asked,
+      first: memoized.show(first),
+      second: first === second ? "the same after different reads" : memoized.show(second),
+      trace: this.trace(),
+    })
+  }
+}

@@ -1,0 +1,509 @@
+/**
+ * Decision trees, which memoise a user's function by the sequence of fields that it reads.
+ *
+ * Inner nodes are fields to read, and leaves are results (numbered from 0). Each call of the function adds one path;
+ * from then on, the tree gives that result by integer look-ups. All trees of a model allocate chunks from one pool, and
+ * the chunks of an abandoned tree are reused.
+ *
+ * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − result`.
+ * Children for larger values of the field, present or future, are stored in a hash table. A mark in the recorder's log
+ * is also a node: it has its negative number in place of the field, and a single child until an element appears that
+ * its search did not examine.
+ *
+ * @module
+ */
+import { ChildTable } from "../../../src/model/values/child-table.ts"
+import { ARITY, CHILDREN, FIELD } from "../abi.ts"
+import type { Address, Heap } from "../heap.ts"
+import type { Memory } from "../memory.ts"
+import type { Layout } from "../state/layout.ts"
+import { MAX_INLINE_CHILDREN, SMALLEST_POOL, SWEEP_AT } from "../thresholds.ts"
+import type { Recorder, Side } from "./recorder.ts"
+
+/** Two calls of a function diverged after identical reads, so it is impure. */
+export class Inconsistent extends Error {}
+
+/** The size of a chunk in words, which is enough for any node. */
+const LOG2 = 7
+const CHUNK = 1 << LOG2
+/** Estimated sizes in bytes: an empty tree with its memoised call, a read set, one read, and a mark. */
+const TREE_BYTES = 300
+const READ_SET_BYTES = 200
+const READ_BYTES = 50
+const MARK_BYTES = 80
+
+/** Shared by all trees that have read nothing; never modified. */
+const NO_READS = new Set<number>()
+
+/** Supplies the field values when a tree is {@link DecisionTrees.retrace | retraced}. */
+export interface Reader {
+  /** Returns the value number in a field. */
+  readonly read: (field: number) => number
+  /** Called when a search has examined all known matching elements. */
+  readonly mark: (search: number) => void
+}
+
+/** A placeholder node for the elements that a search did not examine because they were not yet discovered. */
+interface Mark {
+  readonly tree: number
+  readonly side: number
+  readonly steps: boolean
+  node: number
+}
+
+/** The decision trees of one model, identified by number. */
+export class DecisionTrees {
+  /**
+   * A version number for structures derived from the trees. It changes whenever the read set of a tree changes, either
+   * overall or on the paths to result 0.
+   */
+  shape = 0
+
+  /**
+   * Changes whenever copies of nodes and results become invalid: an element has appeared that a path did not read, or a
+   * tree was forgotten, so that its marks no longer watch for such elements.
+   */
+  changes = 0
+
+  /** The bytes of all trees. */
+  bytes = 0
+
+  readonly #layout: Layout
+  readonly #memory: Memory
+  readonly #recorder: Recorder
+  #pool: Int32Array<ArrayBuffer>
+  /** The number of chunks ever allocated. Chunk 0 is reserved, so that no node has index 0. */
+  #chunks = 1
+  /** Per chunk: the previous chunk of the same tree, or the next one in the free list; 0 at the end. */
+  #chunkLinks: Int32Array<ArrayBuffer>
+  /** The head of the free list of chunks, or 0. */
+  #free = 0
+  /** The children that do not fit inline in their nodes. */
+  readonly #overflow: ChildTable
+  readonly #roots: Array<number> = []
+  readonly #paths: Array<number> = []
+  /** Per tree: the end of its last node. */
+  readonly #ends: Array<number> = []
+  readonly #bytesOf: Array<number> = []
+  /** Per tree: the part of its bytes that is neither in the pool nor in the overflow table. */
+  readonly #bytesOfObjects: Array<number> = []
+  /** Per tree: its read set, as `2 · field + side`. */
+  readonly #reads: Array<Set<number>> = []
+  /** Per tree: the read set of the paths to result 0. */
+  readonly #readsOfZero: Array<Set<number>> = []
+  /** Per search: the nodes (with their trees) that wait for elements that match it. */
+  readonly #marks: Array<Array<Mark>> = []
+  /** Per tree: the number of its entries outside the pool, which are marks and overflow children. */
+  readonly #entriesOf: Array<number> = []
+  /** The entries of all trees, and those among them that belong to forgotten trees. */
+  #entries = 0
+  #deadEntries = 0
+  /** The chunks of forgotten trees to which entries may still refer. They are reused only after a sweep. */
+  readonly #retired = new Set<number>()
+  readonly #onReshape: Array<(tree: number) => void> = []
+
+  constructor(layout: Layout, recorder: Recorder) {
+    this.#layout = layout
+    this.#memory = layout.memory
+    this.#recorder = recorder
+    this.#pool = this.#memory.words(SMALLEST_POOL)
+    this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
+    this.#overflow = new ChildTable(this.#memory)
+    // The recorder's listener runs first, so its searches already include the element.
+    layout.onElement((_slot, field) => {
+      recorder.searches.forEach((search, number) => {
+        if (search.fields.at(-1) === field) this.#splice(number, field)
+      })
+    })
+  }
+
+  /** Adds an empty tree. */
+  add(): number {
+    this.#memory.take(TREE_BYTES)
+    this.#paths.push(0)
+    this.#ends.push(0)
+    this.#bytesOf.push(0)
+    this.#bytesOfObjects.push(0)
+    this.#entriesOf.push(0)
+    this.#reads.push(NO_READS)
+    this.#readsOfZero.push(NO_READS)
+    return this.#roots.push(0) - 1
+  }
+
+  /** Calls `listener` with the tree whenever {@link shape} changes. */
+  onReshape(listener: (tree: number) => void): void {
+    this.#onReshape.push(listener)
+  }
+
+  /** The read set of a tree, as `2 · field + side`. */
+  reads(tree: number): ReadonlySet<number> {
+    return this.#reads[tree] as Set<number>
+  }
+
+  /** The read set of a tree's paths to result 0, as `2 · field + side`. */
+  readsOfZero(tree: number): ReadonlySet<number> {
+    return this.#readsOfZero[tree] as Set<number>
+  }
+
+  /** The number of paths that a tree has learned. */
+  paths(tree: number): number {
+    return this.#paths[tree] as number
+  }
+
+  /** The bytes used by a tree's learned paths. */
+  bytesOf(tree: number): number {
+    return this.#bytesOf[tree] as number
+  }
+
+  /** The number of trees. */
+  get count(): number {
+    return this.#roots.length
+  }
+
+  /** The root of a tree. It is valid until {@link shape} changes. */
+  root(tree: number): number {
+    return this.#roots[tree] as number
+  }
+
+  /** Moves the trees to the kernel's heap, and returns the address of their struct. */
+  image(heap: Heap): Address {
+    this.#pool = heap.house(this.#pool)
+    return heap.struct("Trees", {
+      pool: this.#pool.byteOffset,
+      others: heap.struct("Children", this.#overflow.moveTo(heap)),
+    })
+  }
+
+  /** The result of a tree for a state, or -1 if it has not been learned. */
+  walk(tree: number, words: Int32Array, base: number): number {
+    const { mask, shift, word } = this.#layout
+    const pool = this.#pool
+    let child = this.#roots[tree] as number
+    while (child > 0) {
+      const field = pool[child + FIELD] as number
+      if (field < 0) {
+        child = pool[child + CHILDREN] as number
+        continue
+      }
+      const value = ((words[base + (word[field] as number)] as number) >>> (shift[field] as number)) &
+        (mask[field] as number)
+      child = value < (pool[child + ARITY] as number)
+        ? pool[child + CHILDREN + value] as number
+        : this.#overflow.get(child, value)
+    }
+    return -1 - child
+  }
+
+  /** Like {@link walk}, for a tree that reads the states before and after a step. */
+  walkStep(tree: number, before: Int32Array, beforeBase: number, after: Int32Array, afterBase: number): number {
+    const pool = this.#pool
+    let child = this.#roots[tree] as number
+    while (child > 0) {
+      const read = pool[child + FIELD] as number
+      if (read < 0) {
+        child = pool[child + CHILDREN] as number
+        continue
+      }
+      const field = read >> 1
+      const value = (read & 1) === 0
+        ? this.#layout.get(before, beforeBase, field)
+        : this.#layout.get(after, afterBase, field)
+      child = value < (pool[child + ARITY] as number)
+        ? pool[child + CHILDREN + value] as number
+        : this.#overflow.get(child, value)
+    }
+    return -1 - child
+  }
+
+  /**
+   * The child of a node for a value, skipping marks: a node that reads a field, 0 if not yet learned, or `−1 − result`.
+   * The child of node 0 is the root.
+   */
+  next(tree: number, node: number, value: number): number {
+    let child = this.#child(tree, node, value)
+    while (child > 0 && (this.#pool[child + FIELD] as number) < 0) child = this.#pool[child + CHILDREN] as number
+    return child
+  }
+
+  /** The field that a node reads. */
+  fieldAt(node: number): number {
+    return this.#pool[node + FIELD] as number
+  }
+
+  /** Walks a tree with field values from `reader`. Returns the result, or -1 if it has not been learned. */
+  retrace(tree: number, reader: Reader): number {
+    let child = this.#roots[tree] as number
+    while (child > 0) {
+      const field = this.#pool[child + FIELD] as number
+      if (field < 0) {
+        reader.mark((-1 - field) >> 1)
+        child = this.#pool[child + CHILDREN] as number
+      } else child = this.#child(tree, child, reader.read(field))
+    }
+    return -1 - child
+  }
+
+  /** The reads and marks, in the form of the log, that a tree already makes in the recorder's states. */
+  path(tree: number, steps: boolean): ReadonlyArray<number> {
+    const reads: Array<number> = []
+    for (let node = this.#roots[tree]!; node > 0;) {
+      const field = this.#pool[node + FIELD]!
+      const read = field < 0 || steps ? field : 2 * field
+      reads.push(read)
+      node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
+    }
+    return reads
+  }
+
+  /**
+   * Adds the path that the recorder has logged, with its result.
+   *
+   * @param steps - whether the tree is for {@link walkStep}.
+   * @throws {@link Inconsistent} when the tree and the log differ at the same position.
+   */
+  learn(tree: number, result: number, steps: boolean): void {
+    const { log } = this.#recorder
+    // The current edge: a parent node and the value that selects its child. The child of node 0 is the root.
+    let from = 0
+    let by = 0
+    /** The reads before log entry `at`. Built lazily, since it is rarely needed. */
+    let known: Map<number, number> | undefined
+    const before = (at: number): ReadonlyMap<number, number> => {
+      if (known === undefined) {
+        known = new Map()
+        for (let entry = 0; entry < at; entry += 2) known.set(readAt(entry), log[entry + 1] as number)
+      }
+      return known
+    }
+    const readAt = (at: number): number => {
+      const logged = log[at] as number
+      return logged < 0 || steps ? logged : logged >> 1
+    }
+    /** Skips nodes that were spliced in for a later search, if an earlier search has already read their element. */
+    const skip = (at: number, wanted?: number): number => {
+      for (;;) {
+        const node = this.#child(tree, from, by)
+        if (node <= 0) return node
+        const read = this.#pool[node + FIELD] as number
+        if (read === wanted || read < 0) return node
+        const value = before(at).get(read)
+        if (value === undefined) return node
+        from = node
+        by = value
+      }
+    }
+    for (let at = 0; at < log.length; at += 2) {
+      const logged = log[at] as number
+      const value = log[at + 1] as number
+      const read = readAt(at)
+      let node = skip(at, read)
+      if (node < 0) throw new Inconsistent()
+      if (node === 0) {
+        node = logged < 0 ? this.#addMark(tree, logged, steps) : this.#addNode(tree, logged, steps)
+        this.#setChild(tree, from, by, node)
+      }
+      if (this.#pool[node + FIELD] !== read) throw new Inconsistent()
+      known?.set(read, value)
+      from = node
+      by = value
+    }
+    const last = skip(log.length)
+    if (last !== 0 && last !== -1 - result) throw new Inconsistent()
+    this.#setChild(tree, from, by, -1 - result)
+    if (result === 0) {
+      for (let at = 0; at < log.length; at += 2) {
+        if ((log[at] as number) >= 0) this.#recordZeroRead(tree, log[at] as number)
+      }
+    }
+    this.#paths[tree] = (this.#paths[tree] as number) + 1
+    if (this.#paths[tree] === 1) this.#reshape(tree)
+  }
+
+  /** Empties a tree, so that other trees can reuse its memory. */
+  forget(tree: number): void {
+    const entries = this.#entriesOf[tree] as number
+    for (let chunk = ((this.#ends[tree] as number) - 1) >> LOG2; chunk > 0;) {
+      const before = this.#chunkLinks[chunk] as number
+      if (entries > 0) this.#retired.add(chunk)
+      else this.#release(chunk)
+      chunk = before
+    }
+    this.#deadEntries += entries
+    if (entries > 0 && this.#deadEntries >= SWEEP_AT * this.#entries) this.#sweep()
+    this.#reset(tree)
+  }
+
+  /** Drops the entries of forgotten trees, and frees their chunks. */
+  #sweep(): void {
+    this.#overflow.keep((node) => this.#isLive(node))
+    this.#marks.forEach((marks, search) => {
+      this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))
+    })
+    for (const chunk of this.#retired) this.#release(chunk)
+    this.#retired.clear()
+    this.#entries -= this.#deadEntries
+    this.#deadEntries = 0
+  }
+
+  #isLive(node: number): boolean {
+    return !this.#retired.has(node >> LOG2)
+  }
+
+  #release(chunk: number): void {
+    this.#pool.fill(0, chunk << LOG2, (chunk + 1) << LOG2)
+    this.#chunkLinks[chunk] = this.#free
+    this.#free = chunk
+  }
+
+  /** Empties all trees and releases their memory. */
+  clear(): void {
+    for (const array of [this.#pool, this.#chunkLinks]) this.#memory.free(array)
+    this.#pool = this.#memory.words(SMALLEST_POOL)
+    this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
+    this.#chunks = 1
+    this.#free = 0
+    this.#overflow.keep(() => false)
+    this.#marks.length = 0
+    this.#retired.clear()
+    this.#entries = this.#deadEntries = 0
+    for (let tree = 0; tree < this.count; tree++) this.#reset(tree)
+  }
+
+  #reset(tree: number): void {
+    this.#memory.give(this.#bytesOfObjects[tree] as number)
+    this.bytes -= this.#bytesOf[tree] as number
+    this.#bytesOfObjects[tree] =
+      this.#bytesOf[tree] =
+      this.#ends[tree] =
+      this.#roots[tree] =
+      this.#paths[tree] =
+        0
+    this.#entriesOf[tree] = 0
+    this.#reads[tree] = this.#readsOfZero[tree] = NO_READS
+    this.changes++
+    this.#reshape(tree)
+  }
+
+  #reshape(tree: number): void {
+    this.shape++
+    for (const listener of this.#onReshape) listener(tree)
+  }
+
+  /** The child of a node for a value; the child of node 0 is the root. */
+  #child(tree: number, node: number, value: number): number {
+    if (node === 0) return this.#roots[tree] as number
+    return value < (this.#pool[node + ARITY] as number)
+      ? this.#pool[node + CHILDREN + value] as number
+      : this.#overflow.get(node, value)
+  }
+
+  #setChild(tree: number, node: number, value: number, child: number): void {
+    if (node === 0) this.#roots[tree] = child
+    else if (value < (this.#pool[node + ARITY] as number)) this.#pool[node + CHILDREN + value] = child
+    else {
+      const bytes = this.#overflow.set(node, value, child)
+      this.#charge(tree, bytes)
+      if (bytes > 0) this.#addEntry(tree)
+    }
+  }
+
+  #addEntry(tree: number): void {
+    ;(this.#entriesOf[tree] as number)++
+    this.#entries++
+  }
+
+  #charge(tree: number, bytes: number): void {
+    ;(this.#bytesOf[tree] as number) += bytes
+    this.bytes += bytes
+  }
+
+  #chargeObject(tree: number, bytes: number): void {
+    this.#memory.take(bytes)
+    ;(this.#bytesOfObjects[tree] as number) += bytes
+    this.#charge(tree, bytes)
+  }
+
+  #addNode(tree: number, read: number, steps: boolean): number {
+    const field = read >> 1
+    this.#recordRead(tree, read)
+    const values = this.#layout.room(field)
+    const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MAX_INLINE_CHILDREN))
+    this.#pool[node + FIELD] = steps ? read : field
+    return node
+  }
+
+  /** A mark has room for two children, so that it can become the node of an element's bit. */
+  #addMark(tree: number, mark: number, steps: boolean): number {
+    this.#chargeObject(tree, MARK_BYTES)
+    const node = this.#allocate(tree, 2)
+    const search = -1 - mark
+    this.#pool[node + FIELD] = mark
+    ;(this.#marks[search >> 1] ??= []).push({ tree, side: search & 1, steps, node })
+    this.#addEntry(tree)
+    return node
+  }
+
+  #allocate(tree: number, children: number): number {
+    const length = CHILDREN + children
+    const end = this.#ends[tree] as number
+    const used = end & (CHUNK - 1)
+    const node = used === 0 || used + length > CHUNK ? this.#chunk(tree) << LOG2 : end
+    this.#ends[tree] = node + length
+    this.#pool[node + ARITY] = children
+    return node
+  }
+
+  /** Allocates another chunk for a tree. */
+  #chunk(tree: number): number {
+    let chunk = this.#free
+    if (chunk > 0) this.#free = this.#chunkLinks[chunk] as number
+    else {
+      this.#pool = this.#memory.grown(this.#pool, (this.#chunks + 1) * CHUNK)
+      this.#chunkLinks = this.#memory.grown(this.#chunkLinks, this.#chunks + 1)
+      chunk = this.#chunks++
+    }
+    this.#chunkLinks[chunk] = Math.max(0, ((this.#ends[tree] as number) - 1) >> LOG2)
+    this.#charge(tree, 4 * CHUNK)
+    return chunk
+  }
+
+  /**
+   * Inserts a read of a newly discovered element at each mark of a search. Learned paths become its "absent" branch.
+   */
+  #splice(search: number, field: number): void {
+    for (const mark of this.#marks[search] ?? []) {
+      if (!this.#isLive(mark.node)) continue
+      this.changes++
+      const rest = this.#allocate(mark.tree, 2)
+      this.#pool[rest] = this.#pool[mark.node] as number
+      this.#pool[rest + CHILDREN] = this.#pool[mark.node + CHILDREN] as number
+      this.#pool[mark.node] = mark.steps ? 2 * field + mark.side : field
+      this.#pool[mark.node + CHILDREN] = rest
+      mark.node = rest
+      this.#recordRead(mark.tree, 2 * field + mark.side)
+      this.#recordZeroRead(mark.tree, 2 * field + mark.side)
+    }
+  }
+
+  #recordRead(tree: number, read: number): void {
+    if (this.#addRead(this.#reads, tree, read)) this.#reshape(tree)
+  }
+
+  #recordZeroRead(tree: number, read: number): void {
+    if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)
+  }
+
+  /** Adds a read to a tree's set; returns whether it is new. */
+  #addRead(sets: Array<Set<number>>, tree: number, read: number): boolean {
+    let reads = sets[tree] as Set<number>
+    if (reads.has(read)) return false
+    if (reads === NO_READS) {
+      this.#memory.take(READ_SET_BYTES)
+      ;(this.#bytesOfObjects[tree] as number) += READ_SET_BYTES
+      reads = sets[tree] = new Set()
+    }
+    this.#chargeObject(tree, READ_BYTES)
+    reads.add(read)
+    return true
+  }
+}

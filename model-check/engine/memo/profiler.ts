@@ -1,0 +1,123 @@
+/**
+ * The profiler: counts and times the calls of a model's functions, and samples their read sets.
+ *
+ * It is attached through `onCall`, so it sees every search strategy, and the engine pays nothing for it otherwise.
+ *
+ * @module
+ */
+import type { ModelCall } from "../../../src/model/errors.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import type { FunctionProfile } from "../report.ts"
+import type { Layout } from "../state/layout.ts"
+import type { CallCache } from "./call-cache.ts"
+
+/** The reads of a function's first calls are all sampled; after that, one call in `SAMPLE_EVERY`, a prime. */
+const SAMPLE_FIRST = 256
+const SAMPLE_EVERY = 61
+
+/**
+ * Names the handler that a call of a system's action runs, if any.
+ *
+ * @param valueOf - the current value of a slot, by its name. This access is not recorded as a read.
+ */
+export type HandlerOf = (asked: ModelCall, valueOf: (slot: string) => unknown) => string | undefined
+
+/** The totals of one function. */
+interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
+  calls: number
+  milliseconds: number
+  samples: number
+  /** The fields that the sampled calls have read, summed over these calls. */
+  fields: number
+  /** The slots of its model, and per slot the number of sampled calls that read it. */
+  readonly slots: ReadonlyArray<Slot>
+  readonly reads: Map<string, number>
+}
+
+/** The part of the state that a slot belongs to: a list as a whole, otherwise the slot itself. */
+const pathOf = ({ path, place }: Slot): Slot["path"] => place === undefined ? path : path.slice(0, -1)
+
+/** Names the slots that were read, the most often read first. A record whose slots were all read is named once. */
+const variablesRead = ({ reads, slots }: Totals): ReadonlyArray<string> => {
+  const prefixes = (slot: Slot) => pathOf(slot).map((_, at, path) => path.slice(0, at + 1).join("."))
+  const partlyUnread = new Set(
+    slots.filter((slot) => !reads.has(slot.name)).flatMap((slot) => prefixes(slot).slice(0, -1)),
+  )
+  const times = new Map<string, number>()
+  for (const slot of slots) {
+    if (!reads.has(slot.name)) continue
+    const name = prefixes(slot).find((prefix) => !partlyUnread.has(prefix))!
+    times.set(name, Math.max(times.get(name) ?? 0, reads.get(slot.name)!))
+  }
+  return [...times].toSorted(([, one], [, other]) => other - one).map(([name]) => name)
+}
+
+/** Profiles the calls of one check. */
+export class Profiler {
+  readonly #handlerOf: HandlerOf | undefined
+  readonly #totals = new Map<string, Totals>()
+  readonly #slotNumbers = new WeakMap<Layout, ReadonlyMap<string, number>>()
+
+  constructor(handlerOf?: HandlerOf) {
+    this.#handlerOf = handlerOf
+  }
+
+  /**
+   * Starts timing a call, and returns the function that ends it.
+   *
+   * @param caller - absent if the call's reads cannot be observed.
+   */
+  enter(asked: ModelCall, caller: CallCache | undefined): () => void {
+    const totals = this.#totalsOf(asked, caller)
+    const isSampled = totals.calls < SAMPLE_FIRST || totals.calls % SAMPLE_EVERY === 0
+    totals.calls++
+    const reads = isSampled ? caller?.recorder.observe() : undefined
+    const began = performance.now()
+    return () => {
+      totals.milliseconds += performance.now() - began
+      if (reads === undefined) return
+      const { fields, slots } = reads()
+      totals.samples++
+      totals.fields += fields
+      for (const { name } of slots) totals.reads.set(name, (totals.reads.get(name) ?? 0) + 1)
+    }
+  }
+
+  /** The functions that were called, the costliest first. `seconds` is the time that their shares refer to. */
+  profile(seconds: number): ReadonlyArray<FunctionProfile> {
+    return Array.from(this.#totals.values(), (totals): FunctionProfile => ({
+      kind: totals.kind,
+      name: totals.name,
+      ...(totals.handler !== undefined && { handler: totals.handler }),
+      calls: totals.calls,
+      seconds: totals.milliseconds / 1_000,
+      share: seconds > 0 ? Math.min(1, totals.milliseconds / 1_000 / seconds) : 0,
+      reads: variablesRead(totals),
+      readsPerCall: totals.fields / Math.max(1, totals.samples),
+    })).toSorted((one, other) => other.seconds - one.seconds || other.calls - one.calls)
+  }
+
+  #totalsOf(asked: ModelCall, caller: CallCache | undefined): Totals {
+    const { name } = asked
+    const kind = asked.kind === "action" && caller?.isAbstract === true ? "abstract action" : asked.kind
+    const handler = kind === "action" ? this.#handlerOf?.(asked, (slot) => this.#valueOf(caller, slot)) : undefined
+    const key = `${kind}\n${name}\n${handler ?? ""}`
+    let totals = this.#totals.get(key)
+    // A function that was first called without a caller has no slots yet.
+    if (totals === undefined || (totals.slots.length === 0 && caller !== undefined)) {
+      const counts = totals ?? { calls: 0, milliseconds: 0, samples: 0, fields: 0, reads: new Map() }
+      totals = { ...counts, kind, name, ...(handler !== undefined && { handler }), slots: caller?.layout.slots ?? [] }
+      this.#totals.set(key, totals)
+    }
+    return totals
+  }
+
+  #valueOf(caller: CallCache | undefined, name: string): unknown {
+    if (caller === undefined) return undefined
+    const { layout, recorder } = caller
+    const numbers = this.#slotNumbers.get(layout) ?? new Map(layout.slots.map((slot, index) => [slot.name, index]))
+    this.#slotNumbers.set(layout, numbers)
+    const field = layout.valueField[numbers.get(name) ?? -1] ?? -1
+    return field < 0 ? undefined : layout.value(field, recorder.loaded(0, field))
+  }
+}

@@ -1,0 +1,513 @@
+/**
+ * The recorder: runs a user's function on a view of a state, and records its read set.
+ *
+ * The function is pure, so the sequence of its reads and their values determines its result; a decision tree learns
+ * that sequence. A view has the shape of the state, and each getter reads one field. A membership test on a set or bag
+ * reads the element's field. A search reads the fields of all known matching elements, and leaves a *mark*, which
+ * records that matching elements discovered later were not examined.
+ *
+ * @module
+ */
+import { UnencodableValue } from "../../../src/model/errors.ts"
+import { VIEW } from "../../../src/model/variables/collection-view.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import { type Layout, OutsideDomain } from "../state/layout.ts"
+import { isUnchanged, snapshot } from "../state/snapshot.ts"
+import type { ArgumentTracker } from "./argument-tracking.ts"
+import { numberedView } from "./numbered-view.ts"
+import { collectionView, INSPECT, listView, recordView, type View } from "./views.ts"
+
+/** A pattern search of a set or bag. */
+interface Search {
+  readonly slot: number
+  readonly pattern: unknown
+  readonly matches: (element: unknown) => boolean
+  /** The fields of the known elements that match, in the order of discovery. */
+  readonly fields: Array<number>
+}
+
+/** The result of a search: the fields in order of discovery, and the sorted elements, computed lazily. */
+interface Members {
+  /** The sequence number of the loaded state that was searched. */
+  readonly state: number
+  readonly fields: ReadonlyArray<number>
+  values: ReadonlyArray<unknown> | undefined
+}
+
+/** Estimated sizes in bytes: a search, and each of its matching fields. */
+const SEARCH_BYTES = 600
+const MATCH_BYTES = 12
+
+type Pattern = { readonly [field: string]: unknown }
+
+/** A user's function searched a set or bag for a value that it can never contain. The caller adds the context. */
+export class InvalidLookup extends Error {
+  readonly reason: OutsideDomain | UnencodableValue
+  constructor(reason: OutsideDomain | UnencodableValue) {
+    super(reason.message)
+    this.reason = reason
+  }
+}
+
+/** A user's function compared a whole set or bag with another value. The caller adds the context. */
+export class ComparedWhole extends Error {
+  readonly variable: string
+  readonly kind: Slot["kind"]
+  constructor({ kind, name }: Slot) {
+    super(name)
+    this.variable = name
+    this.kind = kind
+  }
+}
+
+const checkedLookup = <A>(lookup: () => A): A => {
+  try {
+    return lookup()
+  } catch (cause) {
+    throw cause instanceof OutsideDomain || cause instanceof UnencodableValue ? new InvalidLookup(cause) : cause
+  }
+}
+
+const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
+
+/**
+ * A test of whether an element agrees with a pattern in every field that the pattern names. A pattern without fields (a
+ * string, a date, an instance of a class) must be equal.
+ */
+export const matcher = (
+  pattern: unknown,
+  encode: (value: unknown) => string,
+): (element: unknown) => boolean => {
+  if (typeof pattern !== "object" || pattern === null || !PATTERNS.has(Object.getPrototypeOf(pattern))) {
+    const wanted = encode(pattern)
+    return (element) => encode(element) === wanted
+  }
+  const wanted = Object.entries(pattern).map(([field, value]) => [field, encode(value)] as const)
+  // `null` and `undefined` match no field of a pattern.
+  const has = (element: unknown): element is Pattern => element !== null && element !== undefined
+  return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
+}
+
+/** The pattern of iteration and of `size`: all elements match. */
+const everything = {}
+
+/** The pending writes of a step, by field. A negative number `−n` means an increment by `n`. */
+interface PendingWrites {
+  readonly get: (field: number) => number | undefined
+}
+
+/** No pending writes: views show the loaded state. */
+export const NOTHING_WRITTEN: PendingWrites = new Map<number, number>()
+
+/** The state that a view shows: 0 before a step, 1 after it. */
+export type Side = 0 | 1
+
+/** Supplies field values in place of the loaded states. It must track the reads itself. */
+export interface StateOverride {
+  readonly read: (side: Side, field: number) => number
+  /** Called before the candidate elements of a search are read. */
+  readonly search: (side: Side, search: number) => void
+}
+
+/** Records the reads of a user's function. One per model. */
+export class Recorder {
+  /**
+   * The reads of the last run, in order, as pairs of key and value number. The key is `2 · field + side`, or `−1 − (2 ·
+   * search + side)` for a mark (with value 0).
+   */
+  readonly log: Array<number> = []
+  /** The objects that the last run has written and then received back, in a sequence. The log does not have them. */
+  readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
+  /** The searches that marks refer to. */
+  readonly searches: Array<Search> = []
+  /** Writes overlaid on side 0 in recorded runs, to show the state after a step. Reads of them are not recorded. */
+  written: PendingWrites = NOTHING_WRITTEN
+  /** If set, replaces the loaded states. */
+  shown: StateOverride | undefined
+  /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
+  beforeRead: ((field: number) => void) | undefined
+  /** During a trial: the values and elements to show in place of the interned ones, by `Input`. */
+  substitutes: ReadonlyMap<number | string, unknown> | undefined
+  /** The comparison error thrown in this run, stored because the function may have caught it. */
+  compared: ComparedWhole | undefined
+  /** If set, tracks which state objects the function receives and reads. */
+  given: ArgumentTracker | undefined
+  readonly #layout: Layout
+  readonly #views: readonly [before: () => object, after: () => object]
+  readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
+  /** Per side: the run in which a field was last read, so that it is recorded once. */
+  readonly #read: readonly [Array<number>, Array<number>] = [[], []]
+  readonly #marked: readonly [Array<number>, Array<number>] = [[], []]
+  /** Per side and search: the last result, cached for unrecorded runs. */
+  readonly #known: readonly [Array<Members | undefined>, Array<Members | undefined>] = [[], []]
+  /** Per side: how many states have been loaded. */
+  readonly #states: [number, number] = [0, 0]
+  #run = 0
+  #isRecorded = true
+  /** While a run is observed: its reads through {@link shown}, which bypass the log. */
+  #shownReads: Set<number> | undefined
+  readonly #searchNumbers = new Map<string, number>()
+  /** Per slot: the number of the search for all its elements. */
+  readonly #searchesForAll: Array<number | undefined> = []
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+    this.#vectors = [new Int32Array(layout.stride), new Int32Array(layout.stride)]
+    layout.onElement((slot, field, element) => {
+      for (const search of this.searches) {
+        if (search.slot !== slot || !search.matches(element)) continue
+        layout.memory.take(MATCH_BYTES)
+        search.fields.push(field)
+      }
+    })
+    this.#views = [this.#view(0), this.#view(1)]
+  }
+
+  /** Views of the state, one per side. */
+  get views(): readonly [before: object, after: object] {
+    return [this.view(0), this.view(1)]
+  }
+
+  /** The view of one side. */
+  view(side: Side): object {
+    return this.#views[side]()
+  }
+
+  /** Sets the state that a side's view shows. */
+  load(side: Side, words: Int32Array, base: number): void {
+    const { stride } = this.#layout
+    if (this.#vectors[side].length < stride) {
+      const longer = new Int32Array(stride)
+      longer.set(this.#vectors[side])
+      this.#vectors[side] = longer
+    }
+    const vector = this.#vectors[side]
+    // Bits are never reassigned to another field, and unused bits are 0. So equal words mean equal states, even after
+    // fields have moved.
+    let index = 0
+    while (index < vector.length && vector[index] === words[base + index]) index++
+    if (index === vector.length) return
+    for (; index < vector.length; index++) vector[index] = words[base + index] as number
+    this.#states[side]++
+  }
+
+  /** Starts a run with an empty read set. In an unrecorded run, the log stays empty. */
+  begin(isRecorded = true): void {
+    this.#run++
+    this.compared = undefined
+    this.given?.begin()
+    this.#isRecorded = isRecorded
+    if (this.log.length > 0) this.log.length = 0
+    if (this.intermediates.length > 0) this.intermediates.length = 0
+  }
+
+  /** The arguments to pass to a function: its own, or their substitutes during a trial. */
+  argumentsOf<A extends object>(args: A): A {
+    if (this.substitutes === undefined) return args
+    const elements = new Map<unknown, unknown>()
+    for (const [read, substitute] of this.substitutes) {
+      const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined
+      if (element !== undefined && element !== substitute) elements.set(element, substitute)
+    }
+    return Object.freeze(Object.fromEntries(
+      Object.entries(args).map(([name, value]) => [name, this.substitutes!.get(name) ?? elements.get(value) ?? value]),
+    )) as A
+  }
+
+  /** Replaces the log with these reads and marks, as if a function had made them in this order. */
+  replay(reads: ReadonlyArray<number>): void {
+    this.begin()
+    for (const read of reads) {
+      if (read >= 0) this.read((read & 1) as Side, read >> 1)
+      else this.#found(((-1 - read) & 1) as Side, (-1 - read) >> 1)
+    }
+  }
+
+  /**
+   * Observes the reads of the rest of this run, even if it is not recorded.
+   *
+   * @returns a function that ends the observation, and gives the number of fields read and the slots read or searched.
+   */
+  observe(): () => { readonly fields: number; readonly slots: ReadonlySet<Slot> } {
+    const [from, wasRecorded] = [this.log.length, this.#isRecorded]
+    const shownReads = this.#shownReads = new Set<number>()
+    this.#isRecorded = true
+    return () => {
+      const reads = [...this.log.filter((_, at) => at >= from && at % 2 === 0), ...shownReads]
+      const slots = reads.map((read) =>
+        read < 0 ? this.searches[(-1 - read) >> 1]!.slot : this.#layout.slotOf[read >> 1]!
+      )
+      this.#isRecorded = wasRecorded
+      this.#shownReads = undefined
+      if (!wasRecorded) this.log.length = from
+      return {
+        fields: new Set(reads.filter((read) => read >= 0)).size,
+        slots: new Set(slots.map((slot) => this.#layout.slots[slot]!)),
+      }
+    }
+  }
+
+  /** Reads a field, and records it. */
+  read(side: Side, field: number): number {
+    return this.written === NOTHING_WRITTEN ? this.#readBefore(side, field) : this.readAfter(field, this.written)
+  }
+
+  /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
+  readAfter(field: number, written: PendingWrites): number {
+    const number = written.get(field)
+    if (number !== undefined && number >= 0) return number
+    return this.#readBefore(0, field) - (number ?? 0)
+  }
+
+  /** The value of a field in a loaded state, without recording a read. */
+  loaded(side: Side, field: number): number {
+    return this.#layout.get(this.#vectors[side], 0, field)
+  }
+
+  #readBefore(side: Side, field: number): number {
+    if (this.shown !== undefined) {
+      this.#shownReads?.add(2 * field + side)
+      return this.shown.read(side, field)
+    }
+    if (this.#isRecorded && this.#read[side][field] !== this.#run) {
+      this.beforeRead?.(field)
+      this.#read[side][field] = this.#run
+      this.log.push(2 * field + side, this.loaded(side, field))
+    }
+    return this.loaded(side, field)
+  }
+
+  /** Reads a whole set or bag, and returns its members, as fields. */
+  readAll(side: Side, slot: number): ReadonlyArray<number> {
+    return this.#found(side, this.#searchAll(slot)).fields
+  }
+
+  /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
+  current(slot: number, written: PendingWrites): unknown {
+    const read = (field: number) => this.readAfter(field, written)
+    const field = this.#layout.valueField[slot] as number
+    if (field >= 0) return this.#valueAfter(field, written)
+    const declared = this.#layout.slots[slot] as Slot
+    return this.#guardedMembers(0, slot, declared, read)()
+  }
+
+  /** The contents of a list on side 0 after the given writes. */
+  currentList(list: ReadonlyArray<number>, written: PendingWrites): ReadonlyArray<unknown> {
+    return this.#listView(list, (field) => this.#valueAfter(field, written))()
+  }
+
+  #value(side: Side, field: number): unknown {
+    const number = this.read(side, field)
+    return this.substitutes?.get(2 * field + side) ?? this.#layout.value(field, number)
+  }
+
+  #valueAfter(field: number, written: PendingWrites): unknown {
+    const number = this.readAfter(field, written)
+    const value = this.#layout.value(field, number)
+    if (written.get(field) === undefined) return this.substitutes?.get(2 * field) ?? value
+    return this.#intermediate(field, number, value)
+  }
+
+  /** A value or element that an earlier update of the same sequence has written. */
+  #intermediate(field: number, number: number, value: unknown): unknown {
+    if (typeof value !== "object" || value === null) return value
+    const key = `${field} ${number}`
+    this.intermediates.push({ key, field, value })
+    return this.substitutes?.get(key) ?? value
+  }
+
+  /** The length of a list after the given writes. */
+  lengthOf(slot: number, written: PendingWrites): number {
+    const field = this.#layout.valueField[slot] as number
+    return this.#layout.value(field, this.readAfter(field, written)) as number
+  }
+
+  /** Translates a search to another slot by mapping its pattern, and returns the new search's number. */
+  searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
+    const like = this.searches[search] as Search
+    return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
+  }
+
+  /** The number of the search for all elements. */
+  #searchAll(slot: number): number {
+    return this.#searchesForAll[slot] ??= this.#search(slot, everything)
+  }
+
+  /** The number of a search for a pattern. */
+  #search(slot: number, pattern: unknown): number {
+    const encode = (value: unknown) => this.#layout.encode(slot, value)
+    const name = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
+    const known = this.#searchNumbers.get(name)
+    if (known !== undefined) return known
+    const { name: variable, patternObjection } = this.#layout.slots[slot] as Slot
+    const problem = patternObjection?.(pattern)
+    if (problem !== undefined) throw new OutsideDomain({ name: variable, expected: () => problem }, pattern)
+    const matches = pattern === everything ? () => true : matcher(pattern, encode)
+    const fields = (this.#layout.elementFields[slot] as Array<number>)
+      .filter((field) => matches(this.#layout.elementOf(field)))
+    this.#layout.memory.entry(this.#searchNumbers, SEARCH_BYTES + name.length + MATCH_BYTES * fields.length)
+    // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
+    const copy = pattern === everything ? everything : snapshot(pattern, this.#layout.slots[slot]?.instances)
+    const number = this.searches.push({ slot, pattern: copy, matches, fields }) - 1
+    this.#searchNumbers.set(name, number)
+    return number
+  }
+
+  /** The members that match, as fields, in the order of discovery. All that match are read. */
+  #found(side: Side, number: number, read?: (field: number) => number): Members {
+    const isCached = read === undefined && !this.#isRecorded
+    const state = this.#states[side]
+    const known = isCached ? this.#known[side][number] : undefined
+    if (known?.state === state) return known
+    this.shown?.search(side, number)
+    const candidates = (this.searches[number] as Search).fields
+    const fields: Array<number> = []
+    for (let at = 0, { length } = candidates; at < length; at++) {
+      const field = candidates[at]!
+      if ((read === undefined ? this.read(side, field) : read(field)) > 0) fields.push(field)
+    }
+    const found: Members = { state, fields, values: undefined }
+    this.mark(side, number)
+    if (isCached) this.#known[side][number] = found
+    return found
+  }
+
+  /** Records that a search has examined all known matching elements. */
+  mark(side: Side, number: number): void {
+    this.#shownReads?.add(-1 - (2 * number + side))
+    if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
+    this.#marked[side][number] = this.#run
+    this.log.push(-1 - (2 * number + side), 0)
+  }
+
+  /** The name of a variable whose value this run has read and that has since been mutated, if any. */
+  changed(): string | undefined {
+    for (let at = 0; at < this.log.length; at += 2) {
+      const read = this.log[at] as number
+      if (read < 0) continue
+      const field = read >> 1
+      const slot = this.#layout.slotOf[field] as number
+      const { kind, name } = this.#layout.slots[slot] as Slot
+      const value = kind === "value" ?
+        this.#layout.value(field, this.log[at + 1] as number) :
+        this.#layout.elementOf(field)
+      if (!isUnchanged(value)) return name
+    }
+    return undefined
+  }
+
+  #view(side: Side): () => object {
+    /** The view of the part of the state at `path`, which consists of these slots. */
+    const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): View => {
+      const below = Map.groupBy(
+        slots,
+        (index) => (this.#layout.slots[index] as Slot).path[path.length] as string | number,
+      )
+      const getters = new Map<string, () => unknown>()
+      for (const [key, indices] of below) {
+        const index = indices[0] as number
+        const slot = this.#layout.slots[index] as Slot
+        const isLeaf = slot.path.length === path.length + 1
+        const isList = slot.place !== undefined && slot.path.length === path.length + 2
+        const whole = isList
+          ? this.#listView(indices, (field) => this.#value(side, field))
+          : !isLeaf
+          ? part(indices, [...path, key])
+          : slot.kind === "value"
+          ? undefined
+          : this.#guardedMembers(side, index, slot)
+        const name = [...path, key].join(".")
+        const get = whole === undefined
+          ? this.#getter(side, index)
+          : () => this.given?.give(whole, name) ?? whole()
+        getters.set(String(key), get)
+      }
+      const isNumbered = below.keys().every((key) => typeof key === "number")
+      return isNumbered ? numberedView(getters, path, () => this.#untrackedState(side)) : recordView(getters, path)
+    }
+    return part([...this.#layout.slots.keys()], [])
+  }
+
+  /** The sequence number of the state loaded on a side; −1 while reads are tracked or the state is overridden. */
+  #untrackedState(side: Side): number {
+    const isTracked = this.#isRecorded || this.given !== undefined
+    return isTracked || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
+  }
+
+  #getter(side: Side, slot: number): () => unknown {
+    const field = this.#layout.valueField[slot] as number
+    return () => this.#value(side, field)
+  }
+
+  /** The view of a list: an array that reads only the items that are accessed. */
+  #listView(
+    [length, ...places]: ReadonlyArray<number>,
+    read: (field: number) => unknown,
+  ): View<ReadonlyArray<unknown>> {
+    const held = (slot: number): unknown => read(this.#layout.valueField[slot] as number)
+    const item = (place: number): ReadonlyArray<unknown> =>
+      place < places.length ? held(places[place] as number) as ReadonlyArray<unknown> : []
+    return listView(() => held(length as number) as number, item)
+  }
+
+  /** The view of a set or bag. It could never equal a `Set` or an array, so comparing it throws. */
+  #guardedMembers(side: Side, index: number, slot: Slot, customRead?: (field: number) => number): View {
+    const compared = () => {
+      throw this.compared = new ComparedWhole(slot)
+    }
+    return collectionView(this.#membersView(side, index, slot, customRead), slot.path, compared)
+  }
+
+  /** The methods of a set or bag view. */
+  #membersView(
+    side: Side,
+    slot: number,
+    { kind, path }: Slot,
+    customRead?: (field: number) => number,
+  ): object {
+    const layout = this.#layout
+    const read = customRead ?? ((field: number) => this.read(side, field))
+    const search = (pattern: unknown) => checkedLookup(() => this.#search(slot, pattern))
+    const found = (pattern: unknown) => this.#found(side, search(pattern), customRead)
+    const all = () => this.#found(side, this.#searchAll(slot), customRead)
+    const copies = (fields: ReadonlyArray<number>) =>
+      kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
+    const shown = (field: number): unknown =>
+      this.substitutes?.get(2 * field + side) ??
+        (customRead === undefined ? layout.elementOf(field) : this.#intermediate(field, 1, layout.elementOf(field)))
+    const values = (members: Members) => members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
+    const count = (element: unknown): number => {
+      const field = checkedLookup(() => layout.knownElement(slot, element))
+      if (field !== undefined) return read(field)
+      if (this.substitutes === undefined) return read(checkedLookup(() => layout.element(slot, element)))
+      // A trial must intern nothing. The mark of a search notices if the element appears later.
+      found(element)
+      return 0
+    }
+    return {
+      has: (element: unknown) => count(element) > 0,
+      // A copy, since the caller may mutate it.
+      where: (pattern: unknown) => [...values(found(pattern))],
+      some: (pattern: unknown) => {
+        const number = search(pattern)
+        this.shown?.search(side, number)
+        const { fields } = this.searches[number] as Search
+        if (fields.some((field) => read(field) > 0)) return true
+        this.mark(side, number)
+        return false
+      },
+      get size() {
+        return copies(all().fields).length
+      },
+      [Symbol.iterator]: () => values(all())[Symbol.iterator](),
+      count,
+      // Otherwise, `JSON.stringify` would give only its size.
+      toJSON: () => values(all()),
+      [INSPECT](this: Iterable<unknown>) {
+        return kind === "set" ? new Set(this) : [...this]
+      },
+      [VIEW]: true,
+      [Symbol.toPrimitive]: () => `the ${kind} s.${path.join(".")} (its members are [...s.${path.join(".")}])`,
+    }
+  }
+}

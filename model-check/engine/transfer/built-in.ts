@@ -1,0 +1,68 @@
+/**
+ * Distinguishes Touchstone's own functions from the user's. A model has both: the actions of a system, shipped
+ * protocols and wrappers such as `implies` are built in, and their source text changes between versions.
+ *
+ * @module
+ */
+
+/** The package's root is the parent of this folder. */
+const FOLDER = "model-check/engine/"
+
+const pathOf = (script: string): string =>
+  script.startsWith("file:") ? globalThis.process.getBuiltinModule("node:url").fileURLToPath(script) : script
+
+/** Whether a script, given by its path or URL, belongs to this package. In a bundle, none is known to. */
+export const isBuiltInScript = (script: string): boolean => {
+  const end = import.meta.url.lastIndexOf(FOLDER)
+  if (end < 0) return false
+  const [root, path] = [pathOf(import.meta.url.slice(0, end)), pathOf(script)]
+  return path.startsWith(root) && /^(src|spec|model-check)[/\\]/.test(path.slice(root.length))
+}
+
+/** The inspector reaches a value only through an expression. */
+const HANDLE = "$touchstoneFunction"
+
+/** The URLs of scripts, by their ids. Listing them takes tens of milliseconds. */
+const scripts = new Map<string, string>()
+
+/**
+ * The functions that this package defines. Only V8's inspector knows where a function comes from; the session is
+ * within this thread, is synchronous, and opens no port. Without an inspector, all functions count as the user's.
+ */
+export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Function> => {
+  let session: import("node:inspector").Session
+  try {
+    session = new (globalThis.process.getBuiltinModule("node:inspector").Session)()
+    session.connect()
+  } catch {
+    return new Set()
+  }
+  const post = (method: string, parameters: object = {}): any => {
+    let answer: unknown
+    session.post(method, parameters, (_, result) => answer = result)
+    return answer
+  }
+  const isBuiltIn = (candidate: Function): boolean => {
+    Reflect.set(globalThis, HANDLE, candidate)
+    const { objectId } = post("Runtime.evaluate", { expression: HANDLE }).result
+    const { internalProperties = [] } = post("Runtime.getProperties", { objectId, ownProperties: true })
+    const location = internalProperties.find(({ name }: { name: string }) => name === "[[FunctionLocation]]")
+    // A native or bound function has no source location.
+    if (location === undefined) return false
+    const { scriptId } = location.value.value as { readonly scriptId: string }
+    if (!scripts.has(scriptId)) {
+      post("Debugger.enable")
+      post("Debugger.disable")
+    }
+    return isBuiltInScript(scripts.get(scriptId) ?? "")
+  }
+  try {
+    // The inspectors of Bun and Deno do not respond synchronously.
+    if (post("Runtime.evaluate", { expression: "0" }) === undefined) return new Set()
+    session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params.url))
+    return new Set([...new Set(functions)].filter(isBuiltIn))
+  } finally {
+    Reflect.deleteProperty(globalThis, HANDLE)
+    session.disconnect()
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * The identity of a search: its inputs, as named strings. Threads and runners compare theirs with each other, and
+ * a resumed search with that of its checkpoint.
+ *
+ * No text shows what a function closes over, so `probe.ts` and `audit.ts` compare behaviour too.
+ *
+ * @module
+ */
+import type { Action } from "../../../src/model/actions/action.ts"
+import type { Model, Property } from "../../../src/model/model.ts"
+import { PREMISE } from "../../../src/model/properties/property.ts"
+import { slots } from "../../../src/model/variables/slot.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import { key } from "../state/fingerprint.ts"
+import { slotEncoder } from "../state/interner.ts"
+import { builtInAmong } from "./built-in.ts"
+import { livenessFunctions, livenessTexts } from "./liveness-identity.ts"
+
+/** The inputs of a search by name, as strings that can be compared. A string that starts with `#` is a digest. */
+export type SearchIdentity = { readonly [name: string]: string }
+const DIGEST = "#"
+
+/** The phrases that describe a difference between two identities. */
+export interface Wording {
+  readonly added: string
+  readonly removed: string
+  readonly changed: string
+  readonly both: (before: string, after: string) => string
+}
+
+const SINCE_CHECKPOINT: Wording = {
+  added: "is new",
+  removed: "was removed",
+  changed: "has changed",
+  both: (before, after) => `changed from ${before} to ${after}`,
+}
+
+/** Describes the first difference between two identities; `undefined` if they are equal. */
+export const difference = (then: SearchIdentity, now: SearchIdentity, words = SINCE_CHECKPOINT): string | undefined => {
+  const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
+  if (name === undefined) {
+    // Stored and transferred states refer to variables by position.
+    const order = (search: SearchIdentity) => Object.keys(search).filter((name) => name.startsWith(VARIABLE)).join()
+    return order(then) === order(now) ? undefined : `the order of the variables ${words.changed}`
+  }
+  const [before, after] = [then[name], now[name]]
+  if (before === undefined) return `${name} ${words.added}`
+  if (after === undefined) return `${name} ${words.removed}`
+  return `${name} ${after.startsWith(DIGEST) ? words.changed : words.both(before, after)}`
+}
+
+/** A 64-bit hash of a text, in hexadecimal. */
+export const digest = (text: string): string =>
+  DIGEST + key(0, [], text).map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("")
+
+/** The fields of actions and properties that count. Checkpoints store their digests, so this list is fixed. */
+const FIELDS: ReadonlySet<string> = new Set([
+  ...["parameters", "run", "fault", "fairness"],
+  ...["kind", "about", "sought", "holds", "stutters", "faults", "mayEnd", "abstract", "mapping", "liveness"],
+])
+
+/** Ends the digest of an action or a property whose function is Touchstone's own. */
+const BUILT_IN = " built in"
+
+/** The digest of an action or a property. Of a built-in one, only the options count. */
+const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): string => {
+  const fields = Object.entries(part).filter(([name]) => FIELDS.has(name))
+  if (fields.some(([, value]) => builtIn.has(value))) {
+    return digest(fields.filter(([, value]) => typeof value === "string").toSorted().join("\n")) + BUILT_IN
+  }
+  const isText = (value: unknown) => ["string", "boolean", "function"].includes(typeof value)
+  return digest(fields.map(([name, value]) => isText(value) ? `${name}: ${String(value)}` : name).join("\n"))
+}
+
+/** The functions that actions and properties call, by name: handlers, premises, refinement mappings. */
+const innerFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Function]> => [
+  ...Object.entries(model.handlers ?? {}),
+  ...livenessFunctions(model),
+  ...Object.entries(model.properties).flatMap(([name, property]): ReadonlyArray<readonly [string, Function]> => {
+    if (property.about === "behaviours") {
+      return [
+        ...Object.entries(property.mapping).map(([variable, map]) => [`${name}.mapping.${variable}`, map] as const),
+        ...Object.entries<Action<any>>(property.abstract.actions)
+          .map(([action, { run }]) => [`${name}.abstract.${action}`, run] as const),
+      ]
+    }
+    const sides = "holds" in property ? [PREMISE, "conclusion"].map((side) => Reflect.get(property.holds, side)) : []
+    return sides.flatMap((side, at) => side ? [[`${name}.${at === 0 ? "premise" : "conclusion"}`, side] as const] : [])
+  }),
+]
+
+/** The version of this package; empty if its `package.json` cannot be located. */
+const version = (): string => {
+  const { process } = globalThis
+  // Bun does not have this function.
+  const path = process.getBuiltinModule("node:module").findPackageJSON?.(import.meta.url)
+  if (path === undefined) return ""
+  const { version } = JSON.parse(process.getBuiltinModule("node:fs").readFileSync(path, "utf8")) as { version: string }
+  return version
+}
+
+const NOT_GIVEN = "not given"
+const [KEEP_GOING, SEED, SYMMETRY] = ["the option keepGoing", "the seed", "the option symmetry"] as const
+
+/** Recovers the options of a search from its identity. */
+export const optionsIn = (search: SearchIdentity): Pick<SearchOptions, "keepGoing" | "seed" | "symmetry"> => ({
+  keepGoing: search[KEEP_GOING] === "true",
+  seed: Number(search[SEED]),
+  ...(search[SYMMETRY] !== NOT_GIVEN && { symmetry: search[SYMMETRY] === "true" }),
+})
+
+const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variable ", "the function "]
+
+/** The prefix of the entries for properties in an identity. */
+export const PROPERTY = "the property "
+
+const identity = (
+  model: Model<any>,
+  { keepGoing = false, seed = 0, symmetry }: SearchOptions,
+  given: SearchIdentity,
+  builtIn: ReadonlySet<unknown>,
+): SearchIdentity => {
+  const all = slots(model.variables)
+  const encode = slotEncoder(all)
+  const digests = (prefix: string, parts: { readonly [name: string]: Action<any> | Property }) =>
+    Object.entries(parts).map(([name, part]) => [prefix + name, digestOf(part, builtIn)])
+  return {
+    "the model": model.name,
+    ...given,
+    [SEED]: String(seed),
+    [KEEP_GOING]: String(keepGoing),
+    [SYMMETRY]: symmetry === undefined ? NOT_GIVEN : String(symmetry),
+    ...Object.fromEntries([
+      ...all.map(({ kind, name, values = [] }, slot) => [
+        VARIABLE + name,
+        digest(`${kind} ${values.map((value) => encode(slot, value)).join("")}`),
+      ]),
+      ...digests("the action ", model.actions),
+      ...digests(PROPERTY, model.properties),
+      ...livenessTexts(model).map(([name, text]) => [name, digest(text)]),
+      ...innerFunctions(model).filter(([, inner]) => !builtIn.has(inner))
+        .map(([name, inner]) => [FUNCTION + name, digest(String(inner))]),
+    ]),
+    "the constraint": builtIn.has(model.constraint) ? DIGEST + BUILT_IN : digest(String(model.constraint)),
+  }
+}
+
+/**
+ * The identity that threads and runners compare. It excludes limits.
+ *
+ * @param given - further inputs of the search.
+ */
+export const identityOf = (model: Model<any>, options: SearchOptions, given: SearchIdentity = {}): SearchIdentity => ({
+  [VERSION]: version(),
+  ...identity(model, options, given, new Set()),
+})
+
+/** The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so it survives upgrades. */
+export const storedIdentityOf = (
+  model: Model<any>,
+  options: SearchOptions,
+  given: SearchIdentity = {},
+): SearchIdentity => {
+  const parts = [...Object.values<Action<any>>(model.actions), ...Object.values(model.properties)]
+  const functions = [...parts.flatMap(Object.values), model.constraint, ...innerFunctions(model).map(([, one]) => one)]
+  return identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
+}
+
+/**
+ * Migrates an identity of format 2. That has the version and the digests of built-in functions, which no longer count,
+ * and lacks the inner functions, which only the audit can check then.
+ */
+export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
+  ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
+  ...Object.fromEntries(
+    Object.entries(now).filter(([name, text]) =>
+      name in stored ? text.startsWith(DIGEST) && text.endsWith(BUILT_IN) : name.startsWith(FUNCTION)
+    ),
+  ),
+})

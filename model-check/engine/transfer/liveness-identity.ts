@@ -1,0 +1,54 @@
+/**
+ * The part of a search's identity (`identity.ts`) on which only liveness verdicts depend. It is empty for a model
+ * without liveness properties, whose checkpoints therefore stay valid when its fairness changes.
+ *
+ * @module
+ */
+import type { Action } from "../../../src/model/actions/action.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { isLiveness } from "../../../src/model/properties/liveness.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+
+/** The abstract models whose liveness a refinement carries over, by the name of the refinement. */
+const liveAbstractions = ({ properties }: Model<any>): ReadonlyArray<readonly [string, Model<any>]> =>
+  Object.entries(properties).flatMap(([name, property]) =>
+    property.about === "behaviours" && property.liveness === true ? [[name, property.abstract] as const] : []
+  )
+
+const fairnessText = ({ actions, assumes = "", fairness = {} }: Model<any>): string =>
+  encode([
+    Object.entries<Action<any>>(actions).flatMap(([name, { fairness }]) =>
+      fairness === undefined ? [] : [[name, fairness.strength, fairness.each]]
+    ),
+    Object.entries(fairness).map(([name, { actions, each = [], strength }]) => [name, strength, each, actions]),
+    assumes,
+  ])
+
+const kindsText = ({ properties }: Model<any>): string =>
+  encode(Object.entries(properties).flatMap(([name, { about, kind }]) => about === "cycles" ? [[name, kind]] : []))
+
+/** The fairness of a model, and what its refinements require of liveness, as named texts. */
+export const livenessTexts = (model: Model<any>): ReadonlyArray<readonly [name: string, text: string]> =>
+  Object.values(model.properties).some(isLiveness)
+    ? [
+      ["the fairness of the model", fairnessText(model)],
+      ...liveAbstractions(model).map(([name, abstract]) =>
+        [`the liveness that ${name} requires`, fairnessText(abstract) + kindsText(abstract)] as const
+      ),
+    ]
+    : []
+
+/** The triggers of a model's liveness properties, and the predicates of those that its refinements carry over. */
+export const livenessFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Function]> => {
+  const predicates = (prefix: string, { properties }: Model<any>, part: "after" | "holds") =>
+    Object.entries(properties).flatMap(([name, property]) => {
+      const predicate = property.about === "cycles" ? property[part] : undefined
+      return predicate === undefined ? [] : [[`${prefix}${name}.${part}`, predicate] as const]
+    })
+  return [
+    ...predicates("", model, "after"),
+    ...liveAbstractions(model).flatMap(([name, abstract]) =>
+      (["after", "holds"] as const).flatMap((part) => predicates(`${name}.abstract.`, abstract, part))
+    ),
+  ]
+}

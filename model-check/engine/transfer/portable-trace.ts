@@ -1,0 +1,74 @@
+/**
+ * Traces that can be sent between threads. Each thread numbers action instances differently, so steps are identified by
+ * name.
+ *
+ * @module
+ */
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Exploration } from "../explore/exploration.ts"
+import type { PartitionedTraceStore, TraceSegment } from "./partitioned-trace-store.ts"
+
+/** A path to a state: each step is an action and its arguments, encoded. */
+export interface PortableTrace {
+  readonly start: TraceSegment["start"]
+  readonly steps: ReadonlyArray<string>
+}
+
+/** The name of an instance of an action. */
+export const nameOf = ({ transitions }: Exploration, instance: number): string => {
+  const { name = "", parameters = {} } = transitions.instances[instance]?.question.asked ?? {}
+  return encode([name, parameters])
+}
+
+/** The path to a state, as far as one search knows it. */
+export const portableTraceTo = (
+  exploration: Exploration,
+  traces: PartitionedTraceStore,
+  state: number,
+): PortableTrace => {
+  const { instances, start } = traces.segment(state)
+  return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
+}
+
+/** A path names a step that the model does not have. */
+export class NoSuchStep extends Error {}
+
+/**
+ * The state at the end of a path from an initial state. Replay stops at a value for which the layout has no room, so
+ * this settles the layout and retries until the whole path fits.
+ */
+export const stateAfterPath = (
+  { initial, transitions }: Exploration,
+  from: number,
+  taken: ReadonlyArray<number>,
+): Int32Array => {
+  for (;;) {
+    transitions.layout.settle()
+    const state = transitions.after(initial.vector(from), taken)
+    if (transitions.layout.isSettled) return state
+  }
+}
+
+/** Replays named steps from an initial state, and returns their local instance numbers. The layout settles. */
+export const retrace = (
+  exploration: Exploration,
+  initial: number,
+  steps: ReadonlyArray<string>,
+): ReadonlyArray<number> => {
+  const { transitions } = exploration
+  const numbers = new Map<string, number>()
+  const taken: Array<number> = []
+  for (const step of steps) {
+    // An element discovered along the path adds instances.
+    for (let number = numbers.size; number < transitions.instances.length; number++) {
+      numbers.set(nameOf(exploration, number), number)
+    }
+    const instance = numbers.get(step)
+    if (instance === undefined) {
+      throw new NoSuchStep("internal error: a thread took a step that does not exist")
+    }
+    taken.push(instance)
+    stateAfterPath(exploration, initial, taken)
+  }
+  return taken
+}

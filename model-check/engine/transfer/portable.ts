@@ -1,0 +1,73 @@
+/**
+ * Portable values, which survive serialisation to a file or another thread. Class instances do not, so each is replaced
+ * by its encoded form, tagged with the name that its Schema gives it.
+ *
+ * @module
+ */
+import { UnencodableValue } from "../../../src/model/errors.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import { define } from "../state/snapshot.ts"
+
+/** A class instance cannot be serialised, because no Schema says how to reconstruct it. */
+export class NotPortable extends Error {}
+
+/** Encodes and decodes the class instances in a slot. */
+type InstanceCodec = Pick<Slot, "instances" | "revival">
+
+/** The codec for instances outside any slot, such as property arguments. It uses the first slot that accepts each. */
+export const instanceCodecOf = (slots: ReadonlyArray<InstanceCodec>): InstanceCodec => ({
+  instances: (instance) => {
+    for (const [at, slot] of slots.entries()) {
+      try {
+        const known = slot.instances(instance)
+        if (slot.revival(known.of) !== undefined) return { ...known, of: `${at} ${known.of}` }
+      } catch (error) {
+        if (!(error instanceof UnencodableValue)) throw error
+      }
+    }
+    throw new NotPortable()
+  },
+  revival: (of) => {
+    const [at = ""] = of.split(" ", 1)
+    return slots[Number(at)]?.revival(of.slice(at.length + 1))
+  },
+})
+
+/**
+ * Reads a class tag. An instance is encoded as `[tag, data]`; the tag is a boxed string, which no state can contain.
+ */
+const nameOf = (value: unknown): string | undefined =>
+  typeof value === "object" && Object.prototype.toString.call(value) === "[object String]" ? String(value) : undefined
+
+/** Maps the children of plain data. Returns primitives and dates unchanged, and `undefined` for a class instance. */
+const mapChildren = (value: unknown, part: (value: unknown) => unknown): unknown => {
+  if (typeof value !== "object" || value === null || value instanceof Date) return value
+  if (Array.isArray(value)) return Array.from(value, part)
+  if (value instanceof Set) return new Set(Array.from(value, part))
+  if (value instanceof Map) return new Map(Array.from(value, ([key, item]) => [part(key), part(item)]))
+  if (![Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null)) return undefined
+  const record = {}
+  for (const [key, item] of Object.entries(value)) define(record, key, part(item))
+  return record
+}
+
+/**
+ * Converts a value to a serialisable form.
+ *
+ * @throws NotPortable
+ */
+export const portable = (value: unknown, codec: InstanceCodec): unknown => {
+  const part = (value: unknown) => portable(value, codec)
+  const copied = mapChildren(value, part)
+  if (copied !== undefined || value === undefined) return copied
+  const { of, plain } = codec.instances(value as object)
+  if (codec.revival(of) === undefined) throw new NotPortable()
+  return [Object(of), part(plain)]
+}
+
+/** The inverse of {@link portable}. */
+export const revived = (value: unknown, codec: InstanceCodec): unknown => {
+  const part = (value: unknown) => revived(value, codec)
+  const of = Array.isArray(value) ? nameOf(value[0]) : undefined
+  return of === undefined ? mapChildren(value, part) : codec.revival(of)?.(part((value as ReadonlyArray<unknown>)[1]))
+}

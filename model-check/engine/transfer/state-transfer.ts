@@ -1,0 +1,186 @@
+/**
+ * State transfer between threads, runners and checkpoints.
+ *
+ * Each thread numbers values and lays out fields in its own way, so a transfer carries the meaning of the numbers in
+ * its vectors, and the receiver translates them.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
+import type { Frontier, Page } from "../state/frontier.ts"
+import type { Layout } from "../state/layout.ts"
+import { portable, revived } from "./portable.ts"
+
+/** A field in the sender's layout. */
+interface SentField {
+  readonly slot: number
+  readonly word: number
+  readonly shift: number
+  readonly mask: number
+  /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
+  readonly element?: { readonly it: unknown; readonly most: number }
+  /** The values that its numbers stand for. */
+  readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
+}
+
+/** States of one thread, as records of its frontier. Checkpoints store it, field names included. */
+export interface StateTransfer {
+  /** The sending thread, whose state numbers the records use. */
+  readonly from: number
+  readonly stride: number
+  readonly fields: ReadonlyArray<SentField>
+  readonly records: Int32Array
+  /** Whether the values include class instances, in which case they are in {@link portable} form. */
+  readonly hasInstances: boolean
+}
+
+/** The numbers that a field has in any of the records. */
+const numbersIn = (
+  records: Int32Array,
+  stride: number,
+  { mask, shift, word }: Pick<SentField, "word" | "shift" | "mask">,
+): ReadonlyArray<number> => {
+  const isPresent = new Uint8Array(mask + 1)
+  for (let at = HEADER + word; at < records.length; at += stride) {
+    isPresent[((records[at] as number) >>> shift) & mask] = 1
+  }
+  const numbers: Array<number> = []
+  isPresent.forEach((is, number) => {
+    if (is === 1) numbers.push(number)
+  })
+  return numbers
+}
+
+/**
+ * Packs the states on some pages of a frontier.
+ *
+ * @throws NotPortable
+ */
+export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): StateTransfer => {
+  const stride = HEADER + layout.stride
+  const records = new Int32Array(stride * pages.reduce((sum, { count }) => sum + count, 0))
+  let end = 0
+  for (const { count, words } of pages) {
+    records.set(words.subarray(0, count * stride), end)
+    end += count * stride
+  }
+  /** Per word: the bitwise OR over all states. */
+  const bits = new Int32Array(stride)
+  for (let at = 0; at < end; at += stride) {
+    for (let word = HEADER; word < stride; word++) (bits[word] as number) |= records[at + word] as number
+  }
+  const fields: Array<SentField> = []
+  const { holdsInstances: hasInstances } = layout
+  const sent = (slot: number, value: unknown) => hasInstances ? portable(value, layout.slots[slot] as Slot) : value
+  for (let field = 0; field < layout.fieldCount; field++) {
+    const slot = layout.slotOf[field] as number
+    const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]] as [
+      number,
+      number,
+      number,
+    ]
+    const isValue = layout.valueField[slot] === field
+    const most = ((bits[HEADER + word] as number) >>> shift) & mask
+    // Most elements occur in none of the states.
+    if (!isValue && most === 0) continue
+    fields.push({
+      slot,
+      word,
+      shift,
+      mask,
+      values: isValue
+        ? numbersIn(records, stride, { word, shift, mask }).map((
+          number,
+        ) => [number, sent(slot, layout.value(field, number))])
+        : [],
+      ...(!isValue && { element: { it: sent(slot, layout.elementOf(field)), most } }),
+    })
+  }
+  return { from, stride, fields, records, hasInstances }
+}
+
+/** A callback for each state that is received from another search. */
+export type StateVisitor = (words: Int32Array, base: number, state: number) => void
+
+/** Maps another thread's state number to a local one. */
+export type StateNumbering = (thread: number, state: number) => number
+
+/** Offsets in an entry of `moves`, and its size. */
+const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_ROTATION, MOVE] = [0, 1, 2, 3, 4]
+
+/** How the vectors of a transfer become vectors of a layout. */
+interface Translation {
+  /** Groups of bits that are copied unchanged: the source word, the mask, the target word, and the left rotation. */
+  readonly moves: Int32Array
+  /** Fields whose values are numbered differently here. `bits` maps each sender's number to the shifted local one. */
+  readonly others: ReadonlyArray<
+    Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
+  >
+}
+
+/** Interns the values of a transfer, and computes its translation. The layout settles. */
+const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): Translation => {
+  const known = fields.map((sent) => {
+    const { element, slot, values } = sent
+    const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot] as Slot) : value
+    const field = element === undefined ? layout.valueField[slot] as number : layout.element(slot, received(element.it))
+    // The numbers of elements are counts, which are the same everywhere.
+    if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
+    return {
+      sent,
+      field,
+      numbers: values.map(([there, value]) => [there, layout.number(field, received(value))] as const),
+    }
+  })
+  layout.settle()
+  const moves = new Map<string, [from: number, mask: number, to: number, turn: number]>()
+  const others: Array<Translation["others"][number]> = []
+  for (const { field, numbers, sent: { mask, shift, word } } of known) {
+    const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
+    if (numbers.every(([there, here]) => there === here)) {
+      const rotation = (ownShift - shift) & 31
+      const path = [word, to, rotation].join()
+      moves.set(path, [word, (moves.get(path)?.[1] ?? 0) | (mask << shift), to, rotation])
+    } else {
+      const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
+      for (const [there, here] of numbers) bits[there] = here << ownShift
+      others.push({ word, shift, mask, to, bits })
+    }
+  }
+  return { moves: Int32Array.from([...moves.values()].flat()), others }
+}
+
+/** Unpacks states onto a frontier. The layout settles. */
+export const unpack = (
+  layout: Layout,
+  transfer: StateTransfer,
+  frontier: Frontier,
+  numbered: StateNumbering,
+  visit: StateVisitor,
+): void => {
+  const { from, records, stride } = transfer
+  const { moves, others } = translation(layout, transfer)
+  const own = HEADER + layout.stride
+  for (let at = 0; at < records.length; at += stride) {
+    const { count, words } = frontier.push()
+    const record = (count - 1) * own
+    const source = at + HEADER
+    const base = record + HEADER
+    words[record + LO] = records[at + LO] as number
+    words[record + HI] = records[at + HI] as number
+    const state = words[record + NUMBER] = numbered(from, records[at + NUMBER] as number)
+    words[record + DEPTH] = records[at + DEPTH] as number
+    for (let word = base; word < record + own; word++) words[word] = 0
+    for (let move = 0; move < moves.length; move += MOVE) {
+      const bits = (records[source + (moves[move + MOVE_FROM] as number)] as number) &
+        (moves[move + MOVE_MASK] as number)
+      const rotation = moves[move + MOVE_ROTATION] as number
+      ;(words[base + (moves[move + MOVE_TO] as number)] as number) |= (bits << rotation) | (bits >>> (32 - rotation))
+    }
+    for (const { bits, mask, shift, to, word } of others) {
+      ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number
+    }
+    visit(words, base, state)
+  }
+}

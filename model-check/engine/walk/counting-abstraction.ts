@@ -1,0 +1,107 @@
+/**
+ * Outlines: a counting abstraction of states. With five replicas almost every state is new, if only by a permutation. An
+ * outline says how many variables have each rough shape, but not which, and what kinds of elements the sets and channels
+ * hold: for example, two replicas are in the second view, and messages about it are in flight.
+ *
+ * @module
+ */
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import type { Layout } from "../state/layout.ts"
+import { draw } from "./random.ts"
+import { hashOf } from "./walk.ts"
+
+/** The depth to which the contents of a value count. Below it, only tags and sizes do. */
+const DEPTH = 2
+
+/** The marks of an outline are below this. */
+const MARKS = 2 ** 30
+
+/** A value without its details, and without the digits in its strings: `s1` and `s2` look the same. */
+const shapeOf = (value: unknown, depth: number): string => {
+  if (typeof value === "string") return value.replace(/\d+/g, "")
+  if (typeof value !== "object" || value === null) return String(value)
+  const entries = Object.entries(value)
+  if (depth === 0) return "_tag" in value ? String(value._tag) : String(entries.length)
+  const parts = entries.map(([key, part]) => `${shapeOf(key, 0)}:${shapeOf(part, depth - 1)}`)
+  return `(${(Array.isArray(value) ? parts : parts.toSorted()).join()})`
+}
+
+/** The abstraction of one state. */
+export interface Outline {
+  /** A *mark* for each shape that it has. That of a single value also says how many there are. */
+  readonly marks: ReadonlySet<number>
+  /** By field: the shapes of its single values, such as the state of a process. Sets, bags, lists and channels are left out. */
+  readonly singles: ReadonlyMap<number, number>
+}
+
+/** A hash of each pair of marks that includes a new mark. */
+export const newPairs = (before: Outline, { marks }: Outline): ReadonlyArray<number> => {
+  const pairs: Array<number> = []
+  for (const one of marks) if (!before.marks.has(one)) { for (const other of marks) pairs.push((one + other) % MARKS) }
+  return pairs
+}
+
+/** A hash of the old and new shape of each single value whose shape has changed. */
+export const changes = (before: Outline, now: Outline): ReadonlyArray<number> =>
+  [...before.singles].flatMap(([field, was]) => {
+    const is = now.singles.get(field) ?? was
+    return is === was ? [] : [draw(was, is, MARKS)]
+  })
+
+/** The hash of a shape, and whether it is that of a single value. */
+interface Shape {
+  readonly hash: number
+  readonly isSingle: boolean
+}
+
+/** Computes the outlines of states. All instances for one model agree on marks and shapes. */
+export class Outlines {
+  readonly #layout: Layout
+  /** A cache by field and value number; `null` if the value has no shape. */
+  readonly #shapes: Array<Array<Shape | null>> = []
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+  }
+
+  /** The outline of the state at `words[base]`. */
+  of(words: Int32Array, base: number): Outline {
+    const counts = new Map<number, number>()
+    const singles = new Map<number, number>()
+    for (let field = 0; field < this.#layout.fieldCount; field++) {
+      // The field is constant, or has no bits in the layout yet.
+      if (this.#layout.mask[field] === 0) continue
+      const shape = this.#shapeAt(field, words, base)
+      if (shape === null) continue
+      counts.set(shape.hash, shape.isSingle ? (counts.get(shape.hash) ?? 0) + 1 : 1)
+      if (shape.isSingle) singles.set(field, shape.hash)
+    }
+    return { marks: new Set(Array.from(counts, ([shape, count]) => draw(shape, count, MARKS))), singles }
+  }
+
+  /** A hash of the shapes of all variables but sets and bags, regardless of which process has which. It is cheap. */
+  summary(words: Int32Array, base: number): number {
+    let sum = 0
+    for (const field of this.#layout.valueField) {
+      if (field >= 0) sum = (sum + (this.#shapeAt(field, words, base)?.hash ?? 0)) | 0
+    }
+    return sum
+  }
+
+  #shapeAt(field: number, words: Int32Array, base: number): Shape | null {
+    const number = this.#layout.get(words, base, field)
+    const known = this.#shapes[field] ??= []
+    return known[number] === undefined ? known[number] = this.#shape(field, number) : known[number]
+  }
+
+  #shape(field: number, number: number): Shape | null {
+    const layout = this.#layout
+    const { kind, name, place } = layout.slots[layout.slotOf[field] as number] as Slot
+    if (place === "length" || (kind !== "value" && number === 0)) return null
+    const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
+    // Only the first message of a channel counts. A list cell is an array too: one item, or empty past the end.
+    const isSingle = kind === "value" && !Array.isArray(value)
+    const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
+    return shown.length === 0 ? null : { hash: hashOf(shapeOf(name, 0), shapeOf(shown[0], DEPTH)), isSingle }
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * The fair suffix of a walk: faults stop, nothing is held back, and the step that has waited longest goes first.
+ * A correct protocol now finishes its work. A faulty one deadlocks, stops short, or enters a cycle that
+ * `lasso-finder.ts` can show to be fair.
+ *
+ * @module
+ */
+import { draw, type Random } from "./random.ts"
+import type { StepTraits } from "./step-traits.ts"
+import { NO_STEP, type Scheduler } from "./walk.ts"
+
+/** The suffix ends after this many consecutive steps to states that it has already visited. */
+const MAX_REVISITS = 48
+/** The lead, in steps, that an ordinary step has over a timeout: bounded, so that no timer starves. */
+const TIMEOUT_DELAYS = [0, 64, 64, 64]
+/** Ties are broken by a random rank below this. */
+const TIES = 2 ** 16
+
+/** A round-robin scheduler without faults, for the rest of one walk. */
+export const fairSuffix = (traits: StepTraits, random: Random): Scheduler => {
+  const seed = random.seed()
+  const timeoutDelay = random.oneOf(TIMEOUT_DELAYS)
+  // A behaviour need not take an action that is not fair, such as an input. So a counterexample may need either.
+  const takesOptional = random.chance(0.6)
+  const lastTaken = new Map<number, number>()
+  const visited = new Set<number>()
+  let now = 0
+  let revisits = 0
+  let lastTimeout = 0
+  return (point) => {
+    revisits = visited.has(point.fingerprint) ? revisits + 1 : 0
+    if (revisits > MAX_REVISITS) return NO_STEP
+    visited.add(point.fingerprint)
+    const defersTimeouts = now - lastTimeout < timeoutDelay
+    let chosen = NO_STEP
+    let longest = -Infinity
+    for (const instance of point.open) {
+      const { isFair, isFault, isTimeout } = traits.of(instance)
+      if (isFault || !(isFair || takesOptional)) continue
+      const waited = now - (lastTaken.get(instance) ?? 0) - (isTimeout && defersTimeouts ? now + 1 : 0)
+      const rank = waited * TIES + draw(seed ^ point.hashOf(instance), 0, TIES)
+      if (rank <= longest || !point.isEnabled(instance) || point.isFault(instance)) continue
+      chosen = instance
+      longest = rank
+    }
+    if (chosen === NO_STEP) return NO_STEP
+    lastTaken.set(chosen, ++now)
+    if (traits.of(chosen).isTimeout) lastTimeout = now
+    return chosen
+  }
+}

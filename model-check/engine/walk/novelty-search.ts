@@ -1,0 +1,77 @@
+/**
+ * Novelty search: for each feature that walks have produced, the nearest place that has it. Walks continue only from such
+ * places (Lipovetzky and Geffner, *Width and serialization of classical planning problems*, ECAI 2012).
+ *
+ * @module
+ */
+import { draw } from "./random.ts"
+
+/** The greatest depth, in bursts, of a picked place. Shallow ones are preferred, since deep ones far outnumber them. */
+const MAX_DEPTH = 24
+/** The least used of this many random features is picked. */
+const TOURNAMENT_SIZE = 8
+/** The maximum number of saved features. */
+const MAX_FEATURES = 2 ** 20
+
+/** The further `draw` rounds of a seed, after those of the tournament. */
+const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
+
+/** The distance of a place from the start, in bursts (at least one). Steps break ties. */
+interface Distance {
+  readonly bursts: number
+  readonly steps: number
+}
+
+/** A feature that some walk has produced. */
+interface FeatureEntry<P> {
+  nearest: P
+  /** How many walks have produced it, and how many have continued from it. */
+  found: number
+  picked: number
+}
+
+/** The feature with the lowest score is picked, which favours rare and little-used ones. */
+const usageScore = ({ found, picked }: FeatureEntry<unknown>): number => (1 + picked) * Math.log(1 + found)
+
+/** Features of one kind, each by its hash, and the nearest places `P` that have them. */
+export class NoveltyArchive<P extends Distance> {
+  readonly #known = new Map<number, FeatureEntry<P>>()
+  /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
+  readonly #layers: Array<Array<FeatureEntry<P>>> = []
+
+  /** Records the features of a place. On a tie the newer place wins: they look the same, but one may be a dead end. */
+  remember(place: P, features: ReadonlyArray<number>): void {
+    for (const feature of features) {
+      let known = this.#known.get(feature)
+      const farther = place.bursts - (known?.nearest.bursts ?? Infinity)
+      if (known === undefined) {
+        if (this.#known.size === MAX_FEATURES) continue
+        this.#known.set(feature, known = { nearest: place, found: 0, picked: 0 })
+      }
+      known.found++
+      if ((farther || place.steps - known.nearest.steps) <= 0) known.nearest = place
+      if (farther < 0) (this.#layers[place.bursts - 1] ??= []).push(known)
+    }
+  }
+
+  /** Picks a place at a random distance, by tournament; `undefined` if no feature is at that distance. */
+  pick(seed: number): P | undefined {
+    const deepest = Math.min(this.#layers.length, 1 + draw(seed, ROUND.deepest, MAX_DEPTH))
+    const bursts = 1 + draw(seed, ROUND.bursts, deepest)
+    const layer = this.#layers[bursts - 1] ?? []
+    let best: FeatureEntry<P> | undefined
+    for (let round = 0; round < TOURNAMENT_SIZE && layer.length > 0;) {
+      const at = draw(seed, round, layer.length)
+      const known = layer[at] as FeatureEntry<P>
+      if (known.nearest.bursts < bursts) {
+        layer[at] = layer.at(-1) as FeatureEntry<P>
+        layer.pop()
+        continue
+      }
+      if (best === undefined || usageScore(known) < usageScore(best)) best = known
+      round++
+    }
+    if (best !== undefined) best.picked++
+    return best?.nearest
+  }
+}

@@ -1,0 +1,187 @@
+/**
+ * Finds the variables that grow with search depth. When a search hits a limit, they suggest why the state space may be
+ * infinite.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { PlainState } from "../../../src/model/trace.ts"
+import { plainOf } from "../../../src/model/values/instance.ts"
+import { partOf } from "../../../src/system/part.ts"
+import type { Sample } from "../../engine/explore/depth-samples.ts"
+import type { Growing } from "../../engine/report.ts"
+import { showValue } from "../text/value.ts"
+import { at, shownSlots } from "../trace/trace.ts"
+import { PartDomain } from "./part-domain.ts"
+
+/** The maximum number of variables reported, fastest-growing first. */
+const MAX_REPORTED = 5
+/** The maximum nesting depth to inspect, and the largest array or map whose entries are treated as fields. */
+const [MAX_DEPTH, MAX_FIELDS] = [6, 8]
+
+/**
+ * The size of a value: a number itself, a string's length, or a collection's element count with a breakdown by kind.
+ */
+interface Size {
+  readonly how: "more" | "longer" | "number"
+  readonly size: number
+  readonly kinds: ReadonlyMap<string, number>
+}
+
+/** The kind of an element: its tag, and for a message also its sender and receiver. */
+const kindOf = (element: unknown): string => {
+  const part = partOf(element)
+  if (part?._tag === "Envelope") return `${part.from} → ${part.to}: ${kindOf(part.message)}`
+  if (part?._tag === "Aged") return kindOf(part.message)
+  const isTagged = typeof element === "object" && element !== null && "_tag" in element
+  return isTagged ? String(element._tag) : showValue(element)
+}
+
+const collectionSize = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
+  const kinds = new Map<string, number>()
+  for (const element of elements) kinds.set(kindOf(element), (kinds.get(kindOf(element)) ?? 0) + 1)
+  return { how, size: elements.length, kinds }
+}
+
+/** The sizes of a value and of its parts, by name. Parts with a finite domain are left out: they cannot keep growing. */
+function* sizesOf(
+  name: string,
+  value: unknown,
+  domain: PartDomain,
+  depth = 0,
+): Generator<readonly [name: string, Size]> {
+  if (domain.isFinite) return
+  if (typeof value === "number" || typeof value === "bigint") {
+    yield [name, { how: "number", size: Number(value), kinds: new Map() }]
+  } else if (typeof value === "string") yield [name, { how: "longer", size: value.length, kinds: new Map() }]
+  if (typeof value !== "object" || value === null || depth === MAX_DEPTH) return
+  if (Array.isArray(value)) yield [name, collectionSize("more", value)]
+  else if (value instanceof Set) yield [name, collectionSize("more", [...value])]
+  else if (value instanceof Map) yield [name, collectionSize("more", [...value.keys()])]
+  const isPlain = [Object.prototype, null].includes(Object.getPrototypeOf(value))
+  const parts: ReadonlyArray<readonly [string, unknown]> = value instanceof Map
+    ? Array.from(value, ([key, item]) => [showValue(key), item])
+    : Array.isArray(value) || isPlain
+    ? Object.entries(value)
+    : value instanceof Set
+    ? []
+    : Object.entries(plainOf(value) ?? {})
+  if (!isPlain && parts.length > MAX_FIELDS) return
+  for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, domain.of(key), depth + 1)
+}
+
+/** The sizes of all potentially unbounded parts of a state. */
+const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): ReadonlyMap<string, Size> =>
+  new Map(
+    shownSlots(model, state).flatMap(({ kind, name, path, values }) => {
+      const value = at(state, path)
+      if (kind !== "value") {
+        return kind === "set" && values
+          ? []
+          : [[name, collectionSize("more", value as ReadonlyArray<unknown>)]]
+      }
+      return [...sizesOf(name, value, path.reduce((whole, key) => whole.of(String(key)), domain))]
+    }),
+  )
+
+/** The size of an absent part. */
+const NOTHING: Size = { how: "more", size: 0, kinds: new Map() }
+
+const average = (numbers: ReadonlyArray<number>): number =>
+  numbers.reduce((sum, number) => sum + number, 0) / numbers.length
+
+const largest = (sizes: ReadonlyArray<Size>): number => Math.max(...sizes.map(({ size }) => size))
+
+/** The kind of element that accounts for more than half of the growth between two samples, if any. */
+const dominantKind = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): string | undefined => {
+  const of = (sizes: ReadonlyArray<Size>, kind: string) => average(sizes.map(({ kinds }) => kinds.get(kind) ?? 0))
+  const all = average(after.map(({ size }) => size)) - average(before.map(({ size }) => size))
+  return [...new Set(after.flatMap(({ kinds }) => [...kinds.keys()]))]
+    .find((kind) => of(after, kind) - of(before, kind) > all / 2)
+}
+
+/** Evidence of growth from the values that the search discovered. Unlike the states, these are not sampled. */
+interface Evidence {
+  /** Whether the part's variable has had no new value, or element of a set, in the last quarter of the depth. */
+  readonly isSaturated: (name: string) => boolean
+  /** Whether the part has been no larger in the second half of the depth than in the first. */
+  readonly isLevel: (name: string) => boolean
+  /** The largest magnitudes of a part at half the depth and at the end, if it has set new records all along. */
+  readonly records: (name: string) => readonly [from: number, to: number] | undefined
+}
+
+const evidenceIn = (
+  model: Model<any>,
+  domain: PartDomain,
+  samples: ReadonlyArray<Sample>,
+  deepest: number,
+): Evidence => {
+  const levels = [...new Map(samples.map(({ depth, discovered }) => [depth, discovered]))]
+    .toSorted(([one], [other]) => one - other)
+  const upTo = (share: number) => levels.filter(([depth]) => depth <= share * deepest).map(([, found]) => found)
+  const slots = shownSlots(model, (samples[0] as Sample).state).filter(({ kind }) => kind !== "bag")
+  const recordsBy = (share: number): ReadonlyMap<string, number> => {
+    const records = new Map<string, number>()
+    for (const { name, path } of slots) {
+      const ofSlot = path.reduce((whole, key) => whole.of(String(key)), domain)
+      for (const value of new Set(upTo(share).flatMap((found) => found?.get(name)?.newest ?? []))) {
+        for (const [part, { size }] of sizesOf(name, value, ofSlot)) {
+          if (Math.abs(size) > Math.abs(records.get(part) ?? 0)) records.set(part, size)
+        }
+      }
+    }
+    return records
+  }
+  const records = [1 / 4, 1 / 2, 3 / 4, 1].map(recordsBy)
+  return {
+    isSaturated: (part) => {
+      const slot = slots.find(({ name }) => part === name || part.startsWith(`${name}.`))
+      const [before, after] = [3 / 4, 1].map((share) => slot && upTo(share).at(-1)?.get(slot.name)?.count)
+      return after !== undefined && before === after
+    },
+    isLevel: (part) => records[1]?.has(part) === true && records[1].get(part) === records[3]?.get(part),
+    records: (part) => {
+      const [early = 0, from = 0, late = 0, to = 0] = records.map((all) => all.get(part) ?? 0)
+      return Math.abs(early) < Math.abs(from) && Math.abs(late) < Math.abs(to) ? [from, to] : undefined
+    },
+  }
+}
+
+/**
+ * The variables that grow with depth: their average size increases from a quarter of the depth to half of it, and again
+ * to the deepest level, without levelling off. A number also grows if its largest value does, as when either of two
+ * counters may be ahead. A variable that has stopped taking new values does not.
+ *
+ * @param samples - states sampled from several levels.
+ */
+export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
+  const deepest = Math.max(...samples.map(({ depth }) => depth))
+  const domain = PartDomain.ofState(model.variables)
+  const levels = [deepest / 4, deepest / 2, deepest].map((most) => {
+    const depth = Math.max(...samples.filter(({ depth }) => depth <= most).map(({ depth }) => depth))
+    return samples.filter((sample) => sample.depth === depth).map(({ state }) => sizesIn(model, domain, state))
+  })
+  if (levels.some(({ length }) => length === 0)) return []
+  const names = new Set(levels.flat().flatMap((sizes) => [...sizes.keys()]))
+  const { isLevel, isSaturated, records } = evidenceIn(model, domain, samples, deepest)
+  return Array.from(names, (name): Growing | undefined => {
+    if (isSaturated(name)) return undefined
+    const found = levels.map((states) => states.map((sizes) => sizes.get(name) ?? NOTHING))
+    const [early = 0, from = 0, to = 0] = found.map((sizes) => average(sizes.map(({ size }) => size)))
+    const grows = Math.abs(from) > Math.abs(early) && Math.abs(to) - Math.abs(from) >= Math.abs(from - early) / 2
+    const [, before = [], after = []] = found
+    const { how } = found.flat().findLast((size) => size !== NOTHING) ?? NOTHING
+    if (!grows) {
+      const [from, to] = (how === "number" ? records(name) : undefined) ?? []
+      return from === undefined || to === undefined
+        ? undefined
+        : { variable: name, how: to > from ? "higher" : "lower", from, to }
+    }
+    // A part that only takes the larger of the same few sizes more often does not grow.
+    if ((how === "longer" || isLevel(name)) && largest(after) <= largest(before)) return undefined
+    const most = dominantKind(before, after)
+    const word = how !== "number" ? how : to > from ? "higher" : "lower"
+    return { variable: name, how: word, from, to, ...(most !== undefined && { mostly: most }) } satisfies Growing
+  }).filter((growing) => growing !== undefined)
+    .toSorted((one, other) => Math.abs(other.to / other.from) - Math.abs(one.to / one.from)).slice(0, MAX_REPORTED)
+}

@@ -1,0 +1,132 @@
+/**
+ * Explains a violation by the values that the property read in the last state or, for a refinement, by the last step as
+ * the abstract model sees it.
+ *
+ * @module
+ */
+import type { Model, Refines } from "../../../src/model/model.ts"
+import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
+import type { PropertyResult } from "../../engine/report.ts"
+import { abstractionOf, type Read, reads } from "../../engine/step/evaluator.ts"
+import { showAction, showValue } from "../text/value.ts"
+import { isHistory, operationsOf } from "../trace/history-text.ts"
+import { lassoText } from "../trace/lasso-text.ts"
+import { at, changes, stateLines } from "../trace/trace.ts"
+import { FieldReads } from "./field-reads.ts"
+
+const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
+
+/** Formats the reads of one variable: `rmState.rm1 = aborted`, `messages has Commit`. */
+const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
+  const { kind, name, path, place } = slot
+  if (kind === "value") {
+    const [value] = found
+    if (isHistory(value)) {
+      return Object.keys(value).map((client) => `${name}.${client} = ${operationsOf(value, client).join(", ")}`).join(
+        "; ",
+      )
+    }
+    if (place === undefined && fields !== undefined) return fields.lines(name, value).join(", ")
+    if (place === "length") return `${name}.length = ${listed(found)}`
+    // A list position holds zero or one item.
+    return `${name} = ${listed(place === undefined ? found : found.flat())}`
+  }
+  if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return `${name} is empty`
+  if (isSearched) return `${name} has ${found.length === 0 ? "no matching element" : listed(found)}`
+  return [
+    ...(found.length === 0 ? [] : [`${name} has ${listed(found)}`]),
+    ...(missed.length === 0 ? [] : [`${name} has no ${listed(missed)}`]),
+  ].join(", ")
+}
+
+/**
+ * Formats the values that a function reads from a state, which determine its result.
+ *
+ * @throws a ModelError if the function throws or reads an undeclared variable.
+ */
+export const readOf = (model: Model<any>, name: string, state: PlainState, of: (state: object) => unknown): string =>
+  reads(model, name, [state], of).map((read) => readText(state, read)).join(", ")
+
+/** The fields that a predicate reads; undefined if the proxies change its answer, as they do for `structuredClone`. */
+const fieldsRead = (
+  model: Model<any>,
+  predicate: (...views: ReadonlyArray<object>) => unknown,
+  views: ReadonlyArray<object>,
+  answer: unknown,
+): FieldReads | undefined => {
+  const fields = new FieldReads(model)
+  try {
+    return predicate(...views.map((view) => fields.view(view))) === answer ? fields : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const readPhrases = (
+  model: Model<any>,
+  { name, parameters = {} }: PropertyResult,
+  states: Parameters<typeof reads>[2],
+) => {
+  const property = model.properties[name]
+  const of = property?.about === "ends"
+    ? property.mayEnd
+    : property !== undefined && "holds" in property
+    ? (...views: ReadonlyArray<object>) => property.holds(...views as [object, object], parameters)
+    : undefined
+  if (of === undefined) return []
+  const predicate = of as (...views: ReadonlyArray<object>) => unknown
+  let fields: FieldReads | undefined
+  const all = reads(model, name, states, (...views) => {
+    const answer = predicate(...views)
+    fields = fieldsRead(model, predicate, views, answer)
+    return answer
+  })
+  const words = (isBefore: boolean) =>
+    all.filter((read) => read.isBefore === isBefore)
+      .map((read) => readText((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields)).join(", ")
+  const [before, after] = [words(true), words(false)]
+  return [
+    ...(before === "" ? [] : [`before the last step ${before}`]),
+    ...(after === "" ? [] : [before === "" ? after : `after it ${after}`]),
+  ]
+}
+
+/** The last step under the refinement mapping, or the mapped initial state if the trace has no step. */
+const abstractLines = (
+  model: Model<any>,
+  refines: Refines,
+  states: ReadonlyArray<PlainState>,
+): ReadonlyArray<string> => {
+  const [before, after] = states.slice(-2).map(abstractionOf(model, refines)) as [PlainState, PlainState | undefined]
+  return after === undefined ? stateLines(refines.abstract, before) : changes(refines.abstract, before, after)
+}
+
+/**
+ * Explains a violation in one line: the values in the last state that make the property false, or make the state an
+ * invalid final state; for a refinement, the last step's changes to the abstract state.
+ *
+ * @returns `undefined` if the property is not violated, or if its kind needs no explanation.
+ */
+export const reasonOf = (model: Model<any>, result: PropertyResult): string | undefined => {
+  const { name, parameters = {}, trace, verdict } = result
+  const states = trace?.steps.map(({ state }: TraceStep) => state) ?? []
+  const last = states.at(-1)
+  if (verdict !== "violated" || last === undefined) return undefined
+  const property = model.properties[name]
+  try {
+    if (property?.about === "cycles" || trace?.loop !== undefined) return lassoText(result)
+    if (property?.about === "behaviours") {
+      return abstractLines(model, property, states).join(", ")
+    }
+    if (property === undefined || property.about === "graph") return undefined
+    const read = readPhrases(model, result, property.about === "steps" ? [states.at(-2) ?? last, last] : [last])
+    if (read.length === 0) return undefined
+    const what = property.about === "ends"
+      ? "it is not a valid final state"
+      : `${showAction(name, parameters)} is false`
+    return `${what}, since ${read.join(", and ")}`
+  } catch {
+    // The check has already reported the model error.
+    return undefined
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Rendered outcomes, in which a model's values, steps and errors have already been converted to text or JSON. They can
+ * be printed without the model, and sent between threads.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import type { FairnessWitness, PropertyResult, Report } from "../../engine/report.ts"
+import type { SpaceTime } from "../diagram/space-time.ts"
+import type { Outcome } from "./judgement.ts"
+
+/** A rendered trace. */
+export interface RenderedTrace<Step> {
+  readonly steps: ReadonlyArray<Step>
+  /** For a lasso: the step that the last step returns to. */
+  readonly loop?: number
+  /** The space-time diagram, if one was requested. */
+  readonly diagram?: SpaceTime
+}
+
+/** The result for one property. */
+export interface RenderedProperty<Values, Step> extends Omit<PropertyResult, "fairness" | "parameters" | "trace"> {
+  readonly parameters?: Values
+  readonly trace?: RenderedTrace<Step>
+  readonly fairness?: ReadonlyArray<Omit<FairnessWitness, "parameters"> & { readonly parameters: Values }>
+  /** The explanation of a violation. */
+  readonly reason?: string
+}
+
+/** A rendered report. */
+export interface RenderedReport<Values, Step> extends Omit<Report, "properties"> {
+  readonly properties: ReadonlyArray<RenderedProperty<Values, Step>>
+}
+
+/** The rendered outcome of one configuration. */
+export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "report" | "error"> {
+  readonly report: RenderedReport<Values, Step>
+  /** The properties that accept states in which every enabled action only stutters. */
+  readonly allowStutters: ReadonlyArray<string>
+  readonly error?: {
+    readonly tag: string
+    readonly message: string
+    readonly at?: string
+    readonly trace?: RenderedTrace<Step>
+  }
+}
+
+/** How values and traces are rendered. */
+export interface Renderer<Values, Step> {
+  readonly values: (record: { readonly [name: string]: unknown }) => Values
+  readonly trace: (model: Model<any>, trace: Trace) => RenderedTrace<Step>
+  readonly reason?: (model: Model<any>, result: PropertyResult) => string | undefined
+  /** Transforms user-supplied text, such as names and error messages. */
+  readonly texts?: <A>(rendered: A) => A
+}
+
+const identity = <A>(rendered: A): A => rendered
+
+/** Renders the result for a property. */
+export const renderProperty = <Values, Step>(
+  result: PropertyResult,
+  model: Model<any>,
+  renderer: Renderer<Values, Step>,
+): RenderedProperty<Values, Step> => {
+  const { fairness, kind, name, parameters, reachedBy, replay, trace, verdict } = result
+  const reason = renderer.reason?.(model, result)
+  const { texts = identity } = renderer
+  return texts({
+    name,
+    kind,
+    verdict,
+    ...(parameters !== undefined && { parameters: renderer.values(parameters) }),
+    ...(trace !== undefined && { trace: renderer.trace(model, trace) }),
+    ...(fairness !== undefined && {
+      fairness: fairness.map((witness) => ({ ...witness, parameters: renderer.values(witness.parameters) })),
+    }),
+    ...(reason !== undefined && { reason }),
+    ...(replay !== undefined && { replay }),
+    ...(reachedBy !== undefined && { reachedBy }),
+  })
+}
+
+/** Renders an outcome. */
+export const renderOutcome = <Values, Step>(
+  { error, model, report, ...about }: Outcome,
+  renderer: Renderer<Values, Step>,
+  property = (result: PropertyResult) => renderProperty(result, model, renderer),
+): RenderedOutcome<Values, Step> => {
+  const { texts = identity } = renderer
+  const { properties, ...found } = report
+  return {
+    ...texts({
+      suite: about.suite,
+      configuration: about.configuration,
+      constants: about.constants,
+      expected: about.expected,
+      allowStutters: Object.entries(model.properties).flatMap(([name, property]) =>
+        property.about === "ends" && property.stutters === "allowed" ? [name] : []
+      ),
+      ...(error !== undefined && {
+        error: {
+          tag: error._tag,
+          message: error.message,
+          ...("at" in error && error.at !== undefined && { at: error.at }),
+          ...("trace" in error && { trace: renderer.trace(model, error.trace) }),
+        },
+      }),
+    }),
+    report: { ...texts(found), properties: properties.map(property) },
+  }
+}

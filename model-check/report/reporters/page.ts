@@ -1,0 +1,156 @@
+/**
+ * The self-contained HTML report: verdicts, coverage, and an interactive space-time diagram of each trace.
+ *
+ * @module
+ */
+import { ARROWS, playerMarkup, TRACE_SCRIPT, TRACE_STYLE } from "../diagram/space-time-drawing.ts"
+import { type SpaceTime, spaceTimeOf } from "../diagram/space-time.ts"
+import { isAsExpected } from "../outcome/judgement.ts"
+import type { Renderer } from "../outcome/rendered.ts"
+import { escaped } from "../text/markup.ts"
+import { legible, legibleData } from "../text/string.ts"
+import { failureSummary, type Reported } from "./junit.ts"
+import {
+  belowTrace,
+  count,
+  coverageTable,
+  nameOf,
+  plain,
+  renderedText,
+  showConstants,
+  type TextOutcome,
+  verdictText,
+} from "./text.ts"
+
+/** Extends a renderer so that each trace also has a space-time diagram. */
+export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
+  ...renderer,
+  trace: (model, trace) => ({ ...renderer.trace(model, trace), diagram: spaceTimeOf(model, trace) }),
+})
+
+type TextProperty = TextOutcome["report"]["properties"][number]
+
+const STYLE = `${TRACE_STYLE}
+body { margin: 24px auto; padding: 0 16px; max-width: 1400px; font: 16px/1.5 system-ui, sans-serif; background: var(--ground); color: var(--ink) }
+h1 { font-size: 22px } h2 { font-size: 17px; display: inline; overflow-wrap: anywhere } h3 { font-size: 15px; margin: 16px 0 4px; overflow-wrap: anywhere }
+.coverage { border-collapse: collapse; font-variant-numeric: tabular-nums } .coverage td, .coverage th { padding: 2px 14px 2px 0; text-align: left }
+.coverage .number { text-align: right }
+details { border-top: 1px solid var(--line); padding: 8px 0 } summary { cursor: pointer }
+.right { color: var(--good) } .wrong { color: var(--bad); font-weight: 600 }
+pre { font: 13px/1.5 ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace; white-space: pre-wrap; overflow-wrap: anywhere }
+.said { white-space: pre-wrap }`
+
+/** Renders a trace with its heading and explanation. */
+const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime): string =>
+  [
+    `<h3>${escaped(heading)}</h3>`,
+    ...explanation === "" ? [] : [`<p class="said">${escaped(explanation)}</p>`],
+    playerMarkup(diagram),
+  ].join("\n")
+
+const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
+  const { kind, name, parameters = "", trace, verdict } = property
+  if (trace?.diagram === undefined) return ""
+  const of = parameters === "" ? "" : ` for ${parameters}`
+  return drawnTrace(
+    `${verdict} ${name} (${kind}${of})`,
+    belowTrace(property, report, Infinity).join("\n"),
+    trace.diagram,
+  )
+}
+
+const row = (cells: ReadonlyArray<string>, tag = "td"): string =>
+  `<tr>${
+    cells.map((cell, at) => `<${tag}${at === 0 ? "" : " class=\"number\""}>${escaped(cell)}</${tag}>`).join("")
+  }</tr>`
+
+const coverageOf = ({ report }: TextOutcome): string => {
+  const rows = coverageTable(report).map((cells, at) => row(cells, at === 0 ? "th" : "td"))
+  return rows.length === 0 ? "" : `<h3>coverage</h3><table class="coverage">${rows.join("")}</table>`
+}
+
+/** The text report without traces, which are drawn below it. */
+const textReport = ({ error, outcome }: Reported): string => {
+  const text = renderedText(outcome, plain, { untraced: true })
+  return `<pre>${escaped(`${text}${error === undefined ? "" : `\n${error}`}`.trim())}</pre>`
+}
+
+const section = (reported: Reported, isOpen: boolean): string => {
+  const { outcome } = reported
+  const { error, report } = outcome
+  const isGood = isAsExpected(outcome)
+  const errorDiagram = error?.trace?.diagram
+  // Violations come first.
+  const properties = report.properties.toSorted((one, other) =>
+    Number(other.verdict === "violated") - Number(one.verdict === "violated")
+  )
+  const verdict = isGood
+    ? `<span class="right">${verdictText(report)}, as expected</span>`
+    : `<span class="wrong">${escaped(failureSummary(reported))}</span>`
+  return [
+    `<details${isOpen || !isGood ? " open" : ""}><summary><h2>${escaped(nameOf(outcome))}</h2> ${verdict} · ${
+      count(report.distinct)
+    } distinct, ${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
+      escaped(showConstants(outcome.constants))
+    }</summary>`,
+    textReport(reported),
+    ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
+    ...properties.map((property) => traceOf(property, outcome)),
+    coverageOf(outcome),
+    "</details>",
+  ].join("\n")
+}
+
+/** The sections of the page: coverage gaps, unexpected outcomes, then expected ones. */
+function* sections(
+  reported: ReadonlyArray<Reported>,
+  bad: ReadonlyArray<Reported>,
+  untested: ReadonlyArray<string>,
+): Generator<string> {
+  for (const explanation of untested) yield `<p class="wrong">${escaped(explanation)}</p>\n`
+  for (const one of [...bad, ...reported.filter(({ outcome }) => isAsExpected(outcome))]) {
+    yield `${section(one, reported.length === 1)}\n`
+  }
+}
+
+/** Wraps a body in a self-contained page, in chunks. */
+function* framed(title: string, body: Iterable<string>): Generator<string> {
+  yield `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
+<title>${escaped(title)}</title>
+<style>${STYLE}</style>
+${ARROWS}
+<main>
+<h1>${escaped(title)}</h1>
+`
+  yield* body
+  yield `</main>\n<script>${TRACE_SCRIPT}</script>\n</html>\n`
+}
+
+/**
+ * Renders outcomes as an HTML page, in chunks. Unexpected outcomes come first and are expanded.
+ *
+ * @param untested - the coverage gaps of the suites.
+ */
+export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): Generator<string> => {
+  const bad = reported.filter(({ outcome }) => !isAsExpected(outcome))
+  const title = `${reported.length} ${reported.length === 1 ? "configuration" : "configurations"}: ${
+    reported.length - bad.length
+  } as expected, ${bad.length} not`
+  return framed(title, sections(reported, bad, untested))
+}
+
+/**
+ * Renders an HTML page with the diagram of one trace and its explanation.
+ *
+ * @param end - a description of the violation in the last state.
+ */
+export const tracePage = (title: string, explanation: string, diagram: SpaceTime, end: string): string =>
+  [
+    ...framed(legible(title, true), [
+      playerMarkup(legibleData(diagram), legible(end, true)),
+      `<pre>${escaped(legible(explanation))}</pre>`,
+    ]),
+  ].join("")

@@ -1,0 +1,74 @@
+/**
+ * Describes infinite counterexamples (lassos): the cycle, and why it satisfies the fairness assumptions.
+ *
+ * @module
+ */
+import type { Trace } from "../../../src/model/trace.ts"
+import type { FairnessWitness, PropertyResult } from "../../engine/report.ts"
+
+/** Describes the cycle at the end of a trace; `undefined` if the trace is finite. */
+export const loopText = ({ loop, steps }: Trace): string | undefined => {
+  const last = steps.length - 1
+  if (loop === undefined) return undefined
+  if (loop === last) return "then the behaviour stutters forever"
+  return last === loop + 1
+    ? `then step ${last} repeats forever`
+    : `then steps ${loop + 1} to ${last} repeat forever`
+}
+
+const REMEDY = "must eventually be taken, wrap it in fair(…), or an input in due(…)"
+
+/** Describes the cycle of a counterexample, and suggests `fair` if the model has no fairness assumption. */
+export const lassoText = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
+  const phrase = trace && loopText(trace)
+  if (phrase === undefined) return undefined
+  if (fairness === undefined) return `${phrase}, which satisfies the fairness assumptions`
+  if (fairness.length > 0) return `${phrase}, which satisfies the fairness assumptions:`
+  // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
+  return replay === undefined
+    ? `${phrase}: no action is fair; if one ${REMEDY}`
+    : `${phrase}: no fair action is enabled there; if another action ${REMEDY}`
+}
+
+/** Above this number, fair actions that are never enabled are counted instead of listed. */
+const MAX_LISTED = 8
+
+/** A fairness witness whose arguments are already formatted. */
+type FormattedWitness = Omit<FairnessWitness, "parameters"> & { readonly parameters: string }
+
+const witnessText = ({ action, actions, kept, parameters, step, strength }: FormattedWitness): string => {
+  const instance = parameters === "" ? action : `${action}(${parameters})`
+  const name = actions === undefined ? instance : `the group ${instance}`
+  switch (kept) {
+    case "taken":
+      return `${name} is taken in step ${step}`
+    case "reset":
+      return `${name} need not fire: the timer is reset in step ${step}`
+    case "renumbered":
+      return `${name} is renumbered by the view in step ${step}`
+    case "disabled":
+      return `${name} is ${strength === "weak" ? "only weakly fair, and " : ""}not enabled ${
+        step === 0 ? "in the initial state" : `after step ${step}`
+      }`
+    case "never enabled":
+      return `${name} is never enabled in the cycle`
+  }
+}
+
+/**
+ * Explains why a lasso is fair, one line per fair action.
+ *
+ * @param maxListed - if more actions than this are never enabled, they are counted instead of listed.
+ */
+export const fairnessLines = (
+  fairness: ReadonlyArray<FormattedWitness>,
+  maxListed = MAX_LISTED,
+): ReadonlyArray<string> => {
+  const others = fairness.filter(({ kept }) => kept !== "never enabled")
+  const never = fairness.filter(({ kept }) => kept === "never enabled")
+  const phrase = others.length === 0 ? "fair actions are" : "other fair actions are"
+  return [
+    ...others.map(witnessText),
+    ...(never.length > maxListed ? [`${never.length} ${phrase} never enabled in the cycle`] : never.map(witnessText)),
+  ]
+}

@@ -1,0 +1,265 @@
+/**
+ * Formats states and traces as text: numbered steps, each with the variables that it changes.
+ *
+ * The model's declarations tell records, sets, bags and plain values apart, so a state is printed one slot (a variable,
+ * or one key of a record) per line.
+ *
+ * @module
+ */
+import { emptyHistory, type History } from "../../../src/history/history.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { type Slot, slots } from "../../../src/model/variables/slot.ts"
+import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
+import { showAction, showSet, showValue } from "../text/value.ts"
+import { isHistory, operationsOf } from "./history-text.ts"
+import { loopText } from "./lasso-text.ts"
+
+type Fields = { readonly [name: string]: unknown }
+
+const isPlain = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
+
+/** The value at a path in a state. */
+export const at = (state: PlainState, path: ReadonlyArray<string | number>): unknown =>
+  path.reduce<unknown>((part, key) => isPlain(part) ? part[key] : undefined, state)
+
+const members = (value: unknown): ReadonlyArray<unknown> => Array.isArray(value) ? value : []
+
+/** The multiset difference of `these` and `those`; `as` maps a member to the value by which it is compared. */
+export const without = <A>(
+  these: ReadonlyArray<A>,
+  those: ReadonlyArray<unknown>,
+  as: (member: A) => unknown = (member) => member,
+): ReadonlyArray<A> => {
+  const counts = new Map<string, number>()
+  for (const member of those) counts.set(encode(member), (counts.get(encode(member)) ?? 0) + 1)
+  return these.filter((member) => {
+    const encoded = encode(as(member))
+    const left = counts.get(encoded) ?? 0
+    counts.set(encoded, left - 1)
+    return left <= 0
+  })
+}
+
+/** Whether the second value is the same message one tick older, or the same timer with another deadline. */
+const isLater = (before: unknown, after: unknown): boolean => {
+  const [one, other] = [partOf(before), partOf(after)]
+  if (one?._tag === "Timer" && other?._tag === "Timer") {
+    return one.process === other.process && one.timer === other.timer && one.at !== other.at
+  }
+  return one !== undefined && "age" in one && encode({ ...one, age: one.age + 1 }) === encode(other)
+}
+
+/** Formats a message or timer with the change in its age or deadline. */
+const showLater = (before: unknown, after: unknown): string => {
+  const now = after as { readonly age?: number; readonly at?: number }
+  return "age" in now ? `${showValue(before).slice(0, -1)} → ${now.age})` : `${showValue(before)} → @${now.at}`
+}
+
+/**
+ * Formats a change that only ages messages and timers. A tick changes them all, which is easier to read per element
+ * than as removals and additions.
+ *
+ * @returns `undefined` if anything else changed.
+ */
+const agingOf = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string | undefined => {
+  const left = [...after]
+  const taken = (is: (now: unknown) => boolean): unknown => {
+    const index = left.findIndex(is)
+    return index < 0 ? undefined : left.splice(index, 1)[0]
+  }
+  const pairs = before.map((element) => [element, taken((now) => isLater(element, now))] as const)
+  const isAging = before.length === after.length && pairs.some(([, now]) => now !== undefined) &&
+    pairs.every(([element, now]) => now ?? taken((other) => encode(other) === encode(element)))
+  return isAging
+    ? pairs.flatMap(([element, now]) => now === undefined ? [] : [showLater(element, now)]).join(", ")
+    : undefined
+}
+
+const changesOfMembers = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string =>
+  agingOf(before, after) ?? [
+    ...without(after, before).map((element) => `+ ${showValue(element)}`),
+    ...without(before, after).map((element) => `- ${showValue(element)}`),
+  ].join(", ")
+
+/** A queue grows at its tail and shrinks at its head, or at its tail when a crash drops unsent messages. */
+const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string => {
+  const startsWith = (whole: ReadonlyArray<unknown>, part: ReadonlyArray<unknown>) =>
+    encode(whole.slice(0, part.length)) === encode(part)
+  const show = (sign: "+" | "-", messages: ReadonlyArray<unknown>, where = "") =>
+    messages.map((message) => `${sign} ${showValue(message)}${where}`)
+  const wasCut = startsWith(before, after) && encode(before.slice(before.length - after.length)) !== encode(after)
+  if (wasCut) return show("-", before.slice(after.length), " from the end").join(", ")
+  const aging = agingOf(before, after)
+  if (aging !== undefined) return aging
+  const taken = before.findIndex((_, index) => startsWith(after, before.slice(index)))
+  const left = taken < 0 ? [] : before.slice(taken)
+  return [
+    ...show("+", after.slice(left.length)),
+    ...show("-", before.slice(0, before.length - left.length)),
+  ].join(", ")
+}
+
+/** The newly invoked, completed or abandoned operations of each client. */
+const changesOfHistory = (name: string, before: History, after: History): ReadonlyArray<string> =>
+  Object.keys(after).flatMap((client) => {
+    const changed = without(operationsOf(after, client), operationsOf(before, client))
+    return changed.length === 0 ? [] : [`${name}.${client}: ${changed.join(", ")}`]
+  })
+
+/** Two values with the same fields are compared field by field: a local state is long, and a step changes little of it. */
+const changesOfValue = (name: string, before: unknown, after: unknown): ReadonlyArray<string> => {
+  if (encode(before) === encode(after)) return []
+  if (isHistory(after) && (isHistory(before) || encode(before) === encode(emptyHistory))) {
+    return changesOfHistory(name, before as History, after)
+  }
+  const comparable = isPlain(before) && isPlain(after) && before["_tag"] === after["_tag"] &&
+    encode(Object.keys(before).toSorted()) === encode(Object.keys(after).toSorted())
+  return comparable
+    ? Object.keys(after).flatMap((key) => changesOfValue(`${name}.${key}`, before[key], after[key]))
+    : [`${name}: ${showValue(before)} → ${showValue(after)}`]
+}
+
+/** Cached per model, since every step of a trace needs them. */
+const printedSlots = new WeakMap<Model<any>, ReadonlyArray<Slot>>()
+
+/** The slots of a model, with one for each list: that of its length, which stands for the whole list. */
+const slotsOf = (model: Model<any>): ReadonlyArray<Slot> => {
+  const all = printedSlots.get(model) ?? slots(model.variables).flatMap((slot): ReadonlyArray<Slot> => {
+    if (slot.place === undefined) return [slot]
+    return slot.place === "length" ? [{ ...slot, path: slot.path.slice(0, -1) }] : []
+  })
+  printedSlots.set(model, all)
+  return all
+}
+
+/**
+ * The slots to print for these states. An observed field of a process is a separate variable that mirrors the local
+ * state, so it is omitted if the two agree in all the given states.
+ */
+export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainState>): ReadonlyArray<Slot> => {
+  const isSystem = model.processes !== undefined
+  const repeats = ({ path }: Slot): boolean => {
+    const [field, process] = path as readonly [string, string]
+    return path.length === 2 && states.every((state) => {
+      const local = at(state, ["state", process])
+      return isPlain(local) && field in local && encode(local[field]) === encode(at(state, path))
+    })
+  }
+  return slotsOf(model).filter((slot) => slot.place !== undefined || !isSystem || !repeats(slot))
+}
+
+/** A variable with a single possible value is not shown. */
+const varies = ({ kind, values }: Slot): boolean => kind !== "value" || values?.length !== 1
+
+/** Whether a slot is a FIFO channel of a system. */
+const isQueue = (model: Model<any>, { path }: Slot): boolean =>
+  path[0] === "channels" && path.length === 2 && model.processes !== undefined
+
+/** The name and formatted value of each slot of a state. */
+export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArray<readonly [string, string]> =>
+  shownSlots(model, state).filter(varies).flatMap((slot): ReadonlyArray<readonly [string, string]> => {
+    const { kind, name, path } = slot
+    const value = at(state, path)
+    if (kind !== "value") return [[name, showSet(members(value))]]
+    if (isQueue(model, slot) && members(value).length === 0) return []
+    if (!isHistory(value)) return [[name, showValue(value)]]
+    return Object.keys(value).map((client) => [`${name}.${client}`, operationsOf(value, client).join(", ")])
+  })
+
+/**
+ * Formats a state with one line per variable or record key: `rmState.rm1 = working`, or `messages = {Commit}` for a set
+ * or bag. Empty channels of a system are omitted, and a history has one line per client.
+ *
+ * @example
+ * ```ts
+ * import { stateLines } from "touchstone/model-check"
+ * import { Consensus } from "touchstone/spec/tla"
+ *
+ * stateLines(Consensus({ values: 2 }), { chosen: ["v1"] }) // => ["chosen = {v1}"]
+ * ```
+ *
+ * @category Formatting
+ */
+export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<string> =>
+  stateEntries(model, state).map(([name, value]) => `${name} = ${value}`)
+
+/**
+ * Formats the differences between two states, one line per changed variable or record key:
+ * `rmState.rm1: working → prepared`. Sets and bags show added and removed elements: `messages: + Prepared{rm: rm1}`.
+ * Channels show messages appended at the tail and removed from the head, and a history has one line per client with new
+ * events.
+ *
+ * @example
+ * ```ts
+ * import { changes } from "touchstone/model-check"
+ * import { Consensus } from "touchstone/spec/tla"
+ *
+ * changes(Consensus({ values: 2 }), { chosen: [] }, { chosen: ["v1"] }) // => ["chosen: + v1"]
+ * ```
+ *
+ * @category Formatting
+ */
+export const changes = (model: Model<any>, before: PlainState, after: PlainState): ReadonlyArray<string> =>
+  shownSlots(model, before, after).flatMap((slot) => {
+    const { kind, name, path } = slot
+    const [old, now] = [at(before, path), at(after, path)]
+    const isOrdered = isQueue(model, slot) || slot.place !== undefined
+    if (kind === "value" && !isOrdered) return changesOfValue(name, old, now)
+    const changed = (isOrdered ? changesOfQueue : changesOfMembers)(members(old), members(now))
+    return changed === "" ? [] : [`${name}: ${changed}`]
+  })
+
+/** The lines below a step: its changes (none for an initial state) and the values of trace expressions. */
+export const linesBelow = (
+  model: Model<any>,
+  before: PlainState | undefined,
+  { shown = {}, state }: TraceStep,
+): ReadonlyArray<string> => {
+  const changed = before === undefined ? [] : changes(model, before, state)
+  return [
+    ...(before !== undefined && changed.length === 0 ? ["nothing changes"] : changed),
+    ...Object.entries(shown).map(([name, value]) => `» ${name} = ${showValue(value)}`),
+  ]
+}
+
+/** The lines of each step of a trace. */
+export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<ReadonlyArray<string>> =>
+  steps.map((step, index) => {
+    const { action, parameters, state } = step
+    const former = action === null ? undefined : steps[index - 1]?.state
+    const [title, lines] = action === null || former === undefined
+      ? ["initial state", stateLines(model, state)]
+      : [showAction(action, withAffectedMessage(former, { action, parameters })), []]
+    const number = String(index).padStart(String(steps.length - 1).length)
+    const below = [...lines, ...linesBelow(model, former, step)]
+    return [`${number} ${title}`, ...below.map((line) => `${" ".repeat(number.length)}   ${line}`)]
+  })
+
+/**
+ * Formats a trace: the initial state in full, then each step with its action and changes. Expressions added by
+ * `withShown` follow each step, marked `»`. For a lasso, the last line names the steps that repeat.
+ *
+ * @param model - the model that the trace belongs to.
+ *
+ * @example
+ * ```ts
+ * import { traceLines } from "touchstone/model-check"
+ * import { Consensus } from "touchstone/spec/tla"
+ *
+ * const steps = [
+ *   { action: null, parameters: {}, state: { chosen: [] } },
+ *   { action: "choose", parameters: { v: "v1" }, state: { chosen: ["v1"] } },
+ * ]
+ * traceLines(Consensus({ values: 2 }), { steps })
+ * // => ["0 initial state", "    chosen = {}", "1 choose(v: v1)", "    chosen: + v1"]
+ * ```
+ *
+ * @category Formatting
+ */
+export const traceLines = (model: Model<any>, trace: Trace): ReadonlyArray<string> => [
+  ...stepLines(model, trace).flat(),
+  ...[loopText(trace)].filter((words) => words !== undefined),
+]

@@ -1,0 +1,206 @@
+/**
+ * Fast causal-consistency checking for registers, after Bouajjani, Enea, Guerraoui and Hamza, *On verifying causal
+ * consistency* (POPL 2017).
+ *
+ * If each read identifies its write, ordering constraints follow. The writes that reached a process's replica before it
+ * wrote must reach every replica before that write. And a write that had reached a reader's replica, but was not the
+ * one read, must precede the one read there. These rules are applied to a fixed point; the history is consistent unless
+ * some write must precede itself.
+ *
+ * A process's writes reach all replicas in order, so the predecessors of a write form a vector clock.
+ *
+ * @module
+ */
+import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
+import type { SequentialObject } from "./sequential-object.ts"
+import type { Entry } from "./witness.ts"
+import type { ZoneVerdict } from "./zones.ts"
+
+interface Write {
+  readonly process: number
+  /** Its index among the writes of its process. */
+  readonly rank: number
+  /** The vector clock of the writes that precede it at its own replica, and therefore at every replica. */
+  readonly before: Int32Array
+}
+
+/** A write, or a read of the write `seen` (`undefined` for the initial value). */
+interface Step {
+  readonly entry: number
+  readonly write: Write | undefined
+  readonly seen: Write | undefined
+  /** All writes to the same register, by process. */
+  readonly others: ReadonlyArray<ReadonlyArray<Write>>
+}
+
+/** Finds, by binary search, the last of one process's writes that has reached a replica. */
+const lastReceived = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | undefined => {
+  let [low, high] = [0, writes.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    const { process, rank } = writes[middle] as Write
+    if (rank < (reached[process] as number)) low = middle + 1
+    else high = middle
+  }
+  return writes[low - 1]
+}
+
+/**
+ * Derives ordering constraints from one process's reads, and adds them to the vector clocks of its writes.
+ *
+ * @param writes - the writes of each process.
+ * @returns whether any of those clocks advanced; `undefined` if the constraints are unsatisfiable.
+ */
+const saturateReplica = (
+  process: number,
+  steps: ReadonlyArray<Step>,
+  writes: ReadonlyArray<ReadonlyArray<Write>>,
+  hasTime: () => boolean,
+): boolean | undefined => {
+  /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
+  const localClocks = new Map<Write, Int32Array>()
+  const before = (write: Write): Int32Array => localClocks.get(write) ?? write.before
+  /** The number of writes of `process` among `write` and its predecessors. */
+  const countWith = (write: Write, process: number): number => {
+    const count = before(write)[process] as number
+    return process === write.process ? Math.max(count, write.rank + 1) : count
+  }
+  const add = (vector: Int32Array, write: Write): void => {
+    for (let of = 0; of < vector.length; of++) vector[of] = Math.max(vector[of] as number, countWith(write, of))
+  }
+  let hasAdvanced = false
+  while (hasTime()) {
+    const reached = new Int32Array(writes.length)
+    /** The writes that gained predecessors in this round. */
+    let changed = new Set<Write>()
+    const addEdge = (write: Write, earlier: Write): void => {
+      const known = before(write)
+      let of = 0
+      while (of < known.length && countWith(earlier, of) <= (known[of] as number)) of++
+      if (of === known.length) return
+      changed.add(write)
+      if (write.process === process) hasAdvanced = true
+      else localClocks.set(write, known.slice())
+      add(before(write), earlier)
+    }
+    for (const { others, seen, write } of steps) {
+      if (write !== undefined) {
+        for (const [of, writes_] of writes.entries()) {
+          const last = writes_[(reached[of] as number) - 1]
+          if (last !== undefined) addEdge(write, last)
+        }
+        add(reached, write)
+      } else {
+        if (seen !== undefined) add(reached, seen)
+        for (const writes of others) {
+          const last = lastReceived(writes, reached)
+          if (last === undefined || last === seen) continue
+          if (seen === undefined) return undefined
+          addEdge(seen, last)
+        }
+      }
+    }
+    if (changed.size === 0) return hasAdvanced
+    while (changed.size > 0) {
+      const earlier = changed
+      changed = new Set()
+      for (const [process, count] of reached.entries()) {
+        for (let rank = 0; rank < count; rank++) {
+          const write = writes[process]?.[rank] as Write
+          for (let of = 0; of < writes.length; of++) {
+            const last = writes[of]?.[(before(write)[of] as number) - 1]
+            if (last !== undefined && earlier.has(last)) addEdge(write, last)
+          }
+          if ((before(write)[process] as number) > rank) return undefined
+        }
+      }
+    }
+  }
+  return false
+}
+
+/** Sorts all operations topologically, in causal order. */
+const causalOrder = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<number> => {
+  const order: Array<number> = []
+  const next = steps.map(() => 0)
+  const made = new Int32Array(steps.length)
+  const has = ({ process, rank }: Write): boolean => rank < (made[process] as number)
+  for (let length = -1; length < order.length;) {
+    length = order.length
+    for (const [process, own] of steps.entries()) {
+      for (let step = own[next[process] as number]; step !== undefined; step = own[next[process] as number]) {
+        const { entry, seen, write } = step
+        if (seen !== undefined && !has(seen)) break
+        if (write?.before.some((count, of) => count > (made[of] as number)) === true) break
+        if (write !== undefined) (made[process] as number)++
+        order.push(entry)
+        ;(next[process] as number)++
+      }
+    }
+  }
+  return order
+}
+
+/**
+ * Checks causal consistency without a search. It applies if every operation either overwrites its part of the object or
+ * is read-only, and each result identifies the write that it saw.
+ *
+ * @param threads - the operations of each process. Writes without a result may or may not have taken effect.
+ * @param hasTime - whether to continue; this check is slower than the other fast paths.
+ * @returns `undefined` if it does not apply, or time runs out.
+ * @throws KeepsState
+ */
+export const checkCausalRegisters = (
+  object: SequentialObject<any, any, any>,
+  threads: ReadonlyArray<ReadonlyArray<Entry>>,
+  hasTime: () => boolean = () => true,
+): ZoneVerdict | undefined => {
+  const entries = threads.flat()
+  const sources = readsFrom(object, entries)
+  if (sources === undefined || "wrong" in sources) return sources
+  const seen = new Set(sources.values())
+  const writes = threads.map((): Array<Write> => [])
+  const writeByEntry = new Map<number, Write>()
+  const parts = new Map<string | undefined, ReadonlyArray<Array<Write>>>()
+  const partOf = ({ operation }: Entry): ReadonlyArray<Array<Write>> => {
+    const name = object.part?.(operation)
+    const part = parts.get(name) ?? threads.map(() => [])
+    parts.set(name, part)
+    return part
+  }
+  let entry = 0
+  for (const [process, thread] of threads.entries()) {
+    for (const recorded of thread) {
+      const number = entry++
+      // A pending write that no read observed can be omitted.
+      if (sources.has(number) || (recorded.answer === undefined && !seen.has(number))) continue
+      const own = writes[process] as Array<Write>
+      const write = { process, rank: own.length, before: new Int32Array(threads.length) }
+      write.before[process] = own.length
+      own.push(write)
+      partOf(recorded)[process]?.push(write)
+      writeByEntry.set(number, write)
+    }
+  }
+  entry = 0
+  const steps = threads.map((thread) =>
+    thread.flatMap((recorded): ReadonlyArray<Step> => {
+      const number = entry++
+      const source = sources.get(number)
+      const write = writeByEntry.get(number)
+      if (source === undefined && write === undefined) return []
+      return [{ entry: number, write, seen: writeByEntry.get(source ?? INITIAL_WRITE), others: partOf(recorded) }]
+    })
+  )
+  for (let isNew = true; isNew;) {
+    isNew = false
+    for (const [process, own] of steps.entries()) {
+      const follows = saturateReplica(process, own, writes, hasTime)
+      if (follows === undefined) {
+        return { wrong: entries.flatMap(({ answer }, entry) => answer === undefined ? [] : [entry]) }
+      }
+      isNew ||= follows
+    }
+  }
+  return hasTime() ? { order: causalOrder(steps) } : undefined
+}

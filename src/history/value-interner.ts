@@ -1,0 +1,46 @@
+/**
+ * Interns values as consecutive integers.
+ *
+ * @module
+ */
+import { encode } from "../model/values/encoding.ts"
+import { HashConser } from "../model/values/hash-consing.ts"
+import type { NumberStore } from "../model/values/number-lists.ts"
+
+/** The estimated overhead of one value or map entry, in bytes. */
+const ENTRY_BYTES = 64
+
+/** Assigns IDs to values, starting at 0. Equal values get the same ID, and shared parts are read once. */
+export class ValueInterner {
+  readonly values: Array<unknown> = []
+  /** The approximate bytes used by the values and by everything else in their store. */
+  bytes = 0
+
+  readonly store: NumberStore = {
+    entry: (_, bytes) => void (this.bytes += ENTRY_BYTES + bytes),
+    words: (length) => {
+      this.bytes += 4 * length
+      return new Int32Array(length)
+    },
+    grown: (array, length) => {
+      if (length <= array.length) return array
+      const larger = this.store.words(Math.max(length, 2 * array.length))
+      larger.set(array)
+      this.store.free(array)
+      return larger
+    },
+    free: ({ byteLength }) => void (this.bytes -= byteLength),
+  }
+  readonly #names = new HashConser(this.store)
+  readonly #ids = new Map<number, number>()
+
+  of(value: unknown): number {
+    const name = this.#names.name(value, encode)
+    const known = this.#ids.get(name)
+    if (known !== undefined) return known
+    this.bytes += ENTRY_BYTES
+    const number = this.values.push(value) - 1
+    this.#ids.set(name, number)
+    return number
+  }
+}

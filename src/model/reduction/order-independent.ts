@@ -1,0 +1,25 @@
+/**
+ * Exempts a model from the order audit, which repeats the calls of its functions. It is meant for the shipped
+ * configurations, which a test audits instead.
+ *
+ * @module
+ */
+import type { Model } from "../model.ts"
+
+const partsOf = ({ actions, constraint, properties }: Model<any>): ReadonlyArray<unknown> => [
+  ...Object.values(actions),
+  ...Object.values(properties),
+  constraint,
+]
+
+/** Declares that no function of a model depends on insertion order. */
+export const orderIndependent = (model: Model<any>): Model<any> => ({
+  ...model,
+  orderIndependent: new Set(partsOf(model)),
+})
+
+/** Whether the declaration covers all of a model's functions. A model derived with other functions is audited again. */
+export const isOrderIndependent = (model: Model<any>): boolean => {
+  const declared = model.orderIndependent
+  return declared !== undefined && partsOf(model).every((part) => declared.has(part))
+}

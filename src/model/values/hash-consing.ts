@@ -1,0 +1,110 @@
+/**
+ * Hash consing of values: structurally equal values get the same integer ID, looked up by the IDs of their parts.
+ *
+ * Most written values are new arrays and objects of existing parts, whose IDs are cached on them. So a long queue that
+ * loses one element is identified by a few look-ups, without encoding it. Other values are identified by their
+ * canonical encoding.
+ *
+ * @module
+ */
+import { isView } from "../variables/collection-view.ts"
+import { cachedIdOf, cacheId, isImmutable } from "./immutable-cache.ts"
+import { NumberLists, type NumberStore } from "./number-lists.ts"
+import { hasOnlyEnumerableStrings } from "./plain.ts"
+
+/** The bytes per ID, excluding its key. */
+const ID_BYTES = 20
+
+let internerCount = 0
+
+/** Assigns IDs to values, starting at 1. */
+export class HashConser {
+  /** Identifies this interner, so that it recognises its own IDs among those cached on values. */
+  readonly #internerId = ++internerCount
+  readonly #memory: NumberStore
+  readonly #primitives = new Map<unknown, number>()
+  readonly #encodings = new Map<string, number>()
+  #count = 0
+  /** The IDs of arrays and records, by their parts: see `#partsOf`. */
+  readonly #lists: NumberLists
+
+  constructor(memory: NumberStore) {
+    this.#memory = memory
+    this.#lists = new NumberLists(memory)
+  }
+
+  /**
+   * The ID of a value. Two values have the same ID if and only if they have the same encoding.
+   *
+   * @param encode - the canonical encoder for the value's domain.
+   * @throws the error of `encode` if the value cannot be encoded.
+   */
+  name(value: unknown, encode: (value: unknown) => string): number {
+    try {
+      return this.#intern(value, encode)
+    } catch (cause) {
+      // Encode the whole value, so that the error describes it rather than one part.
+      encode(value)
+      throw cause
+    }
+  }
+
+  #intern(value: unknown, encode: (value: unknown) => string): number {
+    if (typeof value !== "object" || value === null) {
+      // `encode` throws for functions and symbols.
+      return this.#primitives.get(value) ?? (encode(value), this.#add(this.#primitives, value, 0))
+    }
+    const known = cachedIdOf(value, this.#internerId)
+    if (known > 0) return known
+    const parts = this.#partsOf(value, encode)
+    let id: number
+    if (parts === undefined) {
+      const encoded = encode(value)
+      id = this.#encodings.get(encoded) ?? this.#add(this.#encodings, encoded, 2 * encoded.length)
+    } else {
+      id = this.#lists.number(parts, parts.length, this.#count + 1)
+      if (id > this.#count) this.#count = id
+    }
+    cacheId(value, this.#internerId, id)
+    return id
+  }
+
+  /**
+   * The hash-consing key of a value. For an array: its length, then the IDs of its elements. For a record: −1, then
+   * pairs of key ID and value ID, sorted by key ID. Undefined for other objects, and for those with extra properties.
+   */
+  #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
+    // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.
+    const isSnapshot = isImmutable(value)
+    if (!isSnapshot && isView(value)) return undefined
+    const prototype: unknown = Object.getPrototypeOf(value)
+    if (prototype === Array.prototype && Array.isArray(value)) {
+      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") return undefined
+      const parts: Array<number> = [value.length]
+      for (let at = 0; at < value.length; at++) parts.push(this.#intern(value[at], encode))
+      return parts
+    }
+    if (prototype !== Object.prototype && prototype !== null) return undefined
+    const keys = Object.keys(value)
+    if (!isSnapshot && !hasOnlyEnumerableStrings(value, keys.length)) return undefined
+    const parts = [-1]
+    for (const key of keys) {
+      const id = this.#intern(key, encode)
+      const part = this.#intern((value as { readonly [key: string]: unknown })[key], encode)
+      let at = parts.length
+      for (; at > 1 && (parts[at - 2] as number) > id; at -= 2) {
+        parts[at] = parts[at - 2] as number
+        parts[at + 1] = parts[at - 1] as number
+      }
+      parts[at] = id
+      parts[at + 1] = part
+    }
+    return parts
+  }
+
+  #add<Key>(names: Map<Key, number>, key: Key, bytes: number): number {
+    this.#memory.entry(names, ID_BYTES + bytes)
+    names.set(key, ++this.#count)
+    return this.#count
+  }
+}

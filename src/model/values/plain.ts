@@ -1,0 +1,22 @@
+/**
+ * Recognises plain objects.
+ *
+ * @module
+ */
+import { isView } from "../variables/collection-view.ts"
+
+/** Whether a value is a plain object: not an array, a class instance or a view of a set. */
+export const isPlain = (value: unknown): value is { readonly [name: string]: unknown } => {
+  if (typeof value !== "object" || value === null || isView(value)) return false
+  const prototype: unknown = Object.getPrototypeOf(value)
+  return prototype === Object.prototype || prototype === null
+}
+
+/**
+ * Whether an object has neither symbol keys nor non-enumerable properties. V8 takes a third of the time of
+ * `Reflect.ownKeys` for these calls.
+ *
+ * @param enumerable - the number of its enumerable keys.
+ */
+export const hasOnlyEnumerableStrings = (value: object, enumerable = Object.keys(value).length): boolean =>
+  Object.getOwnPropertyNames(value).length === enumerable && Object.getOwnPropertySymbols(value).length === 0

@@ -1,0 +1,456 @@
+/**
+ * Finite domains: enumerates the values of a Schema, and builds ranges, subsets and functions.
+ *
+ * @module
+ */
+import { Result, Schema, SchemaAST } from "effect"
+import { DomainNotEnumerable, InvalidDefinition, UnencodableValue } from "../errors.ts"
+import { distinctNames } from "../validation/definition.ts"
+import { foreignSchemaError, rejectForeignSchema } from "../validation/foreign-schema.ts"
+import { encode } from "../values/encoding.ts"
+import { factoryOf } from "../values/instance.ts"
+import { show } from "../values/show.ts"
+
+/** The default size limit of a domain. */
+const DEFAULT_MAX_SIZE = 65_536
+
+/**
+ * The size limit for enumerating a domain.
+ *
+ * @category Domains
+ */
+export interface DomainLimit {
+  /** The maximum number of values; 65,536 by default. A larger domain slows down everything that iterates over it. */
+  readonly most?: number
+}
+
+const limitOf = ({ most = DEFAULT_MAX_SIZE }: DomainLimit): number => {
+  if (Number.isSafeInteger(most) && most >= 0) return most
+  throw new InvalidDefinition({
+    reason: `the size limit of a domain (most) is ${show(most)}; expected a non-negative integer`,
+  })
+}
+
+/** The maximum nesting of suspended Schemas, which may be recursive. */
+const MAX_SUSPEND_DEPTH = 64
+
+type Check = SchemaAST.Check<never>
+
+/**
+ * The bounds that a number Schema's checks set (exclusive ones count as inclusive), and whether they require integers.
+ */
+const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: number; integer: boolean } => {
+  const range = { minimum: -Infinity, maximum: Infinity, integer: false }
+  for (const check of checks) {
+    const { maximum, minimum, number } = (check.annotations?.arbitraryConstraint ?? {}) as {
+      readonly [constraint: string]: unknown
+    }
+    const inner = check._tag === "FilterGroup" ? bounds(check.checks as ReadonlyArray<Check>) : undefined
+    range.minimum = Math.max(
+      range.minimum,
+      inner?.minimum ?? -Infinity,
+      typeof minimum === "number" ? minimum : -Infinity,
+    )
+    range.maximum = Math.min(
+      range.maximum,
+      inner?.maximum ?? Infinity,
+      typeof maximum === "number" ? maximum : Infinity,
+    )
+    range.integer ||= number === "integer" || inner?.integer === true
+  }
+  return range
+}
+
+/** An error message if a domain exceeds the size limit. */
+const tooLarge = (size: number, maxSize: number): string | undefined =>
+  size > maxSize
+    ? `it has ${size} values, more than the limit of ${maxSize}; raise the limit with { most: ${size} }`
+    : undefined
+
+const product = <A>(
+  factors: ReadonlyArray<ReadonlyArray<A>>,
+  maxSize: number,
+): ReadonlyArray<ReadonlyArray<A>> | string => {
+  const size = factors.reduce((n, factor) => n * factor.length, 1)
+  const reason = tooLarge(size, maxSize)
+  if (reason !== undefined) return reason
+  return factors.reduce<ReadonlyArray<ReadonlyArray<A>>>(
+    (tuples, factor) => tuples.flatMap((tuple) => factor.map((value) => [...tuple, value])),
+    [[]],
+  )
+}
+
+/** Concatenates domains, or returns the reason why the result cannot be enumerated. */
+const sum = <A>(parts: ReadonlyArray<ReadonlyArray<A> | string>, maxSize: number): ReadonlyArray<A> | string => {
+  const union: Array<A> = []
+  for (const part of parts) {
+    if (typeof part === "string") return part
+    for (const value of part) union.push(value)
+  }
+  return tooLarge(union.length, maxSize) ?? union
+}
+
+/** Stands for an absent optional key. */
+const ABSENT = Symbol("absent")
+
+/** The values of each part, or the reason why one of them cannot be enumerated. */
+const all = (
+  parts: ReadonlyArray<SchemaAST.AST>,
+  maxSize: number,
+  unfolded: number,
+): ReadonlyArray<ReadonlyArray<unknown>> | string => {
+  const domains: Array<ReadonlyArray<unknown>> = []
+  for (const part of parts) {
+    const domain = candidates(part, maxSize, unfolded)
+    if (typeof domain === "string") return domain
+    domains.push(domain)
+  }
+  return domains
+}
+
+/** The instances of a declared class: one for each plain value that its codec decodes. */
+const instances = (ast: SchemaAST.Declaration, maxSize: number, unfolded: number): ReadonlyArray<unknown> | string => {
+  const name = String(ast.annotations?.["identifier"] ?? ast.annotations?.["expected"] ?? "an anonymous class")
+  const factory = factoryOf(ast)
+  if (factory === undefined) return `it is ${name}, which has no codec to describe its contents`
+  const parts = candidates(factory.from, maxSize, unfolded)
+  // Without type parameters, report the class by name rather than by its encoded form.
+  if (typeof parts === "string") return ast.typeParameters.length === 0 ? `it is ${name}, which is infinite` : parts
+  const made = Result.try(() => parts.map(factory.make).filter(Result.isSuccess).map(({ success }) => success))
+  // If no instance can be built, fail: the domain would otherwise appear empty.
+  return Result.isSuccess(made) && made.success.length >= Math.min(1, parts.length)
+    ? made.success
+    : `no instances of ${name} can be constructed`
+}
+
+/** Whether a template literal part is numeric, and so has many spellings: `1`, `01`, `1e0`. */
+const isNumeric = (part: SchemaAST.AST): boolean =>
+  part._tag === "Number" ||
+  (part._tag === "Union" && part.types.some(isNumeric)) ||
+  (part._tag === "TemplateLiteral" && part.parts.some(isNumeric))
+
+/**
+ * A finite superset of the values of `ast`, or the reason why there is none. Checks other than bounds are ignored.
+ *
+ * @param maxSize - the size limit.
+ * @param unfolded - the number of enclosing suspended Schemas.
+ */
+const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): ReadonlyArray<unknown> | string => {
+  switch (ast._tag) {
+    case "Literal":
+      return [ast.literal]
+    case "Null":
+      return [null]
+    case "Undefined":
+    case "Void":
+      return [undefined]
+    case "Never":
+      return []
+    case "Boolean":
+      return [false, true]
+    case "Enum":
+      return ast.enums.map(([, value]) => value)
+    case "Number": {
+      const { integer, maximum, minimum } = bounds((ast.checks ?? []) as ReadonlyArray<Check>)
+      const size = Math.floor(maximum) - Math.ceil(minimum) + 1
+      if (!integer || !Number.isFinite(size)) {
+        return "a number is finite only if it is an integer with a lower and an upper bound"
+      }
+      return tooLarge(size, maxSize) ??
+        Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
+    }
+    case "Union": {
+      const members = all(ast.types, maxSize, unfolded)
+      return typeof members === "string" ? members : members.flat()
+    }
+    case "Suspend": {
+      if (unfolded === MAX_SUSPEND_DEPTH) return "it is recursive, or nested too deeply"
+      const it = ast.thunk()
+      return foreignSchemaError(Schema.make(it)) ?? candidates(it, maxSize, unfolded + 1)
+    }
+    case "TemplateLiteral": {
+      if (isNumeric(ast)) return "a number in a template literal has many spellings"
+      const domains = all(ast.parts, maxSize, unfolded)
+      const rows = typeof domains === "string" ? domains : product(domains, maxSize)
+      return typeof rows === "string" ? rows : rows.map((row) => row.join(""))
+    }
+    case "Declaration":
+      return instances(ast, maxSize, unfolded)
+    case "Arrays": {
+      if (ast.rest.length > 0) return "an array has no maximum length"
+      const domains = all(ast.elements, maxSize, unfolded)
+      if (typeof domains === "string") return domains
+      // If an optional element is absent, so are all later ones.
+      const required = ast.elements.filter((element) => !SchemaAST.isOptional(element)).length
+      return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), maxSize)), maxSize)
+    }
+    case "Objects": {
+      if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
+      const domains = all(ast.propertySignatures.map((property) => property.type), maxSize, unfolded)
+      if (typeof domains === "string") return domains
+      const rows = product(
+        ast.propertySignatures.map(({ type }, index) => {
+          const present = domains[index] as ReadonlyArray<unknown>
+          return SchemaAST.isOptional(type) ? [ABSENT, ...present] : present
+        }),
+        maxSize,
+      )
+      return typeof rows === "string" ?
+        rows :
+        rows.map((row) =>
+          Object.fromEntries(
+            ast.propertySignatures
+              .map(({ name }, index) => [name, row[index]] as const)
+              .filter(([, value]) => value !== ABSENT),
+          )
+        )
+    }
+    default:
+      return `it is ${ast._tag}, which is infinite`
+  }
+}
+
+/**
+ * Enumerates the values of a finite Schema, in declaration order.
+ *
+ * These Schemas are finite:
+ *
+ * - literals, booleans, enums, `null`, `undefined`, and integers with both bounds;
+ * - unions, tuples, structs, tagged structs, classes (`Schema.Class`, `Schema.TaggedClass`), `Schema.Option` and
+ *   `Schema.Result` of finite Schemas;
+ * - template literals of finite parts, except numbers, which have several spellings;
+ * - suspended Schemas that are finite and not recursive.
+ *
+ * Values that fail the Schema's checks are omitted. An optional key or element may also be absent.
+ *
+ * @param schema - the domain.
+ * @param limit - the size limit.
+ * @returns the values, or a failure that says why the domain is infinite or too large.
+ * @throws {@link InvalidDefinition} if `most` is not a non-negative integer.
+ *
+ * @example
+ * ```ts
+ * import { values } from "touchstone"
+ * import { Result, Schema } from "effect"
+ *
+ * Result.getOrThrow(values(Schema.Literals(["yes", "no"]))) // => ["yes", "no"]
+ * Result.getOrThrow(values(Schema.Option(Schema.Boolean))).length // => 3
+ * Result.isFailure(values(Schema.String)) // => true
+ * ```
+ *
+ * @category Domains
+ */
+export const values = <A>(
+  schema: Schema.Schema<A>,
+  limit: DomainLimit = {},
+): Result.Result<ReadonlyArray<A>, string> => {
+  const maxSize = limitOf(limit)
+  const found = foreignSchemaError(schema) ?? candidates(SchemaAST.toType(schema.ast), maxSize)
+  if (typeof found === "string") return Result.fail(found)
+  try {
+    const listed = distinct(found.filter(Schema.is(schema)))
+    const reason = tooLarge(listed.length, maxSize)
+    return reason === undefined ? Result.succeed(listed) : Result.fail(reason)
+  } catch (cause) {
+    // An instance that cannot be encoded without this Schema, or does not survive a round trip.
+    if (!(cause instanceof UnencodableValue)) throw cause
+    return Result.fail(`${cause.value} ${cause.reason}`)
+  }
+}
+
+/** The values without repetitions: the members of a union may overlap. */
+const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> => [
+  ...new Map(values.map((value) => [encode(value), value])).values(),
+]
+
+/**
+ * Returns the distinct values of an array or a finite Schema. Unlike {@link values}, it throws on failure.
+ *
+ * @param domain - an array of plain data, or a finite Schema.
+ * @param of - the owner of the domain, for the error message.
+ * @throws {@link DomainNotEnumerable} if the Schema is infinite or has more than 65,536 values.
+ * @throws {@link InvalidDefinition} if the Schema comes from another copy of `effect`.
+ *
+ * @example
+ * ```ts
+ * import { enumerate } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * enumerate(["yes", "no"], "an answer") // => ["yes", "no"]
+ * enumerate(Schema.Boolean, "a flag") // => [false, true]
+ * ```
+ *
+ * @category Domains
+ */
+export const enumerate = (
+  domain: ReadonlyArray<unknown> | Schema.Schema<unknown>,
+  of: string,
+): ReadonlyArray<unknown> => {
+  if (Array.isArray(domain)) return distinct(domain)
+  rejectForeignSchema(domain as Schema.Schema<unknown>, of)
+  const found = values(domain as Schema.Schema<unknown>)
+  if (Result.isFailure(found)) throw new DomainNotEnumerable({ of, reason: found.failure })
+  return found.success
+}
+
+/**
+ * Returns the integers from `from` to `to` inclusive, like `from..to` in TLA+. It is empty if `to < from`.
+ *
+ * The elements have the type `number`, so that `n + 1` type-checks. Assigning 7 to a variable of `range(0, 3)`
+ * therefore compiles; the model checker reports it and names the action.
+ *
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
+ *
+ * @example
+ * ```ts
+ * import { range } from "touchstone"
+ *
+ * range(1, 3) // => [1, 2, 3]
+ * range(1, 100_000, { most: 100_000 }).length // => 100000
+ * ```
+ *
+ * @category Domains
+ */
+export const range = (from: number, to: number, limit: DomainLimit = {}): ReadonlyArray<number> => {
+  const reason = tooLarge(to - from + 1, limitOf(limit))
+  if (reason !== undefined) throw new DomainNotEnumerable({ of: `range(${from}, ${to})`, reason })
+  return Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
+}
+
+/** The maximum count for which `Names` is a tuple type. */
+type MaxTupleNames = 64
+
+/**
+ * The type of {@link names}: the tuple `[prefix1, prefix2, …]` if the count is a literal up to 64, otherwise an array.
+ *
+ * @category Type helpers
+ */
+export type Names<Prefix extends string, Count extends number, Known extends ReadonlyArray<string> = readonly []> =
+  Count extends unknown ? number extends Count ? ReadonlyArray<`${Prefix}${number}`>
+    : Known["length"] extends Count ? Known
+    : Known["length"] extends MaxTupleNames ? ReadonlyArray<`${Prefix}${number}`>
+    : Names<Prefix, Count, readonly [...Known, `${Prefix}${[...Known, ""]["length"] & number}`]>
+    : never
+
+/**
+ * Generates `count` numbered names, such as process IDs. If `count` is a literal, each name has a literal type.
+ *
+ * @example
+ * ```ts
+ * import { names } from "touchstone"
+ *
+ * names("rm", 3) // => ["rm1", "rm2", "rm3"]
+ * ```
+ *
+ * @category Domains
+ */
+export const names = <const Prefix extends string, const Count extends number>(
+  prefix: Prefix,
+  count: Count,
+): Names<Prefix, Count> =>
+  range(1, count).map((index) => `${prefix}${index}`) as ReadonlyArray<string> as Names<Prefix, Count>
+
+/**
+ * Builds an object with one entry per name. Unlike `Object.fromEntries`, it preserves the names in the result type.
+ *
+ * @example
+ * ```ts
+ * import { byName, names } from "touchstone"
+ *
+ * byName(names("rm", 2), (name) => name.length) // => { rm1: 3, rm2: 3 }
+ * ```
+ *
+ * @category Domains
+ */
+export const byName = <const N extends string, A>(
+  names: ReadonlyArray<N>,
+  entry: (name: N) => A,
+): { readonly [name in N]: A } =>
+  Object.fromEntries(names.map((name) => [name, entry(name)])) as { readonly [name in N]: A }
+
+/**
+ * Returns all subsets of `members` that have exactly `size` elements.
+ *
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
+ *
+ * @example
+ * ```ts
+ * import { subsets } from "touchstone"
+ *
+ * subsets(["a", "b", "c"], 2) // => [["a", "b"], ["a", "c"], ["b", "c"]]
+ * ```
+ *
+ * @category Domains
+ */
+export const subsets = <A>(
+  members: ReadonlyArray<A>,
+  size: number,
+  limit: DomainLimit = {},
+): ReadonlyArray<ReadonlyArray<A>> => {
+  const count = range(1, size).reduce((count, index) => (count * (members.length - size + index)) / index, 1)
+  const reason = tooLarge(Math.round(count), limitOf(limit))
+  if (reason !== undefined) {
+    throw new DomainNotEnumerable({ of: `subsets of ${size} of ${members.length} members`, reason })
+  }
+  const choose = (size: number, from: number): ReadonlyArray<ReadonlyArray<A>> =>
+    size <= 0
+      ? [[]]
+      : range(from, members.length - size).flatMap((index) =>
+        choose(size - 1, index + 1).map((rest) => [members[index] as A, ...rest])
+      )
+  return choose(size, 0)
+}
+
+/**
+ * Returns the majority quorums of `members`: the smallest subsets that contain more than half of them.
+ *
+ * @throws {@link DomainNotEnumerable} if the result exceeds the size limit (65,536 by default).
+ *
+ * @example
+ * ```ts
+ * import { majorities } from "touchstone"
+ *
+ * majorities(["a", "b", "c"]) // => [["a", "b"], ["a", "c"], ["b", "c"]]
+ * ```
+ *
+ * @category Domains
+ */
+export const majorities = <A>(
+  members: ReadonlyArray<A>,
+  limit: DomainLimit = {},
+): ReadonlyArray<ReadonlyArray<A>> => subsets(members, Math.floor(members.length / 2) + 1, limit)
+
+/**
+ * Returns all total functions from `keys` to `domain` as records, like `[K -> V]` in TLA+. Use the result as the domain
+ * of a parameter or a variable, or to build initial states.
+ *
+ * @param keys - the keys of each record.
+ * @param domain - an array of values, or a finite Schema.
+ * @throws {@link DomainNotEnumerable} if the domain is infinite, or the result exceeds the size limit (65,536 by
+ *   default).
+ * @throws {@link InvalidDefinition} if a key is repeated.
+ *
+ * @example
+ * ```ts
+ * import { functions } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * functions(["a", "b"], Schema.Boolean).length // => 4
+ * functions(["a", "b"], [0, 1])[1] // => { a: 0, b: 1 }
+ * ```
+ *
+ * @category Domains
+ */
+export const functions = <const K extends string | number, const A>(
+  keys: ReadonlyArray<K>,
+  domain: ReadonlyArray<A> | Schema.Schema<A>,
+  limit: DomainLimit = {},
+): ReadonlyArray<{ readonly [key in K]: A }> => {
+  const of = `functions of ${keys.length} keys`
+  distinctNames({ named: `keys of ${of}`, remedy: "list each key once" }, keys.map(String))
+  const rows = product(keys.map(() => enumerate(domain, of) as ReadonlyArray<A>), limitOf(limit))
+  if (typeof rows === "string") throw new DomainNotEnumerable({ of, reason: rows })
+  return rows.map((row) =>
+    Object.fromEntries(keys.map((key, index) => [key, row[index]])) as { readonly [key in K]: A }
+  )
+}

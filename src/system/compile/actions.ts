@@ -1,0 +1,396 @@
+/**
+ * The actions of the model that a system compiles into.
+ *
+ * @module
+ */
+import {
+  type Action,
+  type Actions,
+  type AnyState,
+  type Arguments,
+  type Fairness,
+  fault,
+  type Parameters,
+} from "../../model/actions/action.ts"
+import { merged, type Update } from "../../model/actions/update.ts"
+import type { Language } from "../../model/language.ts"
+import { fair } from "../../model/properties/fairness.ts"
+import { distinctNames } from "../../model/validation/definition.ts"
+import type { Blueprint } from "../blueprint.ts"
+import { mayBreak } from "../environment/breakable.ts"
+import type { Timer } from "../environment/clock.ts"
+import { disconnected } from "../environment/connection.ts"
+import { retainsDelivered } from "../environment/delivery-tracking.ts"
+import { ageOf, type InFlight, unqueued } from "../environment/in-flight.ts"
+import { type Channel, channelName, type Envelope } from "../environment/network.ts"
+import type { Fault } from "../faults/fault.ts"
+import { type AnyProcess, ignore } from "../process/process.ts"
+import type { CrashInStep, SystemSteps } from "./step.ts"
+import { TimeActions } from "./time.ts"
+import { channelsOf } from "./variables.ts"
+
+/** All bipartitions of the names, each represented by the side without the first name. */
+const bipartitions = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> =>
+  names.slice(1)
+    .reduce<ReadonlyArray<ReadonlyArray<string>>>((all, name) => all.flatMap((side) => [side, [...side, name]]), [[]])
+    .filter((side) => side.length > 0)
+
+/** The faults that are steps of their own. Actions ending in `AndCrash` or `AndStop` are faults within a step. */
+const FAULTS: ReadonlySet<string> = new Set([
+  "lose",
+  "loseUnsent",
+  "loseUnforced",
+  "redeliver",
+  "crash",
+  "stop",
+  "wipe",
+  "pause",
+  "cut",
+  "cutLink",
+  "disconnect",
+  "drift",
+  "jump",
+])
+
+/** The fairness that the actions of a system declare. `fairness.ts` refines it into the list of the liveness guide. */
+const ACTION_FAIRNESS: { readonly [action: string]: Fairness } = {
+  deliver: "strong",
+  timeout: "weak",
+  tick: "strong",
+  closed: "weak",
+  restart: "weak",
+  replace: "weak",
+  resume: "weak",
+  heal: "weak",
+  healLink: "weak",
+}
+
+/** Marks an action as a fault or as fair. `tick` is fair as a whole, so no particular clock rate is assumed. */
+const withFaultOrFairness = (name: string, action: Action<any>): Action<any> => {
+  if (FAULTS.has(name)) return fault(action)
+  const strength = ACTION_FAIRNESS[name]
+  return strength === undefined ? action : fair(action, strength, name === "tick" ? [] : undefined)
+}
+
+/** Builds the actions of one system. */
+export class SystemActions {
+  readonly #blueprint: Blueprint
+  readonly #steps: SystemSteps
+  readonly #time: TimeActions
+  /** The processes that may stop because they exhaust a budget. */
+  readonly #exhaustible: ReadonlyArray<string>
+
+  constructor(blueprint: Blueprint, steps: SystemSteps) {
+    this.#blueprint = blueprint
+    this.#steps = steps
+    this.#time = new TimeActions(blueprint, this.#steps)
+    this.#exhaustible = blueprint.names.filter((name) => blueprint.processes.get(name)?.exhausted !== undefined)
+  }
+
+  /** Whether only the horizon of the clock ends a behaviour in a state. */
+  continuesPastHorizon(s: AnyState): boolean {
+    return this.#time.continuesPastHorizon(s)
+  }
+
+  /** The bound of the model that is the only reason for a behaviour to end in this state, if any. */
+  boundOf(s: AnyState): string | undefined {
+    if (this.#time.continuesPastHorizon(s)) return "the horizon of the clock"
+    const spent = this.#exhaustible.find((name) => {
+      const { exhausted } = this.#blueprint.processes.get(name) as AnyProcess
+      return this.#steps.isUp(s, name) && exhausted?.(s.state[name]) === true
+    })
+    if (spent !== undefined) return `the budget of ${spent}`
+    // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.
+    const isZeno = this.#blueprint.clock !== undefined &&
+      Array.from<Timer>(s.timers).some((timer) => this.#steps.isOverdue(s, timer))
+    return isZeno ? "time that stands still, because some timer is always overdue," : undefined
+  }
+
+  /** Whether a bound can end a behaviour in any state. */
+  get isBounded(): boolean {
+    return this.#blueprint.clock !== undefined || this.#exhaustible.length > 0
+  }
+
+  all(language: Language<any>): Actions<any> {
+    const actions = [
+      ...this.#inputActions(language),
+      this.#networkActions(language),
+      this.#timerActions(language),
+      this.#faultActions(language),
+      this.#loseUnsentActions(language),
+      this.#loseUnforcedActions(language),
+      this.#partitionActions(language),
+      this.#linkActions(language),
+      this.#connectionActions(language),
+      this.#time.all(language),
+    ]
+    distinctNames(
+      { named: "actions of the system", remedy: "rename the processes or their inputs" },
+      actions.flatMap((some) => Object.keys(some)),
+    )
+    return Object.fromEntries(
+      actions.flatMap((some) => Object.entries(some))
+        .map(([name, action]) => [name, withFaultOrFairness(name, action)]),
+    )
+  }
+
+  /** The action in which one of `processes` handles an event, plus a variant for each kind of mid-step crash. */
+  #reactions<const P extends Parameters>(
+    { action }: Language<any>,
+    name: string,
+    parameters: P,
+    react: (s: AnyState, args: Arguments<P>, crash?: CrashInStep) => Update | false,
+    processes = this.#blueprint.names,
+  ): Actions<any> {
+    const { definition: { recording }, faults, processes: known } = this.#blueprint
+    /**
+     * Whether this mid-step crash is possible and observable. A crash-stop is observable only through replies or a
+     * history.
+     */
+    const mayCrash = (crash: CrashInStep) =>
+      faults.some(({ kind, of }) =>
+        kind === crash && processes.some((process) =>
+          of.includes(process) &&
+          (crash === "crashRecovery" || recording !== undefined || known.get(process)?.replies !== undefined)
+        )
+      )
+    const crashing = (crash: CrashInStep) =>
+      fault(action(parameters, (s, args) => react(s, args, crash) as {} | false), "in a step")
+    return {
+      [name]: action(parameters, (s, args) => react(s, args) as {} | false),
+      ...(mayCrash("crashRecovery") && { [`${name}AndCrash`]: crashing("crashRecovery") }),
+      ...(mayCrash("crashStop") && { [`${name}AndStop`]: crashing("crashStop") }),
+    }
+  }
+
+  #inputActions(language: Language<any>): ReadonlyArray<Actions<any>> {
+    return this.#blueprint.definition.processes.flatMap(({ name, process }) =>
+      Object.entries((process as AnyProcess).inputs).map(([input, { isDue = false, parameters }]) => {
+        const chosen = this.#reactions(language, `${name}.${input}`, parameters, (s, args, crash) => {
+          if (!this.#steps.isUp(s, name)) return false
+          const event = { _tag: "Input", input, args } as const
+          const reaction = this.#steps.react(s, name, event)
+          if (reaction._tag !== "Next") return false
+          return this.#steps.step(
+            s,
+            name,
+            event,
+            reaction,
+            [{ _tag: "Chosen", process: name, input, args }],
+            {},
+            crash,
+          )
+        }, [name])
+        const action = `${name}.${input}`
+        return isDue ? { ...chosen, [action]: fair(chosen[action] as Action<any>, "weak", []) } : chosen
+      })
+    )
+  }
+
+  #networkActions(language: Language<any>): Actions<any> {
+    const { network } = this.#blueprint.definition
+    const { action, each } = language
+    const unordered = network.order === "unordered"
+    const parameters: Parameters = unordered
+      ? { envelope: each("network") }
+      : { channel: channelsOf(this.#blueprint.names) }
+    /** The message that an action affects. In an ordered network, it is the head of the channel. */
+    const envelopeAt = (s: AnyState, { channel, envelope }: any): InFlight | undefined => {
+      if (unordered) return envelope as InFlight
+      const [first] = s.channels[channelName(channel)]
+      return first && unqueued(network, channel, first)
+    }
+    const deliver = (stays: boolean) => (s: AnyState, args: any, crash?: CrashInStep): Update | false => {
+      const envelope = envelopeAt(s, args)
+      if (envelope === undefined || ageOf(envelope) < (network.delay?.min ?? 0)) return false
+      const reaction = this.#steps.arrival(s, envelope)
+      if (reaction === undefined) return false
+      const { from, message, to } = envelope
+      const event = { _tag: "Message", message } as const
+      const taken = stays ? (this.#steps.arrivals?.arrived(s, envelope) ?? {}) : this.#steps.without(s, envelope)
+      if (reaction._tag === "Ignored") return crash === undefined && Object.keys(taken).length > 0 && taken
+      return this.#steps.step(s, to, event, reaction, [{ _tag: "Delivered", from, to, message }], taken, crash)
+    }
+    const redeliver = (s: AnyState, args: any, crash?: CrashInStep): Update | false => {
+      const spent = this.#steps.spend(s, "duplication")
+      const update = spent && deliver(true)(s, args, crash)
+      return update && merged(update, spent as Update)
+    }
+    const keeps = retainsDelivered(network)
+    return {
+      ...this.#reactions(language, "deliver", parameters, deliver(keeps)),
+      ...(network.duplication !== 0 && !keeps && this.#reactions(language, "redeliver", parameters, redeliver)),
+      ...(network.loss !== 0 && {
+        lose: action(parameters, (s: AnyState, args: any) => {
+          const envelope = envelopeAt(s, args)
+          const spent = envelope !== undefined && this.#steps.spend(s, "loss")
+          return spent && merged(spent, this.#steps.without(s, envelope as Envelope)) as {}
+        }),
+      }),
+    }
+  }
+
+  #timerActions(language: Language<any>): Actions<any> {
+    if (
+      this.#blueprint.definition.processes.every(({ process }) =>
+        Object.keys((process as AnyProcess).timers).length === 0
+      )
+    ) {
+      return {}
+    }
+    return this.#reactions(language, "timeout", { timer: language.each("timers") }, (s, args, crash) => {
+      const { timer } = args as { readonly timer: Timer }
+      const { at, process } = timer
+      if (!this.#steps.isUp(s, process) || (at !== null && this.#steps.now(s, process) < at)) return false
+      const fired = this.#steps.fires(s, timer)
+      if (fired === false) return false
+      const event = { _tag: "Timer", timer: timer.timer } as const
+      const reaction = this.#steps.react(s, process, event)
+      const used = merged(fired, { timers: { remove: [timer] } })
+      if (reaction._tag !== "Next") return crash === undefined && used
+      return this.#steps.step(s, process, event, reaction, [], used, crash)
+    })
+  }
+
+  #faultActions({ action }: Language<any>): Actions<any> {
+    const of = (kind: Fault) => this.#blueprint.faults.find((fault) => fault.kind === kind)?.of
+    const [crashing, stopping, losing, pausing] = [of("crashRecovery"), of("crashStop"), of("replacement"), of("pause")]
+    /** The action that injects a fault into a process that is up. */
+    const hit = (kind: Fault, processes: ReadonlyArray<string>, then: (s: AnyState, process: string) => Update) =>
+      action({ process: processes }, (s: AnyState, { process }) => {
+        const spent = this.#steps.isUp(s, process) && this.#steps.spend(s, kind, process)
+        return spent && merged(spent, then(s, process)) as {}
+      })
+    return {
+      ...(crashing !== undefined && {
+        crash: hit("crashRecovery", crashing, (s, process) => this.#steps.down(s, process, s.state[process])),
+        restart: action({ process: crashing }, (s: AnyState, { process }) => {
+          if (s.status[process] !== "down") return false
+          const up = this.#steps.up(s, process)
+          const event = { _tag: "Restart" } as const
+          const reaction = this.#steps.react(s, process, event)
+          return reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up) as {}
+        }),
+      }),
+      ...(stopping !== undefined && {
+        stop: hit("crashStop", stopping, (s, process) => this.#steps.stopped(s, process)),
+      }),
+      ...(losing !== undefined && {
+        wipe: hit("replacement", losing, (s, process) => this.#steps.wiped(s, process)),
+        replace: action(
+          { process: losing },
+          (s: AnyState, { process }) => s.status[process] === "wiped" && this.#steps.starts(s, process) as {},
+        ),
+      }),
+      ...(pausing !== undefined && {
+        pause: hit("pause", pausing, (_, process) => ({ status: { [process]: "paused" } })),
+        resume: action(
+          { process: pausing },
+          (s: AnyState, { process }) => s.status[process] === "paused" && { status: { [process]: "up" } },
+        ),
+      }),
+    }
+  }
+
+  /**
+   * Loses messages that had not left a crashed sender: any subset, or a suffix of an ordered channel.
+   *
+   * The action is omitted where it is redundant. In an unordered network, unbounded loss covers it, and under unbounded
+   * duplication a crashed sender's messages need not be delivered. A broken connection already drops everything in
+   * flight.
+   */
+  #loseUnsentActions({ action, each }: Language<any>): Actions<any> {
+    const { network } = this.#blueprint.definition
+    const { loss, order } = network
+    const unordered = order === "unordered"
+    const crashing = this.#blueprint.names.filter((name) =>
+      this.#blueprint.faults.some(({ kind, of }) => kind !== "pause" && of.includes(name))
+    )
+    const isRedundant = unordered && (loss === "unbounded" || retainsDelivered(network))
+    if (crashing.length === 0 || order === "connections" || isRedundant) return {}
+    return {
+      loseUnsent: unordered
+        ? action(
+          { envelope: each("network") },
+          (s: AnyState, { envelope }: any) =>
+            this.#steps.isDown(s, envelope.from) && this.#steps.without(s, envelope) as {},
+        )
+        : action(
+          { channel: channelsOf(this.#blueprint.names).filter(({ from }) => crashing.includes(from)) },
+          (s: AnyState, { channel }) => {
+            const name = channelName(channel)
+            const messages = s.channels[name] as ReadonlyArray<unknown>
+            return this.#steps.isDown(s, channel.from) && messages.length > 0 &&
+              { channels: { [name]: messages.slice(0, -1) } }
+          },
+        ),
+    }
+  }
+
+  /** Loses unforced writes of a crashed process that had not reached its disk. */
+  #loseUnforcedActions({ action, each }: Language<any>): Actions<any> {
+    if (!this.#steps.mayLoseWrites) return {}
+    return {
+      loseUnforced: action(
+        { write: each("unforced") },
+        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loseWrite(s, write) as {},
+      ),
+    }
+  }
+
+  #partitionActions({ action }: Language<any>): Actions<any> {
+    if (this.#blueprint.definition.network.partitions === 0) return {}
+    return {
+      cut: action({ side: bipartitions(this.#blueprint.names) }, (s: AnyState, { side }) => {
+        const spent = s.cut === null && this.#steps.spend(s, "partitions")
+        return spent && merged(spent, { cut: side }) as {}
+      }),
+      heal: action((s: AnyState) => s.cut !== null && { cut: null }),
+    }
+  }
+
+  #linkActions({ action }: Language<any>): Actions<any> {
+    const { definition: { network }, names } = this.#blueprint
+    if (network.links === 0) return {}
+    const link = channelsOf(names).filter(({ from, to }) => mayBreak(network, "links", from, to))
+    distinctNames({ named: "links", remedy: "rename the processes" }, link.map(channelName))
+    return {
+      cutLink: action({ link }, (s: AnyState, { link }) => {
+        const name = channelName(link)
+        const spent = !s.cutLinks.includes(name) && this.#steps.spend(s, "links")
+        return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() }) as {}
+      }),
+      healLink: action({ link }, (s: AnyState, { link }) => {
+        const name = channelName(link)
+        return s.cutLinks.includes(name) && { cutLinks: s.cutLinks.filter((other: string) => other !== name) }
+      }),
+    }
+  }
+
+  #connectionActions(language: Language<any>): Actions<any> {
+    const { names, processes, definition: { network } } = this.#blueprint
+    if (network.order !== "connections") return {}
+    const pairs = names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other] as const))
+      .filter(([one, other]) => mayBreak(network, "disconnects", one, other))
+    const withClosedHandler = names.filter((name) => processes.get(name)?.closed !== undefined)
+    const closed = (s: AnyState, { end }: any, crash?: CrashInStep): Update | false => {
+      const { from: name, to: peer } = end as Channel
+      if (!this.#steps.isUp(s, name)) return false
+      const noticed = { broken: { remove: [end] } }
+      const event = { _tag: "Closed", from: peer } as const
+      const reaction = withClosedHandler.includes(name) ? this.#steps.react(s, name, event, peer) : ignore
+      if (reaction._tag !== "Next") return crash === undefined && noticed
+      return this.#steps.step(s, name, event, reaction, [], noticed, crash)
+    }
+    return {
+      ...(network.disconnects !== 0 && {
+        disconnect: language.action({ ends: pairs }, (s: AnyState, { ends: [one, other] }) => {
+          const areBothAlive = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
+          const spent = areBothAlive && this.#steps.spend(s, "disconnects")
+          return spent && merged(spent, disconnected(one, other)) as {}
+        }),
+      }),
+      ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, withClosedHandler),
+    }
+  }
+}

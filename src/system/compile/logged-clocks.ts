@@ -1,0 +1,143 @@
+/**
+ * The variant of a timed system's model that validates traces with logged clock readings.
+ *
+ * The model for checking starts with all clocks at 0 and all processes running, and ends at a horizon; real runs do
+ * not. In this variant each process starts with its own step, its clock shows the logged reading, and there is no
+ * horizon. The actions enforce the constraints on a single clock: a process cannot take a step if one of its timers
+ * should already have fired. The trace validator checks the constraints between clocks, and message delays.
+ *
+ * @module
+ */
+import { emptyHistory } from "../../history/history.ts"
+import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
+import type { Language } from "../../model/language.ts"
+import type { LoggedClocks } from "../../model/logged-clocks.ts"
+import type { Blueprint } from "../blueprint.ts"
+import { mayBreak } from "../environment/breakable.ts"
+import type { PlannedClock, Timer } from "../environment/clock.ts"
+import type { PlannedFault } from "../faults/fault.ts"
+import { SystemSteps } from "./step.ts"
+
+/** A replacement fault that hits no process. It only enables the status `wiped`, which here means "not started". */
+const REPLACEMENT: PlannedFault = { kind: "replacement", total: 0, each: 0, of: [], groups: [] }
+
+/** The values of the variables before any process has started. */
+const BEFORE_START: { readonly [variable: string]: unknown } = {
+  status: () => "wiped",
+  network: [],
+  channels: () => [],
+  timers: [],
+  replies: [],
+  history: emptyHistory,
+}
+
+/** The actions that advance clocks. The logged readings replace them. */
+const CLOCK_ACTIONS: ReadonlySet<string> = new Set(["tick", "drift"])
+
+/** Finds the process that takes each action. For other actions it is the argument `process`. */
+const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
+  deliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
+  redeliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
+  timeout: ({ timer }) => timer?.process,
+  closed: ({ end }) => end?.from,
+}
+
+const processOf = (names: ReadonlyArray<string>): LoggedClocks["processOf"] => (action, parameters) => {
+  const [name] = names.filter((name) => action.startsWith(`${name}.`)).toSorted((one, other) =>
+    other.length - one.length
+  )
+  const of = PROCESS[action.replace(/And(Crash|Stop)$/, "")]
+  const process = name ?? (of === undefined ? parameters["process"] : of(parameters))
+  return names.find((name) => name === process)
+}
+
+/**
+ * The blueprint of a system whose clock readings come from a trace.
+ *
+ * @throws InvalidDefinition if its clocks can jump.
+ */
+export const withLoggedClocks = (plan: Blueprint): Blueprint => {
+  const { definition, faults } = plan
+  const clock = plan.clock as PlannedClock
+  if (clock.jumps.total !== 0) {
+    const reason =
+      `the clocks of ${definition.name} can jump, so their readings are unconstrained; validate its traces against a model with a skew instead of jumps`
+    throw new InvalidDefinition({ reason })
+  }
+  return {
+    ...plan,
+    definition: { ...definition, network: { ...definition.network, delay: undefined } },
+    // The global clock stays at 0, so a local clock's offset is its reading.
+    clock: { ...clock, horizon: 0 },
+    drifts: true,
+    faults: faults.some(({ kind }) => kind === "replacement") ? faults : [...faults, REPLACEMENT],
+  }
+}
+
+/** The actions, initial state and clock model that replace the compiled ones in a model with logged clocks. */
+export const logged = (
+  { clock, definition: { network }, faults, names }: Blueprint,
+  loggedPlan: Blueprint,
+  { action }: Language<any>,
+  { actions, initial }: { readonly actions: Actions<any>; readonly initial: object },
+): { readonly actions: Actions<any>; readonly initial: any; readonly clocks: LoggedClocks } => {
+  const { horizon, late, rate, skew } = clock as PlannedClock
+  const steps = new SystemSteps(loggedPlan)
+  const pausing = faults.flatMap(({ kind, of }) => kind === "pause" ? of : [])
+  const clocks: LoggedClocks = {
+    areRead: horizon !== undefined,
+    rate,
+    skew,
+    delay: network.delay,
+    mayHoldUp: network.partitions !== 0 || network.links !== 0 || pausing.length > 0,
+    ...(network.partitions === 0 && network.breakable?.links !== undefined && {
+      isTimely: (from: string, to: string) => !pausing.includes(to) && !mayBreak(network, "links", from, to),
+    }),
+    variable: "offset",
+    processOf: processOf(names),
+    missed: ({ offset, status, timers }, process) => {
+      if (pausing.includes(process) || status[process] !== "up") return undefined
+      const timer = missed(timers.filter((timer: Timer) => timer.process === process), offset[process])
+      const shown = `it was due at ${timer?.at}, its clock shows ${
+        offset[process]
+      }, and the clock of the model has late: ${late}`
+      return timer && `the timer ${timer.timer} of ${process} is too late: ${shown}`
+    },
+    isStart: (action) => ["begin", "restart", "replace"].includes(action),
+  }
+  /**
+   * A timer that should have fired before the local time `now`. A local clock may skip readings, since it advances by
+   * up to `rate.max` per global tick.
+   */
+  const missed = (timers: ReadonlyArray<Timer>, now: number): Timer | undefined =>
+    timers.find(({ at }) => now >= (at as number) + late + rate.max)
+  const timely = (name: string, action: Action<any>): Action<any> => ({
+    ...action,
+    run: (s, args) => {
+      const process = clocks.processOf(name, args)
+      const isTimely = process === undefined || pausing.includes(process) || !steps.isUp(s, process) ||
+        missed(s.timers.where({ process }), steps.now(s, process)) === undefined
+      return isTimely && action.run(s, args)
+    },
+  })
+  return {
+    clocks,
+    initial: Object.fromEntries(
+      Object.entries(initial).map((
+        [name, value],
+      ) => [name, Object.hasOwn(BEFORE_START, name) ? BEFORE_START[name] : value]),
+    ),
+    actions: {
+      begin: action(
+        { process: names },
+        (s: AnyState, { process }) => s.status[process] === "wiped" && steps.starts(s, process) as {},
+      ),
+      ...Object.fromEntries(
+        Object.entries(actions).flatMap(([name, action]) =>
+          CLOCK_ACTIONS.has(name) ? [] : [[name, timely(name, action)]]
+        ),
+      ),
+    },
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Symmetric processes: sets of processes that a system treats as interchangeable.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../model/errors.ts"
+import type { NameEncoding } from "../../model/reduction/name-encoding.ts"
+import { validateDistinctNames } from "../../model/reduction/symmetric.ts"
+import { groupBy } from "../../model/validation/runtime-support.ts"
+import { encode } from "../../model/values/encoding.ts"
+import type { Blueprint } from "../blueprint.ts"
+import { haveSymmetricLinks } from "../environment/breakable.ts"
+import { groupBudgets } from "../faults/fault-group.ts"
+
+/**
+ * The symmetric sets that a definition declares under `alike`, split so that the same faults apply to all members of a
+ * set, and to their links.
+ *
+ * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
+ */
+export const symmetricSetsOf = (
+  { definition: { alike = [], name, network }, faults, names }: Blueprint,
+): ReadonlyArray<ReadonlyArray<string>> => {
+  const listed = alike.flatMap((list) =>
+    validateDistinctNames(`the symmetric processes (alike) of the system ${name}`, list)
+  )
+  const duplicate = listed.find((process, index) => listed.indexOf(process) !== index)
+  const unknown = listed.find((process) => !names.includes(process))
+  if (duplicate !== undefined || unknown !== undefined) {
+    const reason = unknown === undefined
+      ? `alike lists ${duplicate} twice`
+      : `alike lists the unknown process ${unknown}`
+    throw new InvalidDefinition({ reason: `in the system ${name}, ${reason}` })
+  }
+  const faultSignature = (process: string) =>
+    encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
+  const byLinks = (list: ReadonlyArray<string>) =>
+    groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process)))
+  return alike.flatMap((list) => [...groupBy(list, faultSignature).values()]).flatMap((
+    list,
+  ) => [...byLinks(list).values()])
+    .filter(({ length }) => length > 1)
+}
+
+/**
+ * Where the model of a system names processes in a fixed order: in the counters of fault groups, and in partitions.
+ * {@link symmetricSetsOf} splits its lists along the fault groups, so every permutation maps each group onto itself.
+ */
+export const nameEncodingOf = ({ definition: { network }, faults, names }: Blueprint): NameEncoding => ({
+  labels: groupBudgets(faults).map(([counter]) => counter),
+  ...(network.partitions !== 0 && { bipartition: { of: names, variable: "cut", action: "cut", parameter: "side" } }),
+})

@@ -1,0 +1,428 @@
+/**
+ * Process composition: one process that plays several roles, each of which is a process with its own state.
+ *
+ * As in I/O automata (Lynch and Tuttle, *An introduction to input/output automata*, 1988), an output of one role
+ * becomes an input of another in the same step. A *wire* maps the replies of one role to an input of another. The
+ * environment can no longer choose a wired input, and receives only the replies that no wire takes.
+ *
+ * The fields, timers and inputs of a role are prefixed with its name: `commit.vote`.
+ *
+ * @module
+ */
+import { Data, Schema } from "effect"
+import { InvalidDefinition, InvalidReaction } from "../../model/errors.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { show } from "../../model/values/show.ts"
+import { untyped } from "../process/machine.ts"
+import {
+  type AnyProcess,
+  awaitedBy,
+  type Command,
+  type Context,
+  type Event,
+  type Fields,
+  fieldsOf,
+  type MessageContext,
+  type MessageOf,
+  type Next,
+  type ObservedOf,
+  type Process,
+  type Reaction,
+  type ReplyOf,
+  type StateOf,
+  type TimerOf,
+  type UnforcedOf,
+} from "../process/process.ts"
+import { react } from "../process/reaction.ts"
+import { chainHandlers as each } from "./role.ts"
+
+/**
+ * The roles of a {@link composedProcess}: one process per role name.
+ *
+ * @category Composition
+ */
+export type ProcessRoles = { readonly [role: string]: AnyProcess }
+
+/** The names in `Of`, each prefixed with its role. */
+type Prefixed<R extends ProcessRoles, Of extends { readonly [role in keyof R]: PropertyKey }> = {
+  readonly [role in keyof R & string]: `${role}.${Of[role] & string}`
+}[keyof R & string]
+
+type KeysOf<S> = S extends unknown ? keyof S : never
+
+type ValueOf<S, F> = S extends unknown ? F extends keyof S ? S[F] : never : never
+
+/**
+ * The state of a composed process: the fields of all roles, prefixed with the role names.
+ *
+ * @category Type helpers
+ */
+export type ComposedState<R extends ProcessRoles> = {
+  readonly [name in Prefixed<R, { readonly [role in keyof R]: KeysOf<StateOf<R[role]>> }>]: name extends
+    `${infer role}.${infer field}` ? ValueOf<StateOf<R[role]>, field> : never
+}
+
+type ComposedUnforced<R extends ProcessRoles> = {
+  readonly [name in Prefixed<R, { readonly [role in keyof R]: KeysOf<UnforcedOf<R[role]>> }>]: name extends
+    `${infer role}.${infer field}` ? ValueOf<UnforcedOf<R[role]>, field> & Schema.Top : never
+}
+
+/**
+ * The process type that {@link composedProcess} returns for the roles `R`.
+ *
+ * @category Type helpers
+ */
+export type ComposedProcess<R extends ProcessRoles> = Process<
+  ComposedState<R>,
+  MessageOf<R[keyof R]>,
+  Prefixed<R, { readonly [role in keyof R]: ObservedOf<R[role]> }> & keyof ComposedState<R>,
+  ReplyOf<R[keyof R]>,
+  Prefixed<R, { readonly [role in keyof R]: TimerOf<R[role]> }>,
+  ComposedUnforced<R>
+>
+
+/**
+ * Connects replies to one input. For each source role, a function maps a reply and the current state to the input's
+ * arguments, or returns `undefined` to let the reply pass.
+ *
+ * @category Composition
+ */
+export type Wire<R extends ProcessRoles> = {
+  readonly [role in keyof R]?: (
+    reply: ReplyOf<R[role]>,
+    state: ComposedState<R>,
+  ) => { readonly [parameter: string]: unknown } | undefined
+}
+
+/**
+ * The wires of a composed process, by target input, such as `"commit.begin"`.
+ *
+ * @category Composition
+ */
+export type Wires<R extends ProcessRoles> = { readonly [input in `${keyof R & string}.${string}`]: Wire<R> }
+
+/**
+ * Two roles of a composed process handle the same message from the same sender, so its recipient is ambiguous.
+ *
+ * @category Errors
+ */
+export class SharedMessage extends Data.TaggedError("SharedMessage")<{
+  /** The tag of the message. */
+  readonly tag: string
+  readonly roles: readonly [string, string]
+}> {
+  override get message(): string {
+    const [one, other] = this.roles
+    return `the roles ${one} and ${other} of a process both handle ${this.tag} from the same sender; list each role's senders in the \`peers\` of its machine, or take each role from a separate subsystem`
+  }
+}
+
+/** The maximum chain of wired inputs in one step. A longer one is reported as a cycle. */
+const MAX_CHAINED_INPUTS = 100
+
+const acceptsFrom = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
+
+/** Whether a role declares a peer from which the other role accepts no messages. */
+const hasExclusivePeer = ({ peers }: AnyProcess, other: AnyProcess): boolean =>
+  peers?.some((peer) => !acceptsFrom(other, peer)) === true
+
+/** The roles that handle each message, by tag. */
+const listeners = (roles: ReadonlyArray<readonly [string, AnyProcess]>): ReadonlyMap<string, ReadonlyArray<string>> => {
+  const byTag = new Map<string, Array<readonly [string, AnyProcess]>>()
+  for (const [role, process] of roles) {
+    for (const tag of Object.keys(process.receive)) {
+      const before = byTag.get(tag) ?? []
+      const other = before.find(([, other]) => !hasExclusivePeer(other, process) || !hasExclusivePeer(process, other))
+      if (other !== undefined) throw new SharedMessage({ tag, roles: [other[0], role] })
+      byTag.set(tag, [...before, [role, process]])
+    }
+  }
+  return new Map(Array.from(byTag, ([tag, own]) => [tag, own.map(([role]) => role)]))
+}
+
+/** An input that has a wire. */
+interface Wired {
+  readonly role: string
+  readonly input: string
+  readonly wire: {
+    readonly [role: string]: (reply: any, state: any) => { readonly [name: string]: unknown } | undefined
+  }
+}
+
+const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wired["wire"] }): ReadonlyArray<Wired> =>
+  Object.entries(wires).map(([name, wire]) => {
+    const [role = "", ...rest] = name.split(".")
+    const input = rest.join(".")
+    const invalid = (what: string, known: object) =>
+      new InvalidDefinition({
+        reason: `a wire leads to ${name}, but there is no ${what}; expected one of: ${
+          Object.keys(known).join(", ") || "none"
+        }`,
+      })
+    const process = Object.hasOwn(roles, role) ? roles[role] : undefined
+    if (process === undefined) throw invalid(`role ${role}`, roles)
+    if (!Object.hasOwn(process.inputs, input)) throw invalid(`input ${input} of ${role}`, process.inputs)
+    const unknownRole = Object.keys(wire).find((from) => !Object.hasOwn(roles, from))
+    if (unknownRole !== undefined) throw invalid(`source role ${unknownRole}`, roles)
+    return { role, input, wire }
+  })
+
+/**
+ * Composes several processes into one, in which each plays a role and keeps its own state. Use it for a service that
+ * embeds the clients of several protocols.
+ *
+ * Fields, timers and inputs are prefixed with the role name (`commit.vote`), and fields stay durable, unforced or
+ * volatile. A message goes to the role that handles it; if several do, to the one whose `peers` include the sender. On
+ * a restart or a closed connection, the roles react in order. All roles share one disk, so a forced write by one also
+ * persists the earlier writes of the others.
+ *
+ * `wires` turn a reply of one role into an input of another, within the same step. The environment can no longer choose
+ * a wired input. If the target role ignores the input, the reply is dropped. A reply that no wire takes goes to the
+ * environment.
+ *
+ * @throws {@link SharedMessage} if two roles handle the same message from the same sender.
+ * @throws {@link InvalidDefinition} if a wire names an unknown role or input, or takes a reply that a role gives on
+ *   start, or a role name contains a dot.
+ *
+ * @example A service that charges the card as soon as it takes an order.
+ * ```ts
+ * import { composedProcess, machine, react } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * const orders = machine({
+ *   volatile: { taken: Schema.Boolean },
+ *   messages: Schema.TaggedStruct("Order", { price: Schema.Int }),
+ *   replies: Schema.Int,
+ * })
+ * const taking = orders.process({
+ *   initial: { taken: false },
+ *   receive: { Order: (_, { price }) => orders.next({ taken: true }, orders.reply(price)) },
+ * })
+ * const cards = machine({ volatile: { charged: Schema.Int }, messages: Schema.TaggedStruct("Charge", { price: Schema.Int }) })
+ * const paying = cards.process({
+ *   initial: { charged: 0 },
+ *   inputs: {
+ *     charge: cards.input({ price: [1, 2] }, ({ charged }, { price }) =>
+ *       cards.next({ charged: charged + price }, cards.send("bank", { _tag: "Charge", price }))),
+ *   },
+ * })
+ *
+ * const clerk = composedProcess({ taking, paying }, { "paying.charge": { taking: (price) => ({ price }) } })
+ * const order = { _tag: "Message", message: { _tag: "Order", price: 2 } } as const
+ * react("clerk", clerk, clerk.start.state, order, { now: 0, from: "ann" })
+ * // => { _tag: "Next", state: { "taking.taken": true, "paying.charged": 2 }, commands: [{ _tag: "Send", to: "bank", message: { _tag: "Charge", price: 2 } }] }
+ * ```
+ *
+ * @category Composition
+ */
+export const composedProcess = <const R extends ProcessRoles>(
+  roles: R,
+  wires: Partial<Wires<R>> = {},
+): ComposedProcess<R> => {
+  const all = Object.entries(roles)
+  const dotted = all.find(([role]) => role.includes("."))
+  if (dotted !== undefined) {
+    throw new InvalidDefinition({
+      reason: `the name of the role ${dotted[0]} contains a dot, which is reserved to separate a role from its fields`,
+    })
+  }
+  const wired = wiredInputs(roles, wires as { readonly [input: string]: Wired["wire"] })
+  const rolesByTag = listeners(all)
+  const of = (role: string) => roles[role] as AnyProcess
+  const prefixed = (role: string, things: object) =>
+    Object.fromEntries(Object.entries(things).map(([name, thing]) => [`${role}.${name}`, thing]))
+  const fields = new Map(all.map(([role, process]) => [role, Object.keys(fieldsOf(process))]))
+  /** The state of a role. */
+  const own = (role: string, state: any) =>
+    Object.fromEntries(
+      (fields.get(role) as ReadonlyArray<string>).flatMap((field) =>
+        Object.hasOwn(state, `${role}.${field}`) ? [[field, state[`${role}.${field}`]]] : []
+      ),
+    )
+  /** The whole state after a step of a role, which may have dropped an optional field. */
+  const withRole = (role: string, state: any, stepped: object) => {
+    const whole = { ...state, ...prefixed(role, stepped) }
+    for (const field of fields.get(role)!) if (!Object.hasOwn(stepped, field)) delete whole[`${role}.${field}`]
+    return whole
+  }
+  // `now` stays a getter, so that the clock enters the read set only if the role reads it.
+  const contextOf = (role: string, context: Context | MessageContext): Context => ({
+    ...("from" in context && { from: context.from }),
+    get now() {
+      return context.now
+    },
+    ...(context.isDue !== undefined && { isDue: (timer) => context.isDue?.(`${role}.${timer}`) === true }),
+  })
+
+  /** Runs one role's handler, and in the same step all inputs that its replies trigger through wires. */
+  const reaction = (role: string, state: any, event: Event, context: Context, inputs = 0): Reaction<any> => {
+    const step = react(role, of(role), own(role, state), event, contextOf(role, context))
+    if (step._tag !== "Next") return step
+    if (inputs > MAX_CHAINED_INPUTS) {
+      throw new InvalidReaction({
+        process: role,
+        event,
+        reason: "is in a cycle of wires: its replies trigger its own inputs forever",
+      })
+    }
+    return step.commands.reduce<Next<any>>(
+      (before, command) => applyCommand(role, before, command, context, inputs),
+      untyped.next(withRole(role, state, step.state)),
+    )
+  }
+  const applyCommand = (
+    role: string,
+    before: Next<any>,
+    command: Command,
+    context: Context,
+    inputs: number,
+  ): Next<any> => {
+    const and = (command: Command): Next<any> => ({ ...before, commands: [...before.commands, command] })
+    switch (command._tag) {
+      case "Send":
+        return and(command)
+      case "SetTimer":
+      case "CancelTimer":
+        return and({ ...command, timer: `${role}.${command.timer}` })
+      case "SendReply": {
+        const taken = triggeredInputs(role, command.value, before.state)
+        return taken.length === 0 ? and(command) : taken.reduce((before, [to, event]) => {
+          const then = reaction(to, before.state, event, context, inputs + 1)
+          return then._tag === "Next" ? { ...then, commands: [...before.commands, ...then.commands] } : before
+        }, before)
+      }
+    }
+  }
+  /** The inputs that a reply triggers, with their roles. */
+  const triggeredInputs = (
+    from: string,
+    reply: unknown,
+    state: unknown,
+  ): ReadonlyArray<readonly [role: string, input: Event]> =>
+    wired.flatMap(({ input, role, wire }) => {
+      const args = Object.hasOwn(wire, from) ? wire[from]?.(reply, state) : undefined
+      if (args === undefined) return []
+      const [given, known] = [args, of(role).inputs[input]?.parameters ?? {}].map((by) => Object.keys(by).toSorted())
+      if (encode(given) !== encode(known)) {
+        const arguments_ = (names: ReadonlyArray<string> = []) => names.join(", ") || "no arguments"
+        const reason = `replies ${show(reply)}, and its wire calls ${role}.${input} with ${
+          arguments_(given)
+        }, but that input takes ${arguments_(known)}`
+        throw new InvalidReaction({ process: from, reason })
+      }
+      return [[role, { _tag: "Input", input, args }]]
+    })
+  const reactInOrder = (playing: ReadonlyArray<string>, state: any, event: Event, context: Context) =>
+    each(playing.map((role) => (state) => reaction(role, state, event, context)))(state)
+
+  const initial = Object.assign({}, ...all.map(([role, { start }]) => prefixed(role, start.state)))
+  const commands = all.flatMap(([role, { start }]) =>
+    start.commands.map((command): Command => {
+      if (command._tag === "Send") return command
+      if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
+      const [triggered] = triggeredInputs(role, command.value, initial)
+      if (triggered === undefined) return command
+      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${triggered[0]}; let ${
+        triggered[0]
+      } act in its own start handler instead`
+      throw new InvalidDefinition({ reason })
+    })
+  )
+  const named = (kind: "durable" | "unforced" | "volatile"): Fields =>
+    Object.assign({}, ...all.map(([role, process]) => prefixed(role, process[kind])))
+  const replies = all.flatMap(([, { replies }]) => replies === undefined ? [] : [replies as Schema.Top])
+  const closing = all.filter(([, { closed }]) => closed !== undefined)
+  const restart = (state: any, context: Context) =>
+    reactInOrder(Object.keys(roles), state, { _tag: "Restart" }, context)
+  const process: AnyProcess = {
+    durable: named("durable"),
+    unforced: named("unforced"),
+    volatile: named("volatile"),
+    messages: Schema.Union([...new Set(all.map(([, { messages }]) => messages as Schema.Top))]) as Schema.Schema<any>,
+    peers: all.every(([, { peers }]) => peers !== undefined)
+      ? [...new Set(all.flatMap(([, { peers = [] }]) => peers))]
+      : undefined,
+    replies: replies.length === 0 ? undefined : Schema.Union([...new Set(replies)]) as Schema.Schema<any>,
+    start: untyped.next(initial, commands),
+    receive: Object.fromEntries(
+      Array.from(rolesByTag, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
+        const [role, other] = listening.filter((role) => acceptsFrom(of(role), context.from))
+        if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
+        if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
+        const reason = `sends ${tag} to a process in which only the role ${
+          listening.join(", ")
+        } handles it, and only from other peers`
+        throw new InvalidReaction({ process: context.from, reason })
+      }]),
+    ),
+    timers: Object.assign(
+      {},
+      ...all.map(([role, { timers }]) =>
+        prefixed(
+          role,
+          Object.fromEntries(
+            Object.keys(timers).map((timer) => [
+              timer,
+              (state: any, context: Context) => reaction(role, state, { _tag: "Timer", timer }, context),
+            ]),
+          ),
+        )
+      ),
+    ),
+    inputs: Object.fromEntries(
+      all.flatMap(([role, { inputs }]) =>
+        Object.entries(inputs)
+          .filter(([input]) => !wired.some((wire) => wire.role === role && wire.input === input))
+          .map(([input, given]) => [`${role}.${input}`, {
+            ...given,
+            on: (state: any, args: any, context: Context) =>
+              reaction(role, state, { _tag: "Input", input, args }, context),
+          }])
+      ),
+    ),
+    closed: closing.length === 0 ? undefined : (state, context) =>
+      reactInOrder(
+        closing.filter(([, process]) => acceptsFrom(process, context.from)).map(([role]) => role),
+        state,
+        { _tag: "Closed", from: context.from },
+        context,
+      ),
+    restart,
+    wrapped: { roles, wires },
+    discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
+    ...all.some(([, { shipped }]) => shipped !== undefined) && {
+      shipped: {
+        receive: [...rolesByTag.keys()].filter((tag) =>
+          rolesByTag.get(tag)!.every((role) => of(role).shipped?.receive.includes(tag))
+        ),
+        timers: all.flatMap(([role, { shipped }]) => shipped?.timers.map((timer) => `${role}.${timer}`) ?? []),
+        inputs: all.flatMap(([role, { shipped }]) => shipped?.inputs.map((input) => `${role}.${input}`) ?? []),
+        closed: closing.every(([, { shipped }]) => shipped?.closed),
+      },
+    },
+    startAgain: all.some(([, { restart, startAgain }]) => restart === startAgain)
+      ? restart as (state: any) => Next<any>
+      : undefined,
+    observed: all.flatMap(([role, { observed }]) => observed.map((field) => `${role}.${String(field)}`)),
+    exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
+      ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
+      : undefined,
+    ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
+      obsolete: (state, message, context) => {
+        const role = rolesByTag.get(message._tag)?.find((role) => acceptsFrom(of(role), context.from))
+        const obsolete = role === undefined ? undefined : of(role).obsolete
+        return obsolete !== undefined && obsolete(own(role as string, state), message, context)
+      },
+    },
+    unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
+    awaits: Object.fromEntries(
+      all.flatMap(([role, process]) =>
+        Object.keys(process.timers).flatMap((timer) => {
+          const awaited = awaitedBy(process, timer)
+          return awaited === undefined ? [] : [[`${role}.${timer}`, awaited]]
+        })
+      ),
+    ),
+  }
+  return process as ComposedProcess<R>
+}

@@ -1,0 +1,134 @@
+/**
+ * Tracks first deliveries under unbounded duplication, where a sent message can be delivered again forever.
+ *
+ * A message must be delivered once, unless it is lost, its sender crashes, or its receiver stops first. Every later
+ * delivery is optional, and counts as a fault. Only liveness, deadlock and graph properties depend on the difference,
+ * so the state tracks undelivered messages only if the model has such a property.
+ *
+ * Two rules keep the state space small. A message that its receiver would ignore could be delivered immediately, so it
+ * counts as delivered. A process that only resends a message makes progress only if that message changes something on
+ * delivery, so processes that retry forever without a response are deadlocked. Equal messages between the same two
+ * processes are merged, as in the variable `network`.
+ *
+ * As a result some copies are *untracked*: they were sent, but their delivery looks like a duplicate.
+ * `compile/fairness.ts` lets them be delivered even after faults have ended.
+ *
+ * @module
+ */
+import type { Observation } from "../../history/history.ts"
+import type { AnyState } from "../../model/actions/action.ts"
+import { changes, FAULT, type Update } from "../../model/actions/update.ts"
+import type { Properties } from "../../model/model.ts"
+import { isLiveness } from "../../model/properties/liveness.ts"
+import { encode } from "../../model/values/encoding.ts"
+import type { Status } from "../faults/fault.ts"
+import type { Event, Ignored, Next } from "../process/process.ts"
+import type { AnyNetwork, Envelope } from "./network.ts"
+
+/** The variable that holds the undelivered messages. No field of a process can have this name. */
+export const UNDELIVERED = "yet to arrive"
+
+/** Whether messages remain in the network after delivery. */
+export const retainsDelivered = ({ duplication, order }: AnyNetwork): boolean =>
+  order === "unordered" && duplication === "unbounded"
+
+/** Whether any of these properties depends on progress: liveness, deadlock freedom or a graph property. */
+export const dependsOnProgress = (properties: Properties): boolean =>
+  Object.values(properties).some((property) =>
+    property.about === "graph" || isLiveness(property) ||
+    (property.about === "ends" && property.faults !== "allowed")
+  )
+
+const sentIn = (update: Update): ReadonlyArray<Envelope> => update["network"]?.add ?? []
+
+/** The part of `SystemSteps` needed to predict the effect of a delivery. */
+interface Steps {
+  /** The receiver's reaction to a message, if it is deliverable now. `state` overrides the receiver's current state. */
+  readonly arrival: (s: AnyState, envelope: Envelope, state?: unknown) => Next<any> | Ignored | undefined
+  /** The update for a reaction, excluding the tracking of undelivered messages. */
+  readonly reacting: (
+    s: AnyState,
+    name: string,
+    event: Event,
+    reaction: Next<any>,
+    observations: ReadonlyArray<Observation>,
+    baseUpdate: Update,
+  ) => Update
+}
+
+/** Tracks the messages that have not been delivered yet. */
+export class DeliveryTracker {
+  readonly #steps: Steps
+  readonly #tracksIgnored: boolean
+
+  constructor(steps: Steps, remembersIgnored: boolean) {
+    this.#steps = steps
+    this.#tracksIgnored = remembersIgnored
+  }
+
+  /** Stops tracking these messages. */
+  untrack(envelopes: ReadonlyArray<Envelope>): Update {
+    return { [UNDELIVERED]: { remove: envelopes } }
+  }
+
+  /** Records a delivery. It is a fault unless it is the first. */
+  arrived(s: AnyState, envelope: Envelope): Update {
+    return s[UNDELIVERED].has(envelope) ? this.untrack([envelope]) : { [FAULT]: true }
+  }
+
+  /** Stops tracking the messages from a crashed process, which may be unsent, and those to a stopped one. */
+  without(s: AnyState, process: string, status: Status): Update {
+    const due = s[UNDELIVERED]
+    return this.untrack([...due.where({ from: process }), ...(status === "stopped" ? due.where({ to: process }) : [])])
+  }
+
+  /** The change to the tracked messages after a process takes a step with this update. */
+  after(s: AnyState, process: string, update: Update): Update {
+    const sent = sentIn(update)
+    const isIgnored = (envelope: Envelope): boolean =>
+      !this.#tracksIgnored && this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
+    const isResendOnly = !this.#changes(s, update)
+    return {
+      [UNDELIVERED]: {
+        add: sent.filter((envelope) => !isIgnored(envelope) && (!isResendOnly || this.#hasEffect(s, envelope, []))),
+        remove: [...sent, ...s[UNDELIVERED].where({ to: process }) as ReadonlyArray<Envelope>].filter(isIgnored),
+      },
+    }
+  }
+
+  /**
+   * The messages of which a step leaves a copy in flight without tracking it.
+   *
+   * @param delivered - the message that the step delivers, if any.
+   */
+  untracked(s: AnyState, update: Update, delivered: Envelope | undefined): ReadonlyArray<Envelope> {
+    const sent = sentIn(update)
+    const { add = [], remove = [] } = update[UNDELIVERED] ?? {}
+    return [...sent, ...remove as ReadonlyArray<Envelope>].filter((envelope) => {
+      const copiesIn = (some: ReadonlyArray<unknown>) => some.filter((one) => encode(one) === encode(envelope)).length
+      const wasTracked = s[UNDELIVERED].has(envelope) as boolean
+      const inFlight = Number(wasTracked && copiesIn([delivered ?? null]) === 0) + copiesIn(sent)
+      return inFlight > Number(copiesIn(add) > 0 || (wasTracked && copiesIn(remove) === 0))
+    })
+  }
+
+  /** Whether an update changes anything other than the set of undelivered messages. */
+  #changes(s: AnyState, update: Update): boolean {
+    return changes(s, { ...update, [UNDELIVERED]: {} })
+  }
+
+  /**
+   * Whether delivering a message now changes the state, directly or through the messages that it triggers. A blocked or
+   * deferred message is assumed to.
+   */
+  #hasEffect(s: AnyState, envelope: Envelope, before: ReadonlyArray<Envelope>): boolean {
+    if (before.some((other) => encode(other) === encode(envelope))) return false
+    const { from, message, to } = envelope
+    const reaction = this.#steps.arrival(s, envelope)
+    if (reaction === undefined || reaction._tag === "Ignored") return reaction === undefined
+    const observations = [{ _tag: "Delivered", from, to, message }] as const
+    const update = this.#steps.reacting(s, to, { _tag: "Message", message }, reaction, observations, {})
+    return this.#changes(s, update) ||
+      sentIn(update).some((response) => this.#hasEffect(s, response, [...before, envelope]))
+  }
+}

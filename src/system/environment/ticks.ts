@@ -1,0 +1,46 @@
+/**
+ * Ranges of ticks, for durations with a lower and an upper bound.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../model/errors.ts"
+import { withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
+
+/**
+ * An inclusive range of clock ticks.
+ *
+ * @category Time
+ */
+export interface Ticks {
+  readonly min: number
+  readonly max: number
+}
+
+/**
+ * Validates a number of ticks, and returns it.
+ *
+ * @param of - what it measures, for the error message.
+ * @throws {@link InvalidDefinition} unless it is an integer of at least `least`.
+ */
+export const wholeTicks = (of: string, value: number, least: number): number => {
+  if (Number.isSafeInteger(value) && value >= least) return value
+  throw new InvalidDefinition({ reason: `${of} is ${show(value)}; expected a whole number of ticks, ${least} or more` })
+}
+
+/**
+ * Validates a range of ticks, and returns it.
+ *
+ * @param of - what it measures, for the error message.
+ * @param least - the minimum of each bound.
+ * @throws {@link InvalidDefinition} for an unknown key, a bound that is not an integer or is too small, or `min > max`.
+ */
+export const ticks = (of: string, given: Ticks, least: Ticks): Ticks => {
+  const { max, min } = withKnownKeys(of, given, ["min", "max"])
+  wholeTicks(`the min of ${of}`, min, least.min)
+  wholeTicks(`the max of ${of}`, max, least.max)
+  if (min <= max) return { min, max }
+  throw new InvalidDefinition({
+    reason: `the min of ${of} is ${min}, but its max is ${max}; the max must be at least ${min}`,
+  })
+}

@@ -1,0 +1,162 @@
+/**
+ * Timing assumptions: guards on the timers of a system. They hold from the first step on, so safety properties are
+ * checked under them too. Every report lists them.
+ *
+ * @module
+ */
+import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
+import type { Model } from "../../model/model.ts"
+import { withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
+import type { State } from "../../model/variables/variable.ts"
+import type { Timer } from "./clock.ts"
+
+type StateOfModel<M> = M extends Model<infer V, any> ? State<V> : never
+
+/** The actions by which a timer fires. */
+const TIMEOUTS: ReadonlySet<string> = new Set(["timeout", "timeoutAndCrash", "timeoutAndStop"])
+
+/** Applies a guard to a model and to every model derived from it. The guard may depend on that model. */
+const guarding = (
+  given: Model<any>,
+  description: string,
+  guardOf: (model: Model<any>) => (s: AnyState, timer: Timer) => boolean,
+): Model<any> => {
+  // `variant` recognises an unchanged model by the identity of its actions.
+  const guardedActions = new WeakMap<object, Actions<any>>()
+  const guarded = (model: Model<any>): Model<any> => {
+    const { actions, assumptions = [], patient, withProperties } = model
+    const may = guardOf(model)
+    const guard = (timeout: Action<any>): Action<any> => ({
+      ...timeout,
+      run: (s, args: { readonly timer: Timer }) => may(s, args.timer) && timeout.run(s, args),
+    })
+    const entries = Object.entries<Action<any>>(actions)
+    if (!guardedActions.has(actions)) {
+      guardedActions.set(
+        actions,
+        Object.fromEntries(entries.map(([name, one]) => [name, TIMEOUTS.has(name) ? guard(one) : one])),
+      )
+    }
+    return {
+      ...model,
+      actions: guardedActions.get(actions) as Actions<any>,
+      assumptions: [...assumptions, { kind: "guard", description }],
+      ...(patient !== undefined && { patient: () => guarded(patient()) }),
+      ...(withProperties !== undefined && { withProperties: (properties) => guarded(withProperties(properties)) }),
+    }
+  }
+  return guarded(given)
+}
+
+const requireTimers = (caller: string, model: Model<any>): void => {
+  if (model?.processes !== undefined && "timeout" in model.actions) return
+  const reason = `${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`
+  throw new InvalidDefinition({ reason })
+}
+
+/**
+ * Adds a timing assumption to a system's model: a timer fires only when `mayFire` is true. A timer whose condition
+ * stays false never fires. With a clock, time does not pass while such a timer is overdue.
+ *
+ * @param description - a description of the assumption, for reports.
+ * @param mayFire - a pure function of the state and the timer.
+ * @throws {@link InvalidDefinition} if the model is not that of a system with timers, or an argument is missing.
+ *
+ * @example A server that does not give up while its client still has something in flight.
+ * ```ts
+ * import { check, isQuiet, machine, named, system, timersWhen, unordered } from "touchstone"
+ * import { Effect, Schema } from "effect"
+ *
+ * const Hello = Schema.TaggedStruct("Hello", {})
+ * const { cancelTimer, next, process, send, setTimer } = machine({
+ *   volatile: { gaveUp: Schema.Boolean },
+ *   messages: Hello,
+ *   timers: ["wait"],
+ * })
+ * const server = process({
+ *   initial: { gaveUp: false },
+ *   start: (state) => next(state, send("server", Hello.make({})), setTimer("wait")),
+ *   receive: { Hello: (state) => next(state, cancelTimer("wait")) },
+ *   timers: { wait: () => next({ gaveUp: true }) },
+ * })
+ * const { always, model } = system({ name: "waiting", processes: [named("server", server)], network: unordered() })
+ * const waits = model({ waits: always((s) => !s.state.server.gaveUp) })
+ * Effect.runSync(check(waits)).verdict // => "violated"
+ * Effect.runSync(check(timersWhen(waits, "timers fire only on a quiet network", isQuiet))).verdict // => "holds"
+ * ```
+ *
+ * @category Time
+ */
+export const timersWhen = <M extends Model<any>>(
+  model: M,
+  description: string,
+  mayFire: (state: StateOfModel<M>, timer: Timer) => boolean,
+): M => {
+  requireTimers("timersWhen", model)
+  if (typeof description !== "string" || description.trim() === "" || typeof mayFire !== "function") {
+    const reason =
+      "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean"
+    throw new InvalidDefinition({ reason })
+  }
+  return guarding(model, description, () => mayFire) as M
+}
+
+/**
+ * Assumes that there are no premature timeouts in a system without a clock: a timer fires only when no message can be
+ * delivered. Unlike {@link eventuallySynchronous}, this holds from the start, so retransmissions do not pile up and the
+ * state space stays finite.
+ *
+ * @param options - `timers` names the timers that are long; all by default.
+ * @throws {@link InvalidDefinition} if the model is not that of a system with these timers, or has a clock or unbounded
+ *   duplication.
+ *
+ * @example Two proposers of Paxos with unbounded ballots decide, if neither times out in the middle of a round.
+ * ```ts
+ * import { check, fifo, longTimeouts, view } from "touchstone"
+ * import { majority, singleDecreePaxos } from "touchstone/consensus"
+ * import { Effect } from "effect"
+ *
+ * const { eventually, model } = singleDecreePaxos({
+ *   proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
+ *   quorums: majority(["a1"]),
+ *   network: fifo(),
+ * })
+ * const decides = model({ decides: eventually((s) => s.decided.p1 !== null || s.decided.p2 !== null) })
+ * const ballots = { difference: ["ballot", "highest", "promised"], multiplesOf: 2, nothing: ["begun"] }
+ * Effect.runSync(check(view(longTimeouts(decides), ballots))).verdict // => "holds"
+ * ```
+ *
+ * @category Time
+ */
+export const longTimeouts = <M extends Model<any>>(
+  model: M,
+  options: { readonly timers?: ReadonlyArray<string> } = {},
+): M => {
+  requireTimers("longTimeouts", model)
+  const { timers } = withKnownKeys("the options of longTimeouts", options, ["timers"])
+  const invalid = (reason: string) => new InvalidDefinition({ reason })
+  const { timing } = model
+  if (timing?.canDeliver === undefined) {
+    throw invalid(
+      "tick" in model.actions
+        ? `${model.name} has a clock, so longTimeouts does not apply; give the network a delay and the timers a length`
+        : `in ${model.name} duplication is unbounded, so a message can always be delivered and no long timeout would fire; bound it, or use eventuallySynchronous`,
+    )
+  }
+  if (timers !== undefined && (!Array.isArray(timers) || timers.length === 0)) {
+    throw invalid(`the timers of longTimeouts are ${show(timers)}; list at least one name, or leave the option out`)
+  }
+  const unknown = timers?.find((name) => !timing.timers.includes(name))
+  if (unknown !== undefined) {
+    throw invalid(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
+  }
+  const which = timers === undefined ? "timeouts are" : `the timeouts ${timers.join(", ")} are`
+  const description = `${which} longer than a round trip: they fire only when no message can be delivered`
+  return guarding(
+    model,
+    description,
+    (derived) => (s, { timer }) => timers?.includes(timer) === false || derived.timing?.canDeliver?.(s) === false,
+  ) as M
+}

@@ -1,0 +1,389 @@
+/**
+ * Processes: local state machines that react to events.
+ *
+ * A process is a pure function from its state and an event to its next state and *commands*. An event is a message, a
+ * timer, a restart after a crash, a closed connection, or an *input*: a named choice of the environment, such as a
+ * client request or a vote. All nondeterminism arrives as events. A process has no randomness, and no clock other than
+ * the time passed with an event.
+ *
+ * *Durable* state survives a crash, and *volatile* state does not. A crash may lose the last writes to *unforced*
+ * state. A step is atomic, and writes its state before it sends anything.
+ *
+ * @module
+ */
+import { Schema, SchemaAST } from "effect"
+import type { Parameters } from "../../model/actions/action.ts"
+
+/** A message: plain data with a tag. */
+export interface Tagged {
+  readonly _tag: string
+}
+
+/** Sends a message to a process. */
+export interface Send<M extends Tagged = Tagged> {
+  readonly _tag: "Send"
+  readonly to: string
+  readonly message: M
+}
+
+/** Sets a named timer. It is due `after` ticks of the local clock; without a clock it may fire at any time. */
+export interface SetTimer<T extends string = string> {
+  readonly _tag: "SetTimer"
+  readonly timer: T
+  readonly after: number
+}
+
+/** Cancels a named timer. It has no effect if the timer is not set. */
+export interface CancelTimer<T extends string = string> {
+  readonly _tag: "CancelTimer"
+  readonly timer: T
+}
+
+/** Returns a result to the environment, such as the response to a client request. */
+export interface SendReply<R = unknown> {
+  readonly _tag: "SendReply"
+  readonly value: R
+  /** Identifies the request, if the process serves several concurrently. The model does not store it. */
+  readonly request?: string | number
+}
+
+/**
+ * A reply to the environment, with the process that gave it.
+ *
+ * @category Processes
+ */
+export interface Reply<N extends string = string, R = unknown> {
+  readonly _tag: "Reply"
+  readonly from: N
+  readonly value: R
+}
+
+/**
+ * A side effect that a process requests: send a message, set or cancel a timer, or reply.
+ *
+ * @category Processes
+ */
+export type Command<M extends Tagged = Tagged, T extends string = string, R = unknown> =
+  | Send<M>
+  | SetTimer<T>
+  | CancelTimer<T>
+  | SendReply<R>
+
+/**
+ * A step of a process: its next state, and its commands in order. Created by {@link Machine.next}.
+ *
+ * @category Processes
+ */
+export interface Next<S, C extends Command = Command> {
+  readonly _tag: "Next"
+  readonly state: S
+  readonly commands: ReadonlyArray<C>
+}
+
+/** The type of {@link ignore}. */
+export interface Ignored {
+  readonly _tag: "Ignored"
+}
+
+/**
+ * The type of {@link defer}.
+ *
+ * @category Processes
+ */
+export interface Deferred {
+  readonly _tag: "Deferred"
+}
+
+/**
+ * The result of an event handler: take a step, ignore the event, or defer the message.
+ *
+ * @category Processes
+ */
+export type Reaction<S> = Next<S> | Ignored | Deferred
+
+/**
+ * The reaction that ignores an event: the process takes no step. An ignored message is dropped, an ignored timer is
+ * consumed, and an ignored input is disabled.
+ *
+ * @category Processes
+ */
+export const ignore: Ignored = { _tag: "Ignored" }
+
+/**
+ * The reaction that postpones a message: it stays in flight, to be delivered in a later state. In an ordered network it
+ * blocks the messages behind it. Only messages can be deferred.
+ *
+ * @category Processes
+ */
+export const defer: Deferred = { _tag: "Deferred" }
+
+/**
+ * Chains reactions into one atomic step. Each function receives the state so far, and the commands are concatenated.
+ *
+ * If the first reaction ignores or defers the event, nothing else runs. A later function may return `ignore` to add
+ * nothing. If it defers, the whole step is abandoned and the message waits.
+ *
+ * @example
+ * ```ts
+ * import { andThen, machine } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * const { next, reply } = machine({
+ *   volatile: { votes: Schema.Int },
+ *   messages: Schema.TaggedStruct("Vote", {}),
+ *   replies: Schema.String,
+ * })
+ * const choose = (state: { readonly votes: number }) => state.votes === 2 ? next(state, reply("chosen")) : next(state)
+ * andThen(next({ votes: 2 }), choose).commands // => [{ _tag: "SendReply", value: "chosen" }]
+ * ```
+ *
+ * @category Processes
+ */
+export const andThen: {
+  <S, C extends Command>(step: Next<S, C>, ...then: ReadonlyArray<(state: S) => Next<S, C>>): Next<S, C>
+  <S>(reaction: Reaction<S>, ...then: ReadonlyArray<(state: S) => Reaction<S>>): Reaction<S>
+} = (first: Reaction<any>, ...then: ReadonlyArray<(state: any) => Reaction<any>>): any =>
+  then.reduce((before, on) => {
+    if (before._tag !== "Next") return before
+    const after = on(before.state)
+    if (after._tag === "Ignored") return before
+    return after._tag === "Next" ? { ...after, commands: [...before.commands, ...after.commands] } : after
+  }, first)
+
+/** The context that a handler receives with every event. */
+export interface Context {
+  /** The reading of the process's local clock, in ticks. Reading it is an error in a system without a clock. */
+  readonly now: number
+  /**
+   * Whether a timer of the process is set and due, even if it has not fired yet. After a pause, a process may receive a
+   * message before its overdue timers fire. Always false without a clock. A system always provides it; a test that
+   * calls a handler directly may omit it.
+   */
+  readonly isDue?: (timer: string) => boolean
+}
+
+/** The context of a message or of a closed connection. */
+export interface MessageContext<N extends string = string> extends Context {
+  /** The sender, or the process at the other end of the connection. */
+  readonly from: N
+}
+
+/**
+ * An input of a process: an event that the environment chooses. Created by {@link Machine.input}.
+ *
+ * @category Processes
+ */
+export interface Input<S> {
+  readonly parameters: Parameters
+  /** The handler. */
+  readonly on: (state: S, args: any, context: Context) => Reaction<S>
+  /** Whether the input is fair: see {@link Machine.due}. */
+  readonly isDue?: boolean
+}
+
+/**
+ * The fields of a process's state, each with its Schema.
+ *
+ * @category Processes
+ */
+export type Fields = { readonly [name: string]: Schema.Top }
+
+/**
+ * The value types of {@link Fields}.
+ *
+ * @category Type helpers
+ */
+export type FieldValues<F> =
+  & { readonly [name in keyof F as F[name] extends OptionalField ? never : name]: ValueOf<F[name]> }
+  & { readonly [name in keyof F as F[name] extends OptionalField ? name : never]?: ValueOf<F[name]> }
+
+type OptionalField = { readonly "~type.optionality": "optional" }
+type ValueOf<S> = S extends { readonly Type: infer T } ? T : never
+
+/** Whether a field is a `Schema.optionalKey`. A state may omit it, so logs and traces that predate it stay valid. */
+export const isOptionalField = ({ ast }: Schema.Top): boolean => SchemaAST.isOptional(SchemaAST.toType(ast))
+
+/**
+ * The state of a process: its durable, unforced and volatile fields in one object.
+ *
+ * @category Type helpers
+ */
+export type ProcessState<D, U, V> = {
+  readonly [k in keyof (FieldValues<D> & FieldValues<U> & FieldValues<V>)]:
+    (FieldValues<D> & FieldValues<U> & FieldValues<V>)[k]
+}
+
+/**
+ * An event that a process handles: a message, a timer, an input, a closed connection or a restart.
+ *
+ * @category Processes
+ */
+export type Event =
+  | { readonly _tag: "Message"; readonly message: Tagged }
+  | { readonly _tag: "Timer"; readonly timer: string }
+  | { readonly _tag: "Input"; readonly input: string; readonly args: { readonly [name: string]: unknown } }
+  | { readonly _tag: "Closed"; readonly from: string }
+  | { readonly _tag: "Restart" }
+
+/**
+ * A process: a pure state machine with the state `S`, messages `M`, observed fields `O`, replies `R`, timers `T` and
+ * unforced fields `U`. Created by {@link Machine.process}.
+ *
+ * @category Processes
+ */
+export interface Process<
+  S,
+  M extends Tagged,
+  O extends keyof S = keyof S,
+  R = unknown,
+  T extends string = string,
+  U extends Fields = Fields,
+> {
+  readonly durable: Fields
+  /** The fields whose last writes a crash may lose. */
+  readonly unforced: U
+  readonly volatile: Fields
+  readonly messages: Schema.Schema<M>
+  /** The processes from which it accepts messages; all if undefined. */
+  readonly peers: ReadonlyArray<string> | undefined
+  /** The Schema of its replies to the environment, if it has any. */
+  readonly replies: Schema.Schema<R> | undefined
+  /** Its state and commands on start. */
+  readonly start: Next<S>
+  /** The message handlers, by tag. */
+  readonly receive: Readonly<Record<string, (state: S, message: any, context: MessageContext) => Reaction<S>>>
+  /** The timer handlers, by timer name. */
+  readonly timers: Readonly<Record<T, (state: S, context: Context) => Reaction<S>>>
+  readonly inputs: { readonly [input: string]: Input<S> }
+  /** The handler for a closed connection, if any. */
+  readonly closed: ((state: S, context: MessageContext) => Reaction<S>) | undefined
+  /** The recovery handler. It receives the state with the volatile fields reset, and defaults to `startAgain`. */
+  readonly restart: (state: S, context: Context) => Reaction<S>
+  /** Runs the `start` handler on the surviving durable and unforced fields. Undefined if there is no such handler. */
+  readonly startAgain: ((state: S) => Next<S>) | undefined
+  /** The fields that are exposed to properties as variables of their own. */
+  readonly observed: ReadonlyArray<O>
+  /** Whether the process has stopped only because it used up a budget. By default, never. */
+  readonly exhausted?: ((state: S) => boolean) | undefined
+  /** Whether it ignores a message in this state and in all later ones. By default, no message is obsolete. */
+  readonly obsolete?: ((state: S, message: any, context: { readonly from: string }) => boolean) | undefined
+  /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
+  readonly awaits?: { readonly [timer: string]: string }
+  /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
+  readonly unwatched?: ReadonlyArray<string>
+  /**
+   * The commands that its `start` handler created and did not return, as texts.
+   *
+   * @internal
+   */
+  readonly discardedOnStart?: ReadonlyArray<string>
+  /**
+   * The names of the handlers that come from shipped protocols.
+   *
+   * @internal
+   */
+  readonly shipped?: { readonly [kind in "receive" | "timers" | "inputs"]: ReadonlyArray<string> } & {
+    readonly closed: boolean
+  }
+  /** The user functions that the process calls only indirectly. A checkpoint compares their source text too. */
+  readonly wrapped?: {
+    readonly start?: Function | undefined
+    readonly closed?: Function | undefined
+    readonly wires?: object
+    readonly roles?: { readonly [role: string]: AnyProcess }
+  }
+}
+
+/**
+ * A process of any type.
+ *
+ * @category Type helpers
+ */
+export type AnyProcess = Process<any, any, any, any, any, any>
+
+/** The name of the process that a timer monitors, if there is such a process. */
+export const awaitedBy = ({ awaits }: AnyProcess, timer: string): string | undefined => {
+  if (awaits === undefined) return timer
+  return Object.hasOwn(awaits, timer) ? awaits[timer] : undefined
+}
+
+/** All fields of a process. */
+export const fieldsOf = (
+  { durable, unforced, volatile }: Pick<AnyProcess, "durable" | "unforced" | "volatile">,
+): Fields => ({ ...durable, ...unforced, ...volatile })
+
+/**
+ * The state type of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type StateOf<P> = P extends Process<infer S, any, any, any, any, any> ? S : never
+
+/**
+ * The message type of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type MessageOf<P> = P extends Process<any, infer M, any, any, any, any> ? M : never
+
+/**
+ * The names of the observed fields of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type ObservedOf<P> = P extends Process<any, any, infer O, any, any, any> ? O : never
+
+/**
+ * The reply type of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type ReplyOf<P> = P extends Process<any, any, any, infer R, any, any> ? R : never
+
+/**
+ * The unforced fields of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type UnforcedOf<P> = P extends Process<any, any, any, any, any, infer U> ? U : never
+
+/**
+ * The timer names of the process `P`.
+ *
+ * @category Type helpers
+ */
+export type TimerOf<P> = P extends Process<any, any, any, any, infer T, any> ? T : never
+
+/** The fields of a state that survive a crash that loses no writes: the durable and unforced ones. */
+export const surviving = <S extends object>(
+  { durable, unforced }: { readonly durable: Fields; readonly unforced: Fields },
+  state: S,
+): Partial<S> =>
+  Object.fromEntries(
+    Object.entries(state).filter(([field]) => Object.hasOwn(durable, field) || Object.hasOwn(unforced, field)),
+  ) as Partial<S>
+
+/**
+ * Returns the state of a process after a crash that loses no writes: durable and unforced fields are unchanged, and
+ * volatile fields are reset to their values on start.
+ *
+ * @example
+ * ```ts
+ * import { machine, recovered } from "touchstone"
+ * import { Schema } from "effect"
+ *
+ * const { process } = machine({
+ *   durable: { promised: Schema.Int },
+ *   volatile: { seen: Schema.Int },
+ *   messages: Schema.TaggedStruct("Prepare", {}),
+ * })
+ * const acceptor = process({ initial: { promised: 0, seen: 0 } })
+ * recovered(acceptor, { promised: 3, seen: 7 }) // => { promised: 3, seen: 0 }
+ * ```
+ *
+ * @category Processes
+ */
+export const recovered = <S extends object>(process: Process<S, any, any, any, any, any>, state: S): S => ({
+  ...process.start.state,
+  ...surviving(process, state),
+})

@@ -1,0 +1,179 @@
+/**
+ * Finite instances of a proof's definition: each unknown gets a concrete value.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../model/errors.ts"
+import { isRecord, withKnownKeys } from "../../model/validation/definition.ts"
+import { show } from "../../model/values/show.ts"
+import { names, range, subsets } from "../../model/variables/domain.ts"
+import type { Budget } from "../faults/budget.ts"
+import {
+  type ProofDefinition,
+  type ProofSystem,
+  type Statement,
+  statementConstructors,
+  type Unknowns,
+} from "./language.ts"
+
+/**
+ * Values for the unknowns of a proof: the number of names by prefix, and the other unknowns by name. A single number is
+ * the size of every list of names.
+ *
+ * @category Defining proofs
+ */
+export type InstanceValues = number | { readonly [unknown: string]: unknown }
+
+/** A definition, evaluated with concrete values. */
+export interface ProofInstance {
+  /** The value of every unknown, including the defaults. */
+  readonly values: { readonly [unknown: string]: unknown }
+  /** A phrase for each unknown: `any number of clients`. */
+  readonly unknowns: ReadonlyArray<string>
+  /** A phrase for each fixed option: `only fencing: "all"`. */
+  readonly fixed: ReadonlyArray<string>
+  readonly system: ProofSystem
+  readonly statements: { readonly [name: string]: Statement }
+}
+
+/** The default for sizes and integers: the smallest at which two processes or two attempts can interfere. */
+const DEFAULT_SIZE = 2
+
+const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
+
+const integerFrom = (name: string, value: unknown, min = -Infinity): number => {
+  if (typeof value === "number" && Number.isSafeInteger(value) && value >= min) return value
+  throw invalid(`${name} must be an integer${min === -Infinity ? "" : ` from ${min}`}, but is ${show(value)}`)
+}
+
+const ANY_BUDGET = "≥ 0 or unbounded"
+
+const checkBudget = (name: string, value: unknown): void => {
+  if (value !== "unbounded") integerFrom(`${name}, unless it is "unbounded",`, value, 0)
+}
+
+const atLeast = (min: number | undefined): string => min === undefined ? "" : ` ≥ ${min}`
+
+const isStatement = (value: unknown): value is Statement =>
+  isRecord(value) && ["always", "step", "lemma"].includes(value["kind"] as string) &&
+  typeof value["description"] === "string" && typeof value["holds"] === "function"
+
+const checkedStatements = (statements: unknown): ProofInstance["statements"] => {
+  if (!isRecord(statements)) {
+    throw invalid(`a proof must return its statements by name, but returns ${show(statements)}`)
+  }
+  const all = Object.entries(statements).map(([name, statement]) => {
+    if (isStatement(statement)) return [name, statement] as const
+    throw invalid(`${name} is not a statement; write always("a sentence", (s) => …), or use step or lemma likewise`)
+  })
+  if (all.every(([, { kind }]) => kind === "lemma")) throw invalid("a proof claims nothing; add an always or a step")
+  return Object.fromEntries(all)
+}
+
+/**
+ * Evaluates a definition with these values.
+ *
+ * @param defaultBudget - the value of the budgets that are not given, if it is not that of other integers.
+ * @throws InvalidDefinition when the definition is malformed, or a value is unknown or out of range.
+ */
+export const instantiate = (define: ProofDefinition, given: InstanceValues, defaultBudget?: Budget): ProofInstance => {
+  const chosen = typeof given === "number" ? {} : given
+  const values = new Map<string, unknown>()
+  const unknowns: Array<string> = []
+  const fixed: Array<string> = []
+  const systems: Array<ProofSystem> = []
+  const declare = <A>(name: string, phrase: string, fallback: A, check: (value: A) => unknown): A => {
+    if (values.has(name)) throw invalid(`two unknowns of a proof are named ${name}; rename one`)
+    const value = Object.hasOwn(chosen, name) ? chosen[name] as A : fallback
+    check(value)
+    values.set(name, value)
+    unknowns.push(phrase)
+    return value
+  }
+  const table = <A>(
+    name: string,
+    phrase: string,
+    keys: ReadonlyArray<string>,
+    fallback: (index: number) => A,
+    check: (entry: string, value: A | undefined) => unknown,
+  ): (key: string) => A => {
+    const entries = declare(
+      name,
+      phrase,
+      Object.fromEntries(keys.map((key, index) => [key, fallback(index)])),
+      (entries) => keys.map((key) => check(`${name} of ${key}`, entries[key])),
+    )
+    return (key) => {
+      if (keys.includes(key)) return entries[key]!
+      throw invalid(`${name} has no value for ${show(key)}; expected one of: ${keys.join(", ")}`)
+    }
+  }
+  const any: Unknowns = {
+    names: (prefix, noun = `${prefix}1, ${prefix}2, …`) => {
+      // A digit in a prefix could make two lists overlap.
+      if (!/^[A-Za-z]+$/.test(prefix)) {
+        throw invalid(`a prefix of names must consist of letters, but is ${show(prefix)}`)
+      }
+      const fallback = typeof given === "number" ? given : DEFAULT_SIZE
+      const size = declare(prefix, `any number of ${noun}`, fallback, (n) => integerFrom(`the number of ${noun}`, n, 1))
+      return names(prefix, size)
+    },
+    integer: (name, min) =>
+      declare(name, `any ${name}${atLeast(min)}`, Math.max(min ?? 0, DEFAULT_SIZE), (n) => integerFrom(name, n, min)),
+    integers: (name, keys, min) =>
+      table(
+        name,
+        `any ${name}${atLeast(min)} for each`,
+        keys,
+        (index) => Math.max(min ?? 0, index === 0 ? DEFAULT_SIZE : 1),
+        (entry, n) => integerFrom(entry, n, min),
+      ),
+    budget: (name) =>
+      declare(name, `any ${name} ${ANY_BUDGET}`, defaultBudget ?? DEFAULT_SIZE, (n) => checkBudget(name, n)),
+    budgets: (name, keys) =>
+      table(
+        name,
+        `any ${name} ${ANY_BUDGET} for each`,
+        keys,
+        (index) => defaultBudget ?? (index === 0 ? DEFAULT_SIZE : 1),
+        checkBudget,
+      ),
+    fixed: (name, value) => {
+      fixed.push(`only ${name}: ${show(value)}`)
+      return value
+    },
+    choice: (name, keys, options) =>
+      table(name, `any ${name} for each`, keys, (index) => options[index % options.length]!, (entry, value) => {
+        if (value !== undefined && options.includes(value)) return
+        throw invalid(`${entry} is ${show(value)}; expected one of: ${options.join(", ")}`)
+      }),
+    quorums: (name, members) => {
+      const majorities = subsets(members, Math.floor(members.length / 2) + 1)
+      const fallback = { phase1: majorities, phase2: majorities }
+      const { phase1, phase2 } = declare(name, `any intersecting ${name}`, fallback, ({ phase1, phase2 }) => {
+        const isValid = [phase1, phase2].every((phase) =>
+          Array.isArray(phase) && phase.length > 0 && phase.flat().every((member) => members.includes(member))
+        )
+        if (isValid && phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))) return
+        throw invalid(`${name} must be { phase1, phase2 }: intersecting quorums of ${members.join(", ")}`)
+      })
+      return { members, phase1, phase2 }
+    },
+    below: (limit) => range(0, limit - 1),
+    system: (system) => {
+      const keys = ["processes", "ghosts", "duplication", "recovery", "clock", "unreachable"] as const
+      withKnownKeys("the system of a proof", system, keys)
+      if (!Array.isArray(system.processes)) throw invalid("the processes of a proof must be a list of named(…)")
+      for (const key of ["duplication", "recovery", "clock"] as const) {
+        if (typeof (system[key] ?? true) === "boolean") continue
+        throw invalid(`${key} must be true or false in a proof, but is ${show(system[key])}`)
+      }
+      systems.push(system)
+      return statementConstructors
+    },
+  }
+  const statements = checkedStatements(define(any))
+  if (systems.length !== 1) throw invalid(`a proof must call system once, but calls it ${systems.length} times`)
+  withKnownKeys("the instance of a proof", chosen, [...values.keys()])
+  return { values: Object.fromEntries(values), unknowns, fixed, system: systems[0]!, statements }
+}

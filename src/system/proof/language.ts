@@ -1,0 +1,156 @@
+/**
+ * The language of proofs: a system whose sizes and constants are unknown, and statements about it.
+ *
+ * A definition is evaluated in two ways. With concrete sizes it is an ordinary system (`instance.ts`); the prover
+ * evaluates the same code on symbolic values.
+ *
+ * @module
+ */
+import type { Processes } from "../blueprint.ts"
+import type { Budget } from "../faults/budget.ts"
+import type { Ghosts } from "../process/ghost.ts"
+import type { MessageOf, StateOf, TimerOf } from "../process/process.ts"
+
+/** The process of this name. */
+type ProcessNamed<L extends Processes, N> = L[number] extends infer E
+  ? E extends L[number] ? N extends E["name"] ? E["process"] : never : never
+  : never
+
+type NameIn<L extends Processes> = L[number]["name"]
+type MessageIn<L extends Processes> = MessageOf<L[number]["process"]>
+
+/**
+ * The state of a system, as a claim or a lemma reads it.
+ *
+ * @category Defining proofs
+ */
+export interface ProofView<L extends Processes = Processes, G extends Ghosts = Ghosts> {
+  /** The local state of a process. */
+  readonly state: <N extends NameIn<L>>(process: N) => StateOf<ProcessNamed<L, N>>
+  /**
+   * The messages with this tag that were ever sent, each with `from` and `to` beside its fields; optionally only those
+   * of one sender or receiver. With `duplication: false`, the messages that have not been delivered yet.
+   *
+   * A claim that needs a message to be in this list gets a narrower scope: without the faults that remove messages.
+   */
+  readonly sent: <T extends MessageIn<L>["_tag"]>(
+    tag: T,
+    ends?: { readonly from?: NameIn<L>; readonly to?: NameIn<L> },
+  ) => ReadonlyArray<Extract<MessageIn<L>, { readonly _tag: T }> & { readonly from: string; readonly to: string }>
+  /** Whether a timer of a process is set. */
+  readonly armed: <N extends NameIn<L>>(process: N, timer: TimerOf<ProcessNamed<L, N>>) => boolean
+  /** The value of a ghost of a process. */
+  readonly ghost: <K extends keyof G & string>(process: G[K]["of"][number], ghost: K) => G[K]["schema"]["Type"]
+  /** The clock of a process. It needs `clock: true`. */
+  readonly now: (process: NameIn<L>) => number
+}
+
+/**
+ * A claim or a lemma.
+ *
+ * @category Defining proofs
+ */
+export interface Statement {
+  /** `always` and `step` are claims; a `lemma` is an invariant that the claims need in order to be inductive. */
+  readonly kind: "always" | "step" | "lemma"
+  /** One sentence, for reports. */
+  readonly description: string
+  /** The predicate. Only a `step` reads its second argument. */
+  readonly holds: (before: ProofView<any, any>, after: ProofView<any, any>) => boolean
+}
+
+/**
+ * The system that a proof is about.
+ *
+ * @category Defining proofs
+ */
+export interface ProofSystem<L extends Processes = Processes, G extends Ghosts = Ghosts> {
+  /** The processes, as `system` takes them. */
+  readonly processes: L
+  /** The ghosts, as `system` takes them. */
+  readonly ghosts?: G
+  /** Whether the network may deliver a message more than once. Default: `true`. */
+  readonly duplication?: boolean
+  /** Whether processes may crash and recover. They may always stop. Default: `true`. */
+  readonly recovery?: boolean
+  /** Whether handlers may read `now`. Each process has its own clock, which starts at 0 and never goes back. */
+  readonly clock?: boolean
+  /** The handlers that can never run by design, named as the report names them, each with the reason. */
+  readonly unreachable?: { readonly [handler: string]: string }
+}
+
+/**
+ * The constructors of the statements about one system.
+ *
+ * @category Defining proofs
+ */
+export interface ProofLanguage<L extends Processes, G extends Ghosts> {
+  /** Claims that a predicate holds in every reachable state. */
+  readonly always: (description: string, holds: (s: ProofView<L, G>) => boolean) => Statement
+  /** Claims that a predicate holds of every step, including a step that changes nothing. */
+  readonly step: (description: string, holds: (before: ProofView<L, G>, after: ProofView<L, G>) => boolean) => Statement
+  /** An auxiliary invariant. It is proved together with the claims. */
+  readonly lemma: (description: string, holds: (s: ProofView<L, G>) => boolean) => Statement
+}
+
+/**
+ * The argument type of a system's predicates, for functions that several of them share: `ViewOf<typeof always>`.
+ *
+ * @category Defining proofs
+ */
+export type ViewOf<Always> = Always extends (description: string, holds: (s: infer View) => boolean) => Statement ? View
+  : never
+
+/**
+ * The unknowns of a proof. The proof covers every value of each; a finite instance picks one.
+ *
+ * @category Defining proofs
+ */
+export interface Unknowns {
+  /**
+   * Any positive number of names: `p1`, `p2`, ….
+   *
+   * @param noun - what they are, for the report: `participants`.
+   */
+  readonly names: <const Prefix extends string>(prefix: Prefix, noun?: string) => ReadonlyArray<`${Prefix}${number}`>
+  /** Any integer that is at least `least`, or any at all. */
+  readonly integer: (name: string, least?: number) => number
+  /** Any integer for each of these names. */
+  readonly integers: <K extends string>(name: string, keys: ReadonlyArray<K>, least?: number) => (key: K) => number
+  /** Any integer from 0, or `unbounded`. */
+  readonly budget: (name: string) => Budget
+  /** Any budget for each of these names. */
+  readonly budgets: <K extends string>(name: string, keys: ReadonlyArray<K>) => (key: K) => Budget
+  /** Returns `value`, and names it in the scope: the proof covers no other value of this option. */
+  readonly fixed: <const V extends string | number | boolean>(name: string, value: V) => V
+  /** Any one of `values` for each of `keys`. Both come from `names`. */
+  readonly choice: <K extends string, V extends string>(
+    name: string,
+    keys: ReadonlyArray<K>,
+    values: ReadonlyArray<V>,
+  ) => (key: K) => V
+  /** Any quorum system in which each quorum of phase 1 intersects each quorum of phase 2. */
+  readonly quorums: <N extends string>(name: string, members: ReadonlyArray<N>) => {
+    readonly members: ReadonlyArray<N>
+    readonly phase1: ReadonlyArray<ReadonlyArray<N>>
+    readonly phase2: ReadonlyArray<ReadonlyArray<N>>
+  }
+  /** The integers from 0 to `limit - 1`, for a statement that quantifies over numbers. */
+  readonly below: (limit: number) => ReadonlyArray<number>
+  /** Declares the system, once, and returns the constructors of statements about it. */
+  readonly system: <const L extends Processes, G extends Ghosts = {}>(system: ProofSystem<L, G>) => ProofLanguage<L, G>
+}
+
+/**
+ * Declares the unknowns and the system, and returns the statements by name.
+ *
+ * @category Definitions
+ */
+export type ProofDefinition = (any: Unknowns) => { readonly [name: string]: Statement }
+
+/** The same constructors serve every system: only their types differ. */
+export const statementConstructors: ProofLanguage<any, any> = {
+  always: (description, holds) => ({ kind: "always", description, holds }),
+  step: (description, holds) => ({ kind: "step", description, holds }),
+  lemma: (description, holds) => ({ kind: "lemma", description, holds }),
+}

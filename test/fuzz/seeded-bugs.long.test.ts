@@ -1,0 +1,63 @@
+import { describe, expect, it } from "vitest"
+import { walks } from "../../model-check/engine/walk/walk.ts"
+import { all, replay } from "../support/replay.ts"
+import { searchGuided, shrink } from "./guided-walks.ts"
+import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
+
+describe("the fuzzer finds the seeded bug", () => {
+  it("in two of three configurations within 300 walks", () => {
+    const variants = seededBugs().filter((_, index) => all || index % 8 === 0)
+    const found = variants.filter(({ model }) => find(model, replay.seed, 300, false) !== undefined)
+    expect(found.length).toBeGreaterThan(variants.length * 2 / 3)
+  })
+
+  // The hardest take some ten thousand walks.
+  it.each(all ? seededBugs() : [])("in $name", ({ model }) => {
+    expect(find(model, replay.seed, 1_000_000, false)).toBeDefined()
+  })
+})
+
+describe("with five replicas, guidedWalks finds", () => {
+  /** These bugs need whole rounds of messages to be delivered while other messages are delayed. */
+  const takesBursts = ({ name }: SeededBug): boolean =>
+    name.startsWith("replication/viewstamped-replication/") || [
+      "replication/primary-backup/sabotage-not-fenced",
+      "replication/chain-replication/sabotage-history-without-sent",
+      "replication/raft-cluster/sabotage-snapshot-without-answers",
+      "replication/raft-reads/clocks-apart-read",
+    ].includes(name)
+  const variants = amongFive()
+
+  const bySteps = variants.filter((variant) => !takesBursts(variant))
+  it.each(bySteps.filter((_, index) => all || index % 24 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
+    const found = STEPS_AMONG_FIVE.some((steps) => searchGuided(model, 50_000, steps, replay.seed) !== undefined)
+    expect(found).toBe(true)
+  })
+
+  // The hardest take some hundred thousand walks.
+  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || /missed-view/.test(name))
+  it.each(inBursts)("$name, in bursts", { timeout: 3_600_000 }, ({ model }) => {
+    const { segments = [] } = searchGuided(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
+    expect(walks(model)(...segments).violation).toBeDefined()
+  })
+})
+
+describe("a walk that fails", () => {
+  const model = seededBugs().find(({ name }) => name === "tla/two-phase/sabotage-one-missing-2-rms")?.model
+  if (model === undefined) throw new Error("there is no such sabotage")
+  const { segments } = searchGuided(model, 1_000, 59, 1) ?? { segments: [] }
+  const { counterexample, errorInstance } = shrink(model, segments)
+  const [first, ...lines] = errorInstance instanceof Error ? errorInstance.message.split("\n") : []
+
+  it("prints as a trace, and shrinks to a shortest one", () => {
+    expect(first).toMatch(/^consistent is violated for rm1: rm\d, rm2: rm\d /)
+    expect(lines[0]).toBe("0 initial state")
+    expect(lines.findLast((line) => /^\d/.test(line))).toMatch(/^5 /)
+  })
+
+  it("is replayed by the numbers that it prints", () => {
+    const printed = JSON.parse(/segments: (.*)\):$/.exec(String(first))?.[1] ?? "[]") as typeof segments
+    expect(printed).toEqual(counterexample?.[0])
+    expect(walks(model)(...printed)).toMatchObject({ length: 5, violation: { property: "consistent" } })
+  })
+})

@@ -1,0 +1,106 @@
+import * as fc from "fast-check"
+import { afterAll, describe, expect, it, vi } from "vitest"
+import { CompiledModel } from "../../../../model-check/engine/step/compiled-model.ts"
+import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import { ParikhBounds } from "../../../../model-check/oracle/traces/parikh-bounds.ts"
+import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
+import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
+import { fifo, unordered } from "../../../../src/index.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
+import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
+import { post, reactions } from "./post.ts"
+
+// Test files share this process's module cache, so reset it before and after mocking.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
+
+// Infer symmetry immediately, even in small searches.
+vi.mock("../../../../model-check/oracle/traces/inference-threshold.ts", () => ({ STATES: 1 }))
+
+const names = ["a", "b", "c", "d"]
+
+const bare = (events: ReadonlyArray<TraceEvent>): ReadonlyArray<TraceEvent> =>
+  events.flatMap(({ action }) => typeof action === "string" ? [{ action }] : [])
+
+describe("Parikh bounds", () => {
+  /** The number of states that the bounds have pruned. */
+  let pruned = 0
+  const { allow } = ParikhBounds.prototype
+  ParikhBounds.prototype.allow = function(...args) {
+    const isAllowed = allow.apply(this, args)
+    if (!isAllowed) pruned++
+    return isAllowed
+  }
+
+  it("never reject a valid trace that has only action names", () => {
+    fc.assert(
+      fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
+        const model = post(names, table, crowd)
+        const { one } = chooser(choices)
+        const compiled = new CompiledModel(model)
+        const events: Array<TraceEvent> = []
+        let state = compiled.initial()
+        while (events.length < 16) {
+          // `look` reads every participant, which defeats the bounds, so allow it only early.
+          const steps = compiled.enabled(state).filter(({ action }) => action !== "look" || events.length < 4)
+          if (steps.length === 0) break
+          const step = one(steps)
+          state = step.state
+          events.push({ action: step.action })
+        }
+        expect(new Oracle(model).judge(events).verdict).toBe("consistent")
+      }),
+      { numRuns: models(400), ...replay },
+    )
+    expect(pruned).toBeGreaterThan(models(400) / 100)
+  }, 7_200_000)
+
+  it("change no verdict on corrupted traces", () => {
+    pruned = 0
+    let inconsistent = 0
+    fc.assert(
+      fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
+        const model = post(names, table, crowd)
+        const choose = chooser(choices)
+        const events = naivelyLogged(model, choose, 4, 0)
+        fc.pre(events.length > 0)
+        const wrong = bare(corrupted(model, [...events, ...events.slice(choose.choose(events.length))], choose))
+        const verdict = new Oracle(model).judge(wrong)
+        if (verdict.verdict === "inconsistent") inconsistent++
+        expect(verdict.verdict === "inconsistent" ? verdict.explained : wrong.length)
+          .toBe(naivelyExplained(model, [wrong], 0))
+      }),
+      { numRuns: models(60), ...replay },
+    )
+    expect(inconsistent).toBeGreaterThan(inFull(0))
+  }, 7_200_000)
+
+  slow("change no verdict on traces of two-phase commit", () => {
+    const definitions = fc.record({
+      participants: fc.constantFrom(2, 3),
+      maxDecisionRequests: fc.nat(1),
+      network: fc.constantFrom(unordered(), unordered({ loss: 1 }), fifo()),
+    })
+    pruned = 0
+    let inconsistent = 0
+    fc.assert(
+      fc.property(definitions, choices, (definition, choices) => {
+        const model = twoPhaseCommit(definition).model()
+        const choose = chooser(choices)
+        const events = naivelyLogged(model, choose, 7, 0)
+        const wrong = bare(corrupted(model, [...events, ...events.slice(choose.choose(events.length))], choose))
+        const oracle = new Oracle(model)
+        const verdict = oracle.judge(wrong)
+        const explained = verdict.verdict === "inconsistent" ? verdict.explained : wrong.length
+        if (verdict.verdict === "inconsistent") inconsistent++
+        expect(explained).toBe(naivelyExplained(model, [wrong], 0))
+        oracle.begin()
+        const rejectedAt = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
+        expect(rejectedAt < 0 ? wrong.length : rejectedAt).toBe(explained)
+      }),
+      { numRuns: models(10), ...replay },
+    )
+    expect(Math.min(inconsistent, pruned)).toBeGreaterThan(inFull(0))
+  }, 7_200_000)
+})

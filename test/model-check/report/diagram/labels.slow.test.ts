@@ -1,0 +1,125 @@
+/** User-defined names are drawn verbatim, even if they look like Mermaid or Graphviz syntax. */
+import { Graphviz } from "@hpcc-js/wasm-graphviz"
+import { Schema } from "effect"
+import { Window } from "happy-dom"
+import { expect, it } from "vitest"
+import { dot } from "../../../../model-check/report/diagram/dot.ts"
+import { mermaid } from "../../../../model-check/report/diagram/mermaid.ts"
+import { sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
+import { machine, type Model, named, system, unordered, variables } from "../../../../src/index.ts"
+import { inChromium } from "../../../support/chromium.ts"
+
+const ODD = [
+  ...[
+    "[[join]]",
+    "[[fork]] x",
+    "[*]",
+    "<<choice>>",
+    "direction LR",
+    "a direction b",
+    "state x",
+    "note left of s0",
+    "--",
+    "end",
+  ],
+  ...["_x_", "__x__", "a_b_c", "*x*", "**b**", "`x`", "- item", "1. one", "# h", "~~x~~", "x --> y : z", ":::cls"],
+  ...[
+    "%%{init: {}}%%",
+    "%% comment",
+    "a %% b",
+    "$$x^2$$",
+    "wrap: hi",
+    "nowrap:hi",
+    "style a:b#c;d",
+    "style",
+    "classDef x:#y;",
+  ],
+  ...[
+    "#35;",
+    "&amp;",
+    "&",
+    "&#38;",
+    "<b>x</b>",
+    "<br/>",
+    "\"q\"",
+    "a\\nb",
+    "\\N",
+    "{a: b}",
+    "(x)",
+    "a;b",
+    "accTitle: x",
+    "http://a.b",
+  ],
+  ...["loop", "alt", "activate p0", "title: x", "participant", "as", "x = y", "👍🏽 é"],
+]
+const fields = Object.fromEntries(ODD.map((name) => [name, Schema.Int]))
+const { model } = variables(fields)
+const zeros = Object.fromEntries(ODD.map((name) => [name, 0]))
+const odd: Model<any> = model({ name: "odd & <b>", initial: zeros as any, actions: {} })
+/** Each name is that of a variable that changes, and of the action that changes it. */
+const graph = {
+  states: [zeros, ...ODD.map((name) => ({ ...zeros, [name]: 1 }))],
+  initial: [0],
+  edges: [
+    ...ODD.map((action, at) => ({ from: 0, to: at + 1, action, parameters: {} })),
+    // All of them on one arrow.
+    ...ODD.map((action) => ({ from: 1, to: 2, action, parameters: {} })),
+  ],
+}
+/** The expected labels that were not drawn. */
+const missing = (drawn: ReadonlyArray<string>): ReadonlyArray<string> => [
+  ...ODD.flatMap((name) => [`${name} = 0`, `${name} = 1`]).filter((text) => !drawn.includes(text)),
+  ...ODD.filter((name) => drawn.filter((text) => text === name).length < 2),
+]
+
+/** Each name is that of a process, of an input of it, and of the message that it then sends to the next one. */
+const sequence = (() => {
+  const { next, process } = machine({ messages: Schema.TaggedStruct("Any", {}) })
+  const quiet = process({ initial: {}, receive: { Any: (state) => next(state) } })
+  const { model } = system({
+    name: "odd",
+    processes: ODD.map((name) => named(name, quiet)),
+    network: unordered(),
+  })
+  const state = (network: ReadonlyArray<unknown>) => ({ network, replies: [], timers: [], status: {} })
+  const steps = ODD.flatMap((name, at) => {
+    const envelope = { _tag: "Envelope", from: name, to: ODD[(at + 1) % ODD.length], message: { _tag: name } }
+    return [
+      { action: `${name}.${name}`, parameters: {}, state: state([envelope]) },
+      { action: "deliver", parameters: { envelope }, state: state([]) },
+    ]
+  })
+  return sequenceDiagram(model({}), { steps: [{ action: null, parameters: {}, state: state([]) }, ...steps] })
+})()
+
+/** Collapses whitespace and removes zero-width characters. */
+const plain = (text: string): string => text.replaceAll(/[\u200b\u2060]/g, "").replaceAll(/\s+/g, " ").trim()
+
+it("Mermaid renders every label verbatim", async () => {
+  const drawn = await inChromium(
+    `
+    mermaid.initialize({ startOnLoad: false, maxTextSize: 1e6, maxEdges: 1e4 })
+    const texts = async (id, diagram) => {
+      const { svg } = await mermaid.render(id, diagram)
+      const drawn = document.createElement("div")
+      drawn.innerHTML = svg
+      for (const end of drawn.querySelectorAll("br")) end.replaceWith("\\n")
+      return [...drawn.querySelectorAll("text, foreignObject")].flatMap((text) => text.textContent.split("\\n"))
+    }
+    return [await texts("a", ${JSON.stringify(mermaid(odd, graph))}), await texts("b", ${JSON.stringify(sequence)})]`,
+    [new URL("../../../../node_modules/mermaid/dist/mermaid.min.js", import.meta.url).pathname],
+  ) as readonly [ReadonlyArray<string>, ReadonlyArray<string>] | undefined
+  if (drawn === undefined) return
+  const [states, messages] = drawn.map((texts) => texts.map(plain)) as [Array<string>, Array<string>]
+  expect(missing(states)).toEqual([])
+  // The participant above and below, its input, and the message.
+  expect(ODD.filter((text) => messages.filter((one) => one === text).length < 4)).toEqual([])
+})
+
+it("Graphviz renders every label verbatim", async () => {
+  const svg = (await Graphviz.load()).dot(dot(odd, graph))
+  const { DOMParser } = new Window()
+  const texts = [...new DOMParser().parseFromString(svg, "image/svg+xml").querySelectorAll("text")]
+    .map(({ textContent }) => plain(textContent))
+  expect(missing(texts)).toEqual([])
+})

@@ -1,0 +1,148 @@
+/**
+ * The reference protocols pass their own kits, and the seeded bugs of their suites fail them. The bugs that are left out
+ * break a property that no kit has, or need a fault that the kit does not inject, such as a crash of the store;
+ * or, like a bias of 1 in 256, are below the resolution of the kit.
+ *
+ * @module
+ */
+import { describe, expect, it, vi } from "vitest"
+import { keyValueStore } from "../../../../model-check/oracle/index.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+import { raftSabotage } from "../../../../model-check/suites/replication/raft-cluster/sabotage.ts"
+import { raftReadsSabotage } from "../../../../model-check/suites/replication/raft-reads/sabotage.ts"
+import { type Change, changed, sabotage } from "../../../../model-check/suites/sabotage.ts"
+import type { BalancerSubject } from "../../../../model-check/testing/conformance/index.ts"
+import { loadBalancing } from "../../../../spec/balance/load-balancing.ts"
+import { all } from "../../../support/replay.ts"
+import { long } from "../../../support/slow.ts"
+import * as references from "./references.ts"
+
+// A configuration exposes only its model. The spies see the bug or the balancer from which it builds that.
+vi.hoisted(() => vi.resetModules())
+vi.mock("../../../../model-check/suites/sabotage.ts", { spy: true })
+vi.mock("../../../../spec/balance/load-balancing.ts", { spy: true })
+
+/** Builds the model of a seeded bug, or else of the suite's first configuration. */
+const build = (suite: string, bug?: string) => {
+  const { configurations } = suites.find(({ name }) => name === suite)!
+  const { constants, model } = configurations.find(({ name }) => bug === undefined || name === `sabotage-${bug}`)!
+  vi.clearAllMocks()
+  model(constants)
+}
+
+const unchanged: references.Seed = (_, process) => process
+const seeded = (who: string, change: Change): references.Seed => (role, process) =>
+  role === who ? changed(process, change) as typeof process : process
+
+const effort = all ? 1 : 0.03
+
+/** Bugs that take seconds to find. */
+const nightly = <const Name>(...names: Array<Name>) => all ? names : []
+
+/** The bugs that violate each property. */
+type Bugs = Record<string, Array<string>>
+const rowsOf = (bugs: Bugs) =>
+  Object.entries(bugs).flatMap(([property, names]) => names.map((name) => [name, property] as const))
+
+describe.each<[string, references.Reference, Bugs]>([
+  ["commit/two-phase-commit", references.twoPhaseCommit, {
+    agreement: ["unlogged-commit", "second-thoughts", "forgotten-vote", "impatient-abort", "bad-advice"],
+    validity: ["one-vote-missing", "presumed-commit", "hasty-answer"],
+    nonTriviality: ["misheard-vote"],
+    progress: ["asked-once"],
+  }],
+  ["consensus/single-decree-paxos", references.paxos, {
+    agreement: [
+      "promise-broken",
+      "votes-ignored",
+      "lower-vote-taken",
+      "votes-volatile",
+      ...nightly("promise-volatile", "ballot-repeated"),
+    ],
+    progress: ["retry-forgotten", "reply-lost", "given-up"],
+  }],
+  ["lock/fenced-lease", references.fencedLease, { mutualExclusion: ["released-by-anybody"], progress: ["no-lease"] }],
+  ["lock/redlock", references.redlock, {
+    mutualExclusion: ["deletes-anothers", "sets-anothers"],
+    progress: ["no-expiry"],
+  }],
+  ["lock/optimistic-lock", references.optimisticLock, {
+    noLostUpdate: ["stale-retry", "same-version"],
+    progress: ["refusing", "nobody-succeeds", "silent-refusal"],
+  }],
+  ["service/idempotency-key", references.idempotencyKey, { atMostOnce: ["look-then-charge"] }],
+])("%s", (suite, reference, bugs) => {
+  it("passes its kit", async () => {
+    expect((await reference(unchanged, { effort })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
+    build(suite, bug)
+    const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
+    expect((await reference(seeded(who!, change as Change))).property).toBe(property)
+  })
+})
+
+describe("Raft", () => {
+  const bugs = { ...raftSabotage(keyValueStore()), ...raftReadsSabotage(keyValueStore()) }
+
+  it("passes its kit", async () => {
+    expect((await references.raft(unchanged, { effort })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(
+    [
+      "logForgotten",
+      "answeredEarly",
+      "readsAlone",
+      ...nightly("readsEarly", "notConsistent", "termForgotten"),
+    ] as const,
+  )(
+    "with the bug %s violates linearizability",
+    async (bug) => {
+      expect((await references.raft(seeded("s", bugs[bug]))).property).toBe("linearizability")
+    },
+  )
+
+  it("with votes for any log fails without PreVote, whose own comparison of logs hides the bug", async () => {
+    expect((await references.raft(seeded("s", bugs.anyLogWins), {}, 3, false)).verdict).toBe("violated")
+  })
+})
+
+long("Paxos and Raft pass with five nodes", async () => {
+  for (const reference of [references.paxos, references.raft]) {
+    expect((await reference(unchanged, {}, 5)).report).toMatch(/^\w+ passed/)
+  }
+})
+
+describe.each<[string, BalancerSubject["policy"], Bugs]>([
+  ["round-robin", "roundRobin", {
+    fairShare: ["first-healthy", "first-alone"],
+    onlyHealthy: ["blind"],
+    progress: ["gives-up"],
+  }],
+  ["smooth-weighted-round-robin", "weightedRoundRobin", {
+    fairShare: ["forgiving", "unweighted", "owed-nothing"],
+    onlyHealthy: ["blind"],
+    progress: ["refusing"],
+  }],
+  ["haproxy-round-robin", "weightedRoundRobin", {
+    fairShare: ["rounded-off", "unweighted", "stands-still"],
+    progress: ["refusing", "blind"],
+  }],
+  ["uniform-random", "random", { onlyHealthy: ["blind"], progress: ["refusing"] }],
+  ["weighted-random", "weightedRandom", { fairShare: ["unweighted", "next-in-line"] }],
+])("balance/%s", (suite, policy, bugs) => {
+  const balancerOf = (bug?: string) => {
+    build(`balance/${suite}`, bug)
+    return vi.mocked(loadBalancing).mock.lastCall![0].balancer
+  }
+
+  it("passes its kit", async () => {
+    expect((await references.balancer(balancerOf(), policy, { effort: all ? 1 : 0.3 })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
+    expect((await references.balancer(balancerOf(bug), policy)).property).toBe(property)
+  })
+})

@@ -1,0 +1,471 @@
+import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core"
+import { execFile } from "node:child_process"
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { publint } from "publint"
+import ts from "typescript"
+import { beforeAll, describe, expect, it } from "vitest"
+import { all } from "../support/replay.ts"
+import { long } from "../support/slow.ts"
+import { entryPointSources } from "./entry-points.ts"
+import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
+
+const root = new URL("../..", import.meta.url).pathname
+const execute = (file: string, args: ReadonlyArray<string>, cwd: string) =>
+  new Promise<{ readonly status: number; readonly output: string }>((resolve) => {
+    execFile(file, args, { cwd }, (error, stdout, stderr) => {
+      resolve({ status: error === null ? 0 : Number(error.code), output: stdout + stderr })
+    })
+  })
+
+const model = `import { Schema } from "effect"
+import { range, variables } from "touchstone"
+
+const { action, always, model } = variables({ n: Schema.Literals(range(0, 3)) })
+export const counter = model({
+  name: "counter",
+  initial: { n: 0 },
+  actions: { increment: action((s) => s.n < 3 && { n: s.n + 1 }) },
+  properties: { low: always((s) => s.n <= 3) },
+})
+`
+const consumer = `${model}
+import { Effect } from "effect"
+import { check } from "touchstone"
+import { suites } from "touchstone/model-check"
+import { TwoPhase } from "touchstone/spec/tla"
+
+const results = [counter, TwoPhase({ rms: 3 })].map((model) => Effect.runSync(check(model)))
+console.log(suites.length > 0, ...results.map(({ distinct, verdict }) => \`\${verdict} \${distinct}\`))
+`
+
+/** The model as CommonJS. */
+const required = model.replaceAll(/import (.*) from (.*)/g, "const $1 = require($2)")
+  .replace("export const counter", "exports.counter")
+/** Files of every kind, by name. */
+const kinds = {
+  "module.ts": model,
+  "module.mts": model,
+  "module.tsx": model,
+  "module.js": model,
+  "module.mjs": model,
+  "compiled.cts": model,
+  "required.ts": required,
+  "required.js": required,
+  "required.cjs": required,
+  "awaits.ts": `${model}enum Size { One = 1 }\nexport const one = await Promise.resolve(Size.One)\n`,
+  "circle.ts": `import { limit } from "./other"\n${
+    model.replace("s.n <= 3", "s.n <= limit()")
+  }export const three = 3\n`,
+  "other.ts": `import { three } from "./circle.js"\nexport const limit = (): number => three\n`,
+  "star.cts": `export * from "./module.mts"\n`,
+  "imports.mts": `export { counter } from "./compiled.cts"\n`,
+  "limit.json": `{ "limit": 3 }`,
+  "tsconfig.json": `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`,
+  "paths.ts": `export { counter } from "@/module"`,
+  "json.ts": `import { limit } from "./limit.json"\n${model.replace("s.n <= 3", "s.n <= limit")}`,
+}
+const checked = Object.keys(kinds).filter((name) => name !== "other.ts" && !name.endsWith(".json"))
+
+/** A test file for either runner. It includes types so that Vitest's transform shifts the line numbers. */
+const simulated = (runner: string): string =>
+  `import { test } from "${runner}"
+import assert from "node:assert"
+import { setTimeout } from "node:timers/promises"
+import { assertSimulation, type Scenario, simulate } from "touchstone/simulation"
+interface Store {
+  take(): Promise<number>
+}
+const scenario: Scenario = (world) => {
+  let tickets = 0
+  const db = world.remote<Store>("db", { take: async () => ++tickets })
+  world.process("a", () => void setTimeout(3_600_000).then(() => db.take()))
+}
+test("simulates", async () => {
+  await assertSimulation(scenario)
+  const lost = /FAULT lost: a → db.take\\(\\) .*test.ts:11[^]*a has an unhandled rejection/
+  await assert.rejects(assertSimulation(scenario, { faults: { lost: 1 } }), lost)
+  await assert.rejects(simulate(scenario, { search: "random" }), /needs fast-check/)
+})
+`
+
+let tarball: string
+let files: ReadonlyArray<string>
+let folder: string
+const write = (name: string, text: string): void => writeFileSync(join(folder, name), text)
+
+beforeAll(async () => {
+  const packed = await pack()
+  tarball = packed.tarball
+  files = packed.files
+  folder = await install(tarball)
+})
+
+describe("the packed package", () => {
+  it("contains only the build, its types, the sources and the documentation", () => {
+    const superfluous = files.filter((file) =>
+      !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json|docs\/[\w-]+\.(md|schema\.json))$/.test(
+        file,
+      ) &&
+      !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
+    )
+    expect(superfluous).toEqual([])
+    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
+    const made = (extension: string) => sources.map((source) => `dist/${source.replace(/\.ts$/, extension)}`)
+    expect(sources).toContain("src/commit/two-phase-commit.ts")
+    expect(files).toEqual(expect.arrayContaining(made(".js")))
+    expect(files.filter((file) => file.endsWith(".d.ts")).toSorted()).toEqual(made(".d.ts").toSorted())
+    expect(files.filter((file) => /\.test\.|(^|\/)(test|fixtures?)\//.test(file))).toEqual([])
+  })
+
+  it("has the declarations that the types of its entry points reach, and no others", async () => {
+    write(
+      "all.ts",
+      Array.from(entryPointSources.keys(), (entryPoint, index) => `export * as door${index} from "${entryPoint}"\n`)
+        .join(""),
+    )
+    const options = ["--ignoreConfig", "--listFilesOnly", "--module", "nodenext", "all.ts"]
+    const { output } = await execute(join(root, "node_modules/.bin/tsc"), options, folder)
+    const read = Array.from(output.matchAll(/node_modules\/touchstone\/(dist\/.*)/g), ([, file]) => file)
+    expect(read.toSorted()).toEqual(files.filter((file) => file.endsWith(".d.ts")).toSorted())
+    // The compiler is silent about an import that it cannot resolve.
+    const missing = read.flatMap((file = "") =>
+      ts.preProcessFile(readFileSync(join(folder, "node_modules/touchstone", file), "utf8")).importedFiles
+        .filter(({ fileName }) => fileName.startsWith("."))
+        .map(({ fileName }) => join(dirname(file), fileName.replace(/\.[jt]s$/, ".d.ts")))
+        .filter((imported) => !files.includes(imported))
+    )
+    expect(missing).toEqual([])
+  })
+
+  it("maps a declaration to its source for go to definition", () => {
+    const pathOf = (file: string) => join(folder, "node_modules/touchstone", file)
+    const declaration = pathOf("dist/src/commit/two-phase-commit.d.ts")
+    const service = ts.createLanguageService({
+      ...ts.sys,
+      useCaseSensitiveFileNames: () => true,
+      getCompilationSettings: () => ({ noLib: true, noResolve: true }),
+      getDefaultLibFileName: ts.getDefaultLibFilePath,
+      getScriptFileNames: () => [declaration],
+      getScriptSnapshot: (file) => ts.ScriptSnapshot.fromString(readFileSync(file, "utf8")),
+      getScriptVersion: () => "1",
+    })
+    service.getProgram()
+    // This is what tsserver calls for "go to definition". It has no public type.
+    const mapper = Reflect.get(service, "getSourceMapper")()
+    const pos = readFileSync(declaration, "utf8").indexOf("const twoPhaseCommit:") + "const ".length
+    const found = mapper.tryGetSourcePosition({ fileName: declaration, pos })
+    expect(found.fileName).toBe(pathOf("src/commit/two-phase-commit.ts"))
+    expect(readFileSync(found.fileName, "utf8").slice(found.pos)).toMatch(/^twoPhaseCommit = /)
+  })
+
+  it("contains every file that the README links to", () => {
+    const links = Array.from(
+      readFileSync(join(root, "README.md"), "utf8").matchAll(/\]\((?!https?:)([^)#]+)/g),
+      ([, link = ""]) => link,
+    )
+    expect(links.length).toBeGreaterThan(20)
+    expect(links.filter((link) => !files.includes(link))).toEqual([])
+  })
+
+  it("has an executable command", async () => {
+    expect(statSync(join((await pack()).checkout, "dist/model-check/main.js")).mode & 0o111).toBe(0o111)
+  })
+
+  it("passes publint and Are The Types Wrong", async () => {
+    const packed = readFileSync(tarball)
+    const { messages } = await publint({
+      pack: { tarball: packed.buffer.slice(packed.byteOffset, packed.byteOffset + packed.length) },
+    })
+    expect(messages).toEqual([])
+    // This analysis is slow per entry point. The compiler checks all of them below.
+    const analysis = await checkPackage(createPackageFromTarballData(packed), { entrypoints: ["."] })
+    const problems = "problems" in analysis ? analysis.problems : []
+    // The package has only ES modules, which Node can `require` since 22.12, and resolves only through `exports`.
+    const others = problems.filter((problem) =>
+      !("resolutionKind" in problem && ["node10", "node16-cjs"].includes(problem.resolutionKind))
+    )
+    expect(others).toEqual([])
+  })
+
+  it("takes less than 17 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
+    const sizeOf = (path: string): number => {
+      const stat = statSync(path)
+      return stat.isDirectory()
+        ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 4_096)
+        : 4_096 * Math.ceil(stat.size / 4_096)
+    }
+    const modules = join(folder, "node_modules")
+    const own = sizeOf(join(modules, "touchstone"))
+    expect(own).toBeLessThan(17 * 2 ** 20)
+    // `effect` is the user's own.
+    expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
+  })
+
+  it("installs no development dependencies or optional peers", () => {
+    const { dependencies, peerDependencies, peerDependenciesMeta } = JSON.parse(
+      readFileSync(join(root, "package.json"), "utf8"),
+    ) as { readonly [kind: string]: { readonly [name: string]: unknown } }
+    const wanted = Object.keys({ ...dependencies, ...peerDependencies })
+      .filter((name) => !Object.hasOwn(peerDependenciesMeta ?? {}, name))
+    for (const name of wanted) expect(existsSync(join(folder, "node_modules", name))).toBe(true)
+    for (const name of ["vitest", "fast-check", "typescript", "effect-other", "z3-solver", "acorn"]) {
+      expect(existsSync(join(folder, "node_modules", name))).toBe(false)
+    }
+  })
+})
+
+// This uses the latest supported effect. The documentation's examples run with the oldest.
+describe("installed into an empty folder", () => {
+  it("can be imported from JavaScript", async () => {
+    write("consumer.js", consumer)
+    expect(await execute(process.execPath, ["consumer.js"], folder)).toEqual({
+      status: 0,
+      output: "true holds 4 holds 288\n",
+    })
+  })
+
+  it("can be required from CommonJS", async () => {
+    write(
+      "consumer.cjs",
+      `console.log(Object.keys(require("touchstone/spec/tla").TwoPhase({ rms: 1 }).actions).length)`,
+    )
+    expect(await execute(process.execPath, ["consumer.cjs"], folder)).toEqual({ status: 0, output: "7\n" })
+  })
+
+  it("rejects deep imports", async () => {
+    write("deep.js", `import "touchstone/dist/model-check/engine/search.js"`)
+    expect((await execute(process.execPath, ["deep.js"], folder)).output).toContain("ERR_PACKAGE_PATH_NOT_EXPORTED")
+  })
+
+  it.each([
+    ["nodenext", ["--module", "nodenext"]],
+    ["bundler", ["--module", "esnext", "--moduleResolution", "bundler"]],
+  ])("has types under %s module resolution", async (_, moduleFlags) => {
+    const tsc = join(root, "node_modules/.bin/tsc")
+    const options = [
+      ...["--noEmit", "--strict", "--exactOptionalPropertyTypes", "--target", "es2024", "--skipLibCheck"],
+      ...["--types", "node", "--typeRoots", join(root, "node_modules/@types")],
+      ...moduleFlags,
+    ]
+    write("consumer.ts", consumer)
+    write("wrong.ts", consumer.replace("s.n < 3", "s.m < 3"))
+    write(
+      "doors.ts",
+      Array.from(entryPointSources.keys(), (entryPoint, index) => `export * as door${index} from "${entryPoint}"\n`)
+        .join(""),
+    )
+    const { output, status } = await execute(tsc, [...options, "consumer.ts", "doors.ts", "wrong.ts"], folder)
+    expect(status).not.toBe(0)
+    expect(output).toMatch(
+      /^wrong\.ts\(8,41\): error TS2339: Property 'm' does not exist on type '{ readonly n: number; }'\.\n$/,
+    )
+  })
+
+  it("checks a user's file from the command line", async () => {
+    write("model.ts", model)
+    const { output, status } = await execute("npx", ["--no-install", "touchstone", "check", "./model.ts"], folder)
+    expect(output).toMatch(/^\.\/model\.ts\/counter\n {2}holds {6}low \(always\)\n {2}4 distinct states, 4 generated/)
+    expect(status).toBe(0)
+    const command = join(folder, "node_modules/.bin/touchstone")
+    expect((await execute(command, ["check", "two-phase/3-rms"], folder)).status).toBe(0)
+    expect((await execute(command, ["--version"], folder)).output).toMatch(/\d+\.\d+\.\d+/)
+  })
+
+  it("starts a check without loading unused modules", async () => {
+    write("model.ts", model)
+    // Each thread logs the modules that pass through the command's load hook.
+    write(
+      "note.cjs",
+      `const node = require("node:module"), { registerHooks } = node, { appendFileSync } = require("node:fs")
+      const note = (url) => appendFileSync("loaded.txt", url + "\\n")
+      node.registerHooks = ({ load, resolve }) => registerHooks({ resolve, load: (url, ...rest) => (note(url), load(url, ...rest)) })`,
+    )
+    const args = ["--require", "./note.cjs", "node_modules/touchstone/dist/model-check/main.js", "check", "./model.ts"]
+    expect((await execute(process.execPath, args, folder)).status).toBe(0)
+    const loaded = readFileSync(join(folder, "loaded.txt"), "utf8")
+    const used = ["effect/dist/Schema", "cli/check/checking"]
+    const unused = [
+      "effect/dist/index",
+      "effect/dist/Stream",
+      "effect/dist/cli/Command",
+      "cli/judge/judge",
+      "report/page",
+    ]
+    expect([...used, ...unused].filter((name) => loaded.includes(`/${name}.js\n`))).toEqual(used)
+  })
+
+  it("names the packages that proofs need, and with them proves core protocols", async () => {
+    // The slow tests prove all of them from the sources.
+    const core = [
+      "lock/fenced-lease",
+      ...all ? ["commit/two-phase-commit", "consensus/single-decree-paxos", "lock/optimistic-lock"] : [],
+    ]
+    const main = "node_modules/touchstone/dist/model-check/main.js"
+    expect(await execute(process.execPath, [main, "prove", ...core], folder)).toEqual({
+      status: 2,
+      output: "touchstone: proofs need the packages z3-solver and acorn; install them with: " +
+        "npm install --save-dev z3-solver@5.2.0 acorn\n",
+    })
+    // A copy, so that the other tests still run without the solver.
+    const project = join(folder, "proved")
+    cpSync(join(folder, "node_modules/touchstone"), join(project, "node_modules/touchstone"), { recursive: true })
+    for (const name of ["z3-solver", "acorn"]) {
+      symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name))
+    }
+    const { output, status } = await execute(process.execPath, [main, "prove", ...core], project)
+    expect(output.match(/^\S.*/gm)).toEqual([...core, `${core.length} of ${core.length} proved`])
+    expect(output).toMatch(/^ +proved {2}\w+: \w/m)
+    expect(status).toBe(0)
+  })
+
+  it("simulates code under node:test, on the oldest Node, and under vitest, without fast-check", async () => {
+    const project = join(folder, "simulated")
+    mkdirSync(join(project, "node_modules"), { recursive: true })
+    symlinkSync(join(root, "node_modules/vitest"), join(project, "node_modules/vitest"))
+    writeFileSync(join(project, "node.test.ts"), simulated("node:test"))
+    writeFileSync(join(project, "vitest.test.ts"), simulated("vitest"))
+    expect(await execute(await installNode("22.19.0"), ["--test", "node.test.ts"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining("pass 1") })
+    expect(await execute(join(root, "node_modules/.bin/vitest"), ["run", "vitest.test.ts"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
+  })
+
+  it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
+    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
+    const examples = Array.from(
+      readFileSync(join(root, "docs/fuzzing.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
+      ([, code]) => code!.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
+    )
+    expect(examples).toHaveLength(2)
+    const searches = `
+      import { checkConsensus, checkOptimisticLock } from "touchstone/conformance"
+      import { simulate } from "touchstone/simulation"
+      assert.equal((await checkConsensus({ node: () => ({ propose: (value) => value }) })).property, "agreement")
+      const store = (value = 0) => ({ get: async () => value, add: async (amount) => value += amount })
+      const client = (db) => ({ read: () => db.get(), update: (change) => db.add(change(0)) })
+      assert.match((await checkOptimisticLock({ store, client }, { effort: 0.05 })).report, /passed[^]*generated/)
+      const scenario = (world) => {
+        const db = world.remote("db", store())
+        for (const name of ["a", "b"]) world.process(name, async () => await db.get() || db.add(1))
+        return async () => await db.get() === 1
+      }
+      assert.equal((await simulate(scenario, { search: "random" })).verdict, "violated")`
+    for (const code of [...examples, searches]) {
+      writeFileSync(join(project, "main.ts"), `import assert from "node:assert/strict"\n${code}`)
+      expect(await execute(process.execPath, ["main.ts"], project)).toEqual({ status: 0, output: "" })
+    }
+  })
+
+  it("creates a project in which the printed steps work", async () => {
+    const command = join(folder, "node_modules/.bin/touchstone")
+    const created = await execute(command, ["init", "my-protocol"], folder)
+    expect(created.output).toBe([
+      "Created an example model, my-protocol/lease.ts, and its test. It requires Node >=22.19.0 <23 || >=24.0.0",
+      "(see node --version). To check the model:",
+      ...["cd my-protocol", "npm install", "npx touchstone check .", "npm test"].map((step) => `  ${step}`),
+      "",
+    ].join("\n"))
+    const project = join(folder, "my-protocol")
+    // Instead of running npm install, link the packages that are already installed.
+    const installed = join(folder, "node_modules")
+    const modules = join(project, "node_modules")
+    cpSync(join(installed, "touchstone"), join(modules, "touchstone"), { recursive: true })
+    for (const name of readdirSync(installed).filter((name) => !["touchstone", ".bin"].includes(name))) {
+      symlinkSync(join(installed, name), join(modules, name))
+    }
+    symlinkSync(join(root, "node_modules/vitest"), join(modules, "vitest"))
+    // The oldest supported compiler. The documentation tests cover others.
+    symlinkSync(join(await install("typescript@5.9.3"), "node_modules/typescript"), join(modules, "typescript"))
+
+    const checked = await execute(command, ["check", "--typecheck", "."], project)
+    expect(checked).toMatchObject({ status: 0, output: expect.stringMatching(/holds +alone[^]*holds +turn/) })
+    const tested = await execute(join(root, "node_modules/.bin/vitest"), ["run"], project)
+    expect(tested).toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
+    const model = readFileSync(join(project, "lease.ts"), "utf8")
+    writeFileSync(join(project, "lease.ts"), model.replace("// expire:", "expire:"))
+    const tried = await execute(command, ["check", "./lease.ts"], project)
+    expect(tried).toMatchObject({ status: 1, output: expect.stringContaining("violated   alone (always, 3 steps)") })
+
+    expect(await execute(command, ["init", "my-protocol"], folder)).toMatchObject({
+      status: 2,
+      output: expect.stringMatching(
+        /^touchstone: my-protocol\/package\.json already exists, so nothing was written/,
+      ),
+    })
+  })
+
+  long("names the required Node version on an older one", async () => {
+    const old = await installNode("20.0.0")
+    const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
+    expect(await execute(old, [main, "check", "./model.ts"], folder)).toEqual({
+      status: 2,
+      output: "touchstone needs Node >=22.19.0 <23 || >=24.0.0, but this is Node 20.0.0\n",
+    })
+  })
+
+  // The package type should not matter, so other Node versions test one type each, unless TOUCHSTONE_ALL is set.
+  const types = ["commonjs", "none", "module"]
+  describe.each([
+    { version: "22.19.0", type: "commonjs" },
+    { version: "24.0.0", type: "none" },
+    { version: process.versions.node, type: "module" },
+  ])("on Node $version, the command", ({ type, version }) => {
+    let node = process.execPath
+    beforeAll(async () => {
+      if (version !== process.versions.node) node = await installNode(version)
+    })
+
+    it.each(all || version === process.versions.node ? types : [type])(
+      "loads every kind of file, in a package of type %s",
+      async (type) => {
+        const project = join(folder, `kinds-${version}-${type}`)
+        mkdirSync(project)
+        writeFileSync(join(project, "package.json"), JSON.stringify(type === "none" ? {} : { type }))
+        for (const [name, text] of Object.entries(kinds)) writeFileSync(join(project, name), text)
+        const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
+        const { output, status } = await execute(node, [main, "check", "--json", ...checked], project)
+        expect(output.trimEnd().split("\n").map((line) => (JSON.parse(line) as { suite: string }).suite)).toEqual(
+          checked,
+        )
+        expect(status).toBe(0)
+      },
+    )
+  })
+
+  long("explains that Node 26 cannot strip non-erasable syntax such as enums", async () => {
+    write("enum.ts", `enum Size { One = 1 }\n${model}`)
+    const node = await installNode("26.15.1")
+    const main = join(folder, "node_modules/touchstone/dist/model-check/main.js")
+    expect(await execute(node, [main, "check", "enum.ts"], folder)).toMatchObject({
+      status: 2,
+      output: expect.stringMatching(
+        /enum\.ts:1:1: TypeScript enum is not supported .*; Node 26\.15\.1 only strips types: /,
+      ),
+    })
+  })
+
+  it("rejects a Schema from another copy of effect, naming its variable", async () => {
+    const project = join(folder, "project")
+    mkdirSync(join(project, "node_modules"), { recursive: true })
+    symlinkSync(join(root, "node_modules/effect-other"), join(project, "node_modules/effect"))
+    writeFileSync(join(project, "model.js"), model)
+    const command = join(folder, "node_modules/.bin/touchstone")
+    const { output, status } = await execute(command, ["check", "model.js"], project)
+    expect(output).toMatch(/the variable n cannot be used: its Schema comes from a different copy of effect/)
+    expect(status).toBe(2)
+  })
+
+  it("falls back to its own packages for a folder without node_modules", async () => {
+    const elsewhere = emptyFolder()
+    const command = join(folder, "node_modules/.bin/touchstone")
+    for (const name of ["model.ts", "model.mts", "model.js"]) {
+      writeFileSync(join(elsewhere, name), model)
+      expect(await execute(command, ["check", name], elsewhere)).toMatchObject({ status: 0 })
+    }
+    writeFileSync(join(elsewhere, "other.ts"), `import "nonsense"\n${model}`)
+    const { output, status } = await execute(command, ["check", "other.ts"], elsewhere)
+    expect(output).toMatch(/^touchstone: other\.ts: failed to load: Cannot find (package|module) 'nonsense'/)
+    expect(status).toBe(2)
+  })
+})

@@ -1,0 +1,83 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { queue } from "../../../model-check/oracle/index.ts"
+import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queue-linearizability.ts"
+import { Transitions } from "../../../src/history/transitions.ts"
+import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
+import { models, replay } from "../../support/replay.ts"
+
+const when = fc.record({ invoked: fc.nat(20), lasts: fc.nat(8) })
+const entries = fc.record({
+  /** The interval of each enqueue, and whether it completed. */
+  puts: fc.array(fc.record({ when, isAnswered: fc.nat(5).map((chance) => chance > 0) }), { maxLength: 5 }),
+  /** Whether the last enqueue repeats the first value. */
+  isTwice: fc.nat(5).map((chance) => chance === 0),
+  /** The values that are dequeued. */
+  taken: fc.shuffledSubarray([0, 1, 2, 3, 4]),
+  takes: fc.array(when, { minLength: 5, maxLength: 5 }),
+  empty: fc.array(when, { maxLength: 2 }),
+  unknown: fc.nat(3),
+}).map(({ empty, isTwice, puts, taken, takes, unknown }): ReadonlyArray<Entry> => {
+  const entry = (
+    operation: unknown,
+    { invoked, lasts }: { invoked: number; lasts: number },
+    result: unknown,
+  ): Entry => ({
+    operation,
+    answer: result === undefined ? undefined : { result },
+    invoked,
+    returned: result === undefined ? Infinity : invoked + lasts,
+  })
+  return [
+    ...puts.map(({ isAnswered, when }, value) =>
+      entry(
+        { _tag: "Enqueue", value: isTwice && value === puts.length - 1 ? 0 : value },
+        when,
+        isAnswered ? { _tag: "EnqueueOk" } : undefined,
+      )
+    ),
+    ...taken.filter((value) => value < puts.length).map((value, index) => {
+      // Most values are dequeued soon after their enqueue, so that many histories are linearizable.
+      const { invoked = 0, lasts = 0 } = takes[index] ?? {}
+      const since = index % 2 === 0 ? (puts[value]?.when.invoked as number) + (invoked >> 2) : invoked
+      return entry({ _tag: "Dequeue" }, { invoked: since, lasts }, { _tag: "DequeueOk", value })
+    }),
+    ...empty.map((when) => entry({ _tag: "Dequeue" }, when, { _tag: "Empty" })),
+    ...(unknown === 0 ? [entry({ _tag: "Dequeue" }, { invoked: 9, lasts: 0 }, undefined)] : []),
+  ]
+})
+
+it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
+  let [yes, no] = [0, 0]
+  const hasWitness = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
+    const search = new WitnessSearch(new Transitions(queue()), entries)
+    search.run()
+    return search.ending === "found"
+  }
+  fc.assert(
+    fc.property(entries, (entries) => {
+      const unmatched = unmatchedDequeues(queue(), entries.map((entry) => [entry]), true)
+      const found = unmatched === undefined ? checkQueueHistory(queue(), entries) : { wrong: unmatched }
+      if (found === undefined) return true
+      const isLinearizable = hasWitness(entries.map((entry) => [entry]))
+      if ("wrong" in found) {
+        no++
+        const known = entries.map((entry, index): Entry =>
+          found.wrong.includes(index) ? entry : { ...entry, answer: undefined, returned: Infinity }
+        )
+        return !isLinearizable && !hasWitness(known.map((entry) => [entry]))
+      }
+      yes++
+      // The order must respect real time, and be a valid sequential history.
+      const inOrder = found.order.map((index) => entries[index] as Entry)
+      const inTime = inOrder.every((one, at) =>
+        inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)
+      )
+      const isComplete = entries.every(({ answer }, index) => answer === undefined || found.order.includes(index))
+      return isLinearizable && inTime && isComplete &&
+        hasWitness([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
+    }),
+    { numRuns: models(1_000), ...replay },
+  )
+  expect(Math.min(yes, no)).toBeGreaterThan(models(1_000) / 20)
+})

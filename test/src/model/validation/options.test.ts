@@ -1,0 +1,101 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { HistoryRecorder, mutex } from "../../../../model-check/oracle/index.ts"
+import { suite } from "../../../../model-check/suite-definition/suite.ts"
+import * as balance from "../../../../src/balance/index.ts"
+import * as commit from "../../../../src/commit/index.ts"
+import * as consensus from "../../../../src/consensus/index.ts"
+import { roles, unordered } from "../../../../src/index.ts"
+import * as lock from "../../../../src/lock/index.ts"
+import * as replication from "../../../../src/replication/index.ts"
+import * as service from "../../../../src/service/index.ts"
+import { models, replay } from "../../../support/replay.ts"
+import { capturedWarnings } from "../../../support/warnings.ts"
+
+/** The functions whose object argument is a value, such as a state or a clock, rather than options. */
+const TAKES_VALUE = [
+  /^(least|long|apply|is[A-Z]|[A-Z])/,
+  /^(ignoredWeights|outcomes|interchangeable|tutorialProposer|heartbeatTiming)$/,
+  /^(noSessions|raftObject|nextView|ifDone|semanticLock|rereadValue)$/,
+]
+
+/** The keys that a function reads from its argument, except those of arrays and strings. */
+const keysReadBy = (call: (argument: object) => unknown): ReadonlyArray<string> => {
+  const keys = new Set<string | symbol>()
+  try {
+    call(new Proxy({}, { get: (_, key) => void keys.add(key) }))
+  } catch {
+    // The call may throw, since every option is undefined.
+  }
+  return [...keys].filter((key) => typeof key === "string").filter((key) => !(key in []) && !(key in Object("")))
+}
+
+/** Found by probing, so that a new constructor cannot be forgotten. */
+const constructors = [balance, commit, consensus, lock, replication, service].flatMap(Object.entries)
+  .filter(([name, value]) => typeof value === "function" && !TAKES_VALUE.some((pattern) => pattern.test(name)))
+  .flatMap(([name, construct]) =>
+    [[], [[]], [[], []]].map((before) => {
+      const call = (options: object): unknown => construct(...before, options)
+      return { name, call, keys: keysReadBy(call).filter((key) => key.length > 2) }
+    }).findLast(({ keys }) => keys.length > 0) ?? []
+  )
+
+const TYPOS: ReadonlyArray<(key: string, at: number) => string> = [
+  (key, at) => key.slice(0, at) + key.slice(at + 1),
+  (key, at) => key.slice(0, at + 1) + key.slice(at),
+  (key, at) => key.slice(0, at) + key.charAt(at + 1) + key[at] + key.slice(at + 2),
+  (key) => key.replaceAll(/[A-Z]/g, "_$&").toUpperCase(),
+]
+
+it("every protocol constructor rejects a misspelt option", () => {
+  expect(constructors.length).toBeGreaterThan(80)
+  fc.assert(
+    fc.property(fc.constantFrom(...TYPOS), fc.nat(), fc.nat(), (misspell, which, at) => {
+      for (const { call, keys, name } of constructors) {
+        const key = keys[which % keys.length]
+        const typo = misspell(key, at % key.length)
+        if (keys.includes(typo)) continue
+        expect(() => call({ [typo]: 1 }), `${name}`).toThrow(`${name} has no option ${typo}; `)
+      }
+    }),
+    { ...replay, numRuns: models(100) },
+  )
+})
+
+it.each([["crashStop", "faults"], ["loss", "network"], ["skew", "clock"]])(
+  "every system rejects %s outside %s",
+  (key, owner) => {
+    const systems = constructors.filter(({ keys }) => keys.includes(owner))
+    expect(systems.length).toBeGreaterThan(10)
+    for (const { call } of systems) expect(() => call({ [key]: 1 })).toThrow(`no option ${key}; move it into ${owner}`)
+  },
+)
+
+it.each<[string, (options: any) => unknown, object]>([
+  ["twoPhaseCommit has no option fault; did you mean faults?", commit.twoPhaseCommit, { faults: {}, fault: {} }],
+  ["has no option faults; this system does not support it", lock.pooledLock, { faults: { crashStop: 1 } }],
+  ["has no option fences; move it into safeguards", replication.failover, { fences: false }],
+  ["raftCluster.timing has no option preVote; move it out of timing", replication.raftCluster, {
+    timing: { preVote: false },
+  }],
+  ["steps has no option undos; did you mean undoes?", service.sagaShop, { steps: [{ undos: () => null }] }],
+  ["did you mean reentrant?", mutex, { reentrent: true }],
+  ["did you mean clock?", (options) => new HistoryRecorder(options), { clok: () => 0 }],
+  ["did you mean receive?", roles, { recieve: {} }],
+  ["one.expected has no option distint", suite, {
+    constants: {},
+    configurations: [{ name: "one", expected: { distint: 1 } }],
+  }],
+])("rejects with: %s", (message, construct, options) => {
+  expect(() => construct(options)).toThrow(message)
+})
+
+it("accepts spread constants, and warns once of each", () => {
+  const warnings = capturedWarnings()
+  const constants = { participants: 2, participant: "p1", loss: 1, crashStop: 0, budget: 3 }
+  const options = { ...constants, maxDecisionRequests: 0, network: unordered({ loss: constants.loss }) }
+  commit.twoPhaseCommit(options)
+  expect(commit.twoPhaseCommit(options).definition.processes).toHaveLength(3)
+  expect(warnings.map((text) => /twoPhaseCommit ignores the unknown option (\w+)/.exec(text)?.[1]))
+    .toEqual(["participant", "loss", "crashStop", "budget"])
+})
