@@ -56,12 +56,12 @@ export interface EnvoyProbedSystem extends Omit<Language<EnvoyHealthVariables>, 
  * ```ts
  * import { check } from "touchstone"
  * import { envoyHealthCheck } from "touchstone/balance"
- * import { asProbed, probedByEnvoy } from "touchstone/spec/balance"
+ * import { envoyHealthProperties, probedByEnvoy } from "touchstone/spec/balance"
  * import { Effect } from "effect"
  *
  * const thresholds = { unhealthyThreshold: 2, healthyThreshold: 2 }
  * const probed = probedByEnvoy(envoyHealthCheck(thresholds), thresholds)
- * Effect.runSync(check(probed.model(asProbed(probed)))).verdict // => "holds"
+ * Effect.runSync(check(probed.model(envoyHealthProperties(probed)))).verdict // => "holds"
  * ```
  */
 export const probedByEnvoy = (check: EnvoyHealthCheck, thresholds: EnvoyThresholds): EnvoyProbedSystem => {

@@ -56,14 +56,14 @@ export const balancerProperties = (balanced: BalancedSystem): Properties => {
  * ```ts
  * import { check } from "touchstone"
  * import { backends, roundRobin, uniformRandom } from "touchstone/balance"
- * import { loadBalancing, nobodyStarves } from "touchstone/spec/balance"
+ * import { loadBalancing, noBackendStarves } from "touchstone/spec/balance"
  * import { Effect } from "effect"
  *
  * const all = backends({ a: 1, b: 1 })
  * const inTurn = loadBalancing({ balancer: roundRobin, backends: all, inFlight: 1 })
- * Effect.runSync(check(inTurn.model({ nobodyStarves: nobodyStarves(inTurn) }))).verdict // => "holds"
+ * Effect.runSync(check(inTurn.model({ nobodyStarves: noBackendStarves(inTurn) }))).verdict // => "holds"
  * const byChance = loadBalancing({ balancer: uniformRandom, backends: all, inFlight: 1 })
- * Effect.runSync(check(byChance.model({ nobodyStarves: nobodyStarves(byChance) }))).verdict // => "violated"
+ * Effect.runSync(check(byChance.model({ nobodyStarves: noBackendStarves(byChance) }))).verdict // => "violated"
  * ```
  */
 export const noBackendStarves = ({ backends, infinitelyOften }: BalancedSystem): Liveness =>

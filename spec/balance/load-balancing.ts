@@ -127,7 +127,7 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
  * ```ts
  * import { check } from "touchstone"
  * import { backends, roundRobin } from "touchstone/balance"
- * import { chosenWell, loadBalancing } from "touchstone/spec/balance"
+ * import { balancerProperties, loadBalancing } from "touchstone/spec/balance"
  * import { Effect } from "effect"
  *
  * const balanced = loadBalancing({
@@ -136,7 +136,7 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
  *   inFlight: 1,
  *   events: ["fail"],
  * })
- * Effect.runSync(check(balanced.model(chosenWell(balanced)))).verdict // => "holds"
+ * Effect.runSync(check(balanced.model(balancerProperties(balanced)))).verdict // => "holds"
  * ```
  */
 export const loadBalancing = <S extends Membership, C>(

@@ -35,9 +35,9 @@ export const fnv1a = (text: string): number => {
  * @category Hashing
  * @example
  * ```ts
- * import { mixed } from "touchstone/balance"
+ * import { fmix32 } from "touchstone/balance"
  *
- * mixed(1) // => 0x514e28b7
+ * fmix32(1) // => 0x514e28b7
  * ```
  */
 export const fmix32 = (number: number): number => {

@@ -98,7 +98,7 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
 
 /**
  * The minimum safe lease duration: by then, even a leader that received its renewal late has stepped down. Like
- * {@link leastLease}, it rounds up, so it is safe in continuous time too.
+ * {@link minLease}, it rounds up, so it is safe in continuous time too.
  *
  * With `judgedBy: "stamp"`, the timestamp is older than the renewal by one message delay, and is compared with another
  * clock, which may have drifted from the leader's for the whole time up to the horizon. Without a horizon, drifting
@@ -110,10 +110,10 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
  * @category Leader election
  * @example
  * ```ts
- * import { leastDuration } from "touchstone/lock"
+ * import { minDuration } from "touchstone/lock"
  *
- * leastDuration({ renewDeadline: 10, retryPeriod: 2, judgedBy: "change" }, {}, { min: 0, max: 1 }) // => 14
- * leastDuration({ renewDeadline: 2, retryPeriod: 1, judgedBy: "stamp" }, { horizon: 9, skew: 1 }, { min: 0, max: 1 }) // => 10
+ * minDuration({ renewDeadline: 10, retryPeriod: 2, judgedBy: "change" }, {}, { min: 0, max: 1 }) // => 14
+ * minDuration({ renewDeadline: 2, retryPeriod: 1, judgedBy: "stamp" }, { horizon: 9, skew: 1 }, { min: 0, max: 1 }) // => 10
  * ```
  */
 export const minDuration = (

@@ -64,12 +64,12 @@ export class LeaseTooShort extends Data.TaggedError("LeaseTooShort")<{
  * @category Leases
  * @example
  * ```ts
- * import { leastLease } from "touchstone/lock"
+ * import { minLease } from "touchstone/lock"
  *
- * leastLease(2, {}) // => 3
- * leastLease(4, { rate: { min: 2, max: 3 }, late: 1 }) // => 10
- * leastLease(2, { horizon: 9, skew: 1 }) // => 7
- * leastLease(2, { horizon: 9, jumps: { total: 1, by: [-5, 3] } }) // => 8
+ * minLease(2, {}) // => 3
+ * minLease(4, { rate: { min: 2, max: 3 }, late: 1 }) // => 10
+ * minLease(2, { horizon: 9, skew: 1 }) // => 7
+ * minLease(2, { horizon: 9, jumps: { total: 1, by: [-5, 3] } }) // => 8
  * ```
  */
 export const minLease = (term: number, clock: Clock): number => {

@@ -85,12 +85,12 @@ export const pessimisticLockProcesses = <N extends string>(
  * @example
  * ```ts
  * import { unordered } from "touchstone"
- * import { leastLease, pessimisticLock } from "touchstone/lock"
+ * import { minLease, pessimisticLock } from "touchstone/lock"
  *
  * const clock = { rate: { min: 9, max: 10 } }
  * const lock = pessimisticLock({
  *   clients: 2,
- *   lease: { term: 18, lease: leastLease(18, clock) },
+ *   lease: { term: 18, lease: minLease(18, clock) },
  *   requests: 2,
  *   extensions: 1,
  *   network: unordered({ loss: 1 }),

@@ -77,9 +77,9 @@ export class TimeoutTooLong extends Data.TaggedError("TimeoutTooLong")<{
  *
  * @example
  * ```ts
- * import { leastAllowance } from "touchstone/service"
+ * import { minAllowance } from "touchstone/service"
  *
- * leastAllowance({ min: 0, max: 1 }) // => 2
+ * minAllowance({ min: 0, max: 1 }) // => 2
  * ```
  *
  * @category Deadlines

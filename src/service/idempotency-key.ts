@@ -337,11 +337,11 @@ export type KeyClock = Pick<Clock, "horizon" | "late" | "rate">
  *
  * @example
  * ```ts
- * import { leastKeyLife } from "touchstone/service"
+ * import { minKeyLifetime } from "touchstone/service"
  *
  * // It sends attempts after 0, 10 and 30 seconds, and a message may take 5.
- * leastKeyLife({ attempts: 3, backOff: { min: 10, max: 60 } }, {}, { min: 0, max: 5 }) // => 36
- * leastKeyLife({}, {}, { min: 0, max: 5 }) // => Infinity
+ * minKeyLifetime({ attempts: 3, backOff: { min: 10, max: 60 } }, {}, { min: 0, max: 5 }) // => 36
+ * minKeyLifetime({}, {}, { min: 0, max: 5 }) // => Infinity
  * ```
  *
  * @category Idempotency keys

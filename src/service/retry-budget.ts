@@ -93,13 +93,13 @@ const checked = ({ attempts, budget }: Retries): Retries => {
  *
  * @example
  * ```ts
- * import { mostCalls } from "touchstone/service"
+ * import { maxCalls } from "touchstone/service"
  *
  * const retries = { attempts: 3 }
- * mostCalls(100, [retries, retries, retries]) // => 2700
+ * maxCalls(100, [retries, retries, retries]) // => 2700
  *
  * const budgeted = { attempts: 3, budget: { reserve: 1, callsPerRetry: 10 } }
- * mostCalls(100, [budgeted, budgeted, budgeted]) // => 134
+ * maxCalls(100, [budgeted, budgeted, budgeted]) // => 134
  * ```
  *
  * @category Retries

@@ -507,10 +507,10 @@ export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | u
  *
  * @example
  * ```ts
- * import { showPlace } from "touchstone/model-check"
+ * import { showLocation } from "touchstone/model-check"
  *
- * showPlace(`${process.cwd()}/models/mine.ts:3:14`) // => "models/mine.ts:3:14"
- * showPlace("/elsewhere/mine.ts:3:14") // => "/elsewhere/mine.ts:3:14"
+ * showLocation(`${process.cwd()}/models/mine.ts:3:14`) // => "models/mine.ts:3:14"
+ * showLocation("/elsewhere/mine.ts:3:14") // => "/elsewhere/mine.ts:3:14"
  * ```
  *
  * @category Reports

@@ -129,9 +129,9 @@ export const kill: {
  *
  * @example
  * ```ts
- * import { late } from "touchstone/experiment"
+ * import { latency } from "touchstone/experiment"
  *
- * const fault = late({ name: "redis", pid: 4711, port: 6379 }, 15)
+ * const fault = latency({ name: "redis", pid: 4711, port: 6379 }, 15)
  * fault.by // => 15
  * ```
  *
@@ -149,9 +149,9 @@ export const latency = (server: Server, by: number, when?: Period): InjectedFaul
  *
  * @example
  * ```ts
- * import { cut } from "touchstone/experiment"
+ * import { partition } from "touchstone/experiment"
  *
- * const fault = cut({ name: "redis", pid: 4711, port: 6379 }, { client: 0, after: "Lock", milliseconds: 500 })
+ * const fault = partition({ name: "redis", pid: 4711, port: 6379 }, { client: 0, after: "Lock", milliseconds: 500 })
  * fault.after // => "Lock"
  * ```
  *

@@ -38,7 +38,7 @@ export type CombinedObjectState = { readonly object: string; readonly state: unk
  *
  * @example
  * ```ts
- * import { explain, fencedLock, fencedResource, judge, operationsOf, usedTogether } from "touchstone/oracle"
+ * import { explain, fencedLock, fencedResource, judge, operationsOf, combinedObjects } from "touchstone/oracle"
  *
  * const access = (process: string, token: number) => [
  *   { process, _tag: "Invoked" as const, operation: { _tag: "Access" as const, token } },
@@ -46,7 +46,7 @@ export type CombinedObjectState = { readonly object: string; readonly state: unk
  * ]
  * // The disk has accepted the token 1 after 2.
  * const history = operationsOf([...access("bob", 2), ...access("ann", 1)])
- * const verdict = judge(usedTogether({ lock: fencedLock(), disk: fencedResource() }), history)
+ * const verdict = judge(combinedObjects({ lock: fencedLock(), disk: fencedResource() }), history)
  * explain(verdict).startsWith("No order of the operations on disk explains the results.") // => true
  * ```
  *

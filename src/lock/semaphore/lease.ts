@@ -17,9 +17,9 @@ import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
  * @category Shared locks
  * @example
  * ```ts
- * import { leastLeaseGranted } from "touchstone/lock"
+ * import { minLeaseGranted } from "touchstone/lock"
  *
- * leastLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 }) // => 13
+ * minLeaseGranted(4, { rate: { min: 2, max: 3 }, late: 1 }, { min: 0, max: 1 }) // => 13
  * ```
  */
 export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): number => {

@@ -200,7 +200,7 @@ const validateOwners = ({ variables }: Model<any>, numbers: CounterAbstraction, 
  *
  * A view is your assumption: it is tested, not proved. Each call of an action or property is repeated with other
  * numbers, and `check` also runs a bounded search without the view. A difference fails the check with a
- * {@link StatesToldApart} that names the function. A difference that appears only at a number that neither test reaches
+ * {@link UnsoundView} that names the function. A difference that appears only at a number that neither test reaches
  * is missed.
  *
  * @param numbers - the abstraction for each counter. Names match variables and fields at any depth.
