@@ -103,9 +103,6 @@ export const MAX_FIELD_SETS = 1_024
 /** The number of earlier steps from a state among which an equal step is sought. */
 export const LOOK_BACK = 8
 
-/** The number of states after which code is generated for gathering table indices. */
-export const WORTH_COMPILING = 512
-
 /** Stale joint trees are rebuilt after this many states per branch that they had. */
 export const REST = 1
 /** The maximum number of words in a joint tree. */

@@ -548,12 +548,6 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "if ((this.#known[field] as number) <= number) this.#learn(slot, field)",
   },
   {
-    name: "gathering: the function that is made forgets where a run begins",
-    file: "step/gather.ts",
-    from: ">>> ${shift} & ${mask}",
-    to: "& ${mask}",
-  },
-  {
     name: "step table: what is known of a state is taken for true in the next walk",
     file: "check/checks.ts",
     from: "    this.#stepTable.forget()\n",

@@ -56,7 +56,6 @@ const LOW: { readonly [name in Exclude<keyof Thresholds, Fixed>]: ReadonlyArray<
   GROUPING_COST: [0, 3],
   MAX_FIELD_SETS: [0, 1],
   LOOK_BACK: [0, 1],
-  WORTH_COMPILING: [2],
   REST: [0],
   MAX_JOINT_WORDS: [16, 128],
   SORT_MOVES: [0],

@@ -28,10 +28,8 @@ import { Depths } from "./depths.ts"
 import { Findings } from "./findings.ts"
 import { InitialStates } from "./initial-states.ts"
 import { Observers } from "./observers.ts"
-import { PartialExpansion } from "./partial-expansion.ts"
 import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
-import { represented } from "./represented-set.ts"
 import { withoutLiveness } from "./safety-model.ts"
 import { needsStates, type SearchOptions } from "./search-options.ts"
 
@@ -56,8 +54,6 @@ export interface Components {
   /** The symmetric names, and the facts that mention them. Absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
   readonly facts: FactPermutation | undefined
-  /** Absent unless a selection restricts the steps. */
-  readonly partial: PartialExpansion | undefined
   /** Absent unless obsolete messages are dropped. */
   readonly reduction: Reduction | undefined
   /** Absent if every successor must reach the visited set. */
@@ -79,12 +75,12 @@ export interface Components {
  */
 export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts): Components => {
   const { exact = false, maxDepth, search = "bfs", seed = 0 } = options
-  const { batch = BATCH, choice, memory = new Memory(), observe, representative, selection, stores = inMemory } = parts
+  const { batch = BATCH, choice, memory = new Memory(), observe, stores = inMemory } = parts
   const isWalk = choice !== undefined
   const reopens = search === "dfs" && maxDepth !== undefined
   const { names, remarks } = symmetricNamesOf(model, {
     symmetry: isWalk ? false : options.symmetry,
-    isByState: needsStates(options) || [observe, representative, selection].some((part) => part !== undefined),
+    isByState: needsStates(options) || observe !== undefined,
   })
   const counts = new Counts()
   const store = stores.traces(memory)
@@ -114,24 +110,18 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const frontier = stores.frontier(layout, search)
   const levels = new DepthSamples(layout)
   const facts = names && FactPermutation.of(layout, names)
-  const visited = facts !== undefined
-    ? byOrbit(states, facts)
-    : representative === undefined
-    ? states
-    : represented(states, layout, representative(layout))
+  const visited = facts === undefined ? states : byOrbit(states, facts)
 
   const successors = new Successors(transitions, frontier, {
     batch,
     choice: choice?.(transitions),
     stutters: observesSteps || liveness.countsStutters,
   })
-  const needsAll = exact || reopens || observesSteps || selection !== undefined || isWalk ||
-    (isLive && search === "dfs") ||
+  const needsAll = exact || reopens || observesSteps || isWalk || (isLive && search === "dfs") ||
     parts.inspect !== undefined
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
-  const partial = selection && new PartialExpansion(selection(transitions), frontier, successors)
   const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: isWalk })
-  const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || selection !== undefined || isWalk
+  const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || isWalk
   const labeller = isLive ? liveness : undefined
   const accelerator = isObserved
     ? undefined
@@ -164,7 +154,6 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     observers,
     names,
     facts,
-    partial,
     recent,
     accelerator,
     liveness: labeller,

@@ -83,7 +83,6 @@ export class Discovery {
       counts,
       depths,
       frontier,
-      partial,
       recent,
       successors: batch,
       transitions,
@@ -115,7 +114,6 @@ export class Discovery {
       } else if (known === FULL) counts.stopped ??= "memory"
       else if (observers.hasAny || depths !== undefined) this.#revisit(index, known)
     }
-    partial?.requeue()
     batch.count = 0
     this.#successor = -1
   }
@@ -160,8 +158,7 @@ export class Discovery {
 
   /** Handles a successor that is a new state. */
   #discover(index: number): void {
-    const { observers, checks, counts, covered, depths, frontier, partial, store, successors, transitions } =
-      this.#components
+    const { observers, checks, counts, covered, depths, frontier, store, successors, transitions } = this.#components
     this.#successor = index
     const outcome = successors.outcomes[index] as number
     if (this.#found === 0) {
@@ -173,7 +170,6 @@ export class Discovery {
       const at = (count - 1) * frontier.stride
       this.#found = words[at + DEPTH] as number
       depths?.found(number, this.#found)
-      partial?.markProductive(successors.parents[index] as number)
       covered.found(number, parent, instance)
       if (observers.hasAny) observers.found(number, parent, instance, words, at + HEADER)
       checks.state(outcome, words, at + HEADER, number, this.#found)

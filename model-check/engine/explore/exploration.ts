@@ -171,7 +171,7 @@ export class Exploration {
 
   /** Expands the remaining records of the current page. */
   #expandPage(): void {
-    const { batch, checks, counts, depths, frontier, partial, successors, transitions } = this.#components
+    const { batch, checks, counts, depths, frontier, successors, transitions } = this.#components
     const { current } = frontier
     const checkDepth = this.cycles?.depth ?? Infinity
     for (;;) {
@@ -200,7 +200,7 @@ export class Exploration {
       if (depth >= this.#maxDepth) this.#hitDepthBound = true
       else {
         const number = current.words[at + NUMBER] as number
-        const weight = depths?.weight(number, depth) ?? (partial?.isRequeued(number) === true ? 0 : 1)
+        const weight = depths?.weight(number, depth) ?? 1
         if (weight >= 0) {
           if (this.#enabled < 0 && !checks.isWithin(record)) counts.outside += weight
           else this.#expand(record, weight as 0 | 1)
@@ -225,11 +225,9 @@ export class Exploration {
 
   /** Lists the successors of a record. `weight` is 0 if it was expanded before, so that it is not counted again. */
   #expand(record: number, weight: 0 | 1): void {
-    const { observers, checks, counts, frontier, isWalk, liveness, partial, successors } = this.#components
+    const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {
-      const before = successors.count
       const enabled = successors.list(record, weight)
-      partial?.select(record, before)
       counts.generated += enabled * weight
       if (enabled > 0 && (successors.kinds & (CHANGE | faulty(CHANGE))) === 0) counts.stuttering += weight
       const state = frontier.current.words[record * frontier.stride + NUMBER] as number

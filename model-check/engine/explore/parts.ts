@@ -1,6 +1,5 @@
 /**
- * The replaceable parts of a search: its stores, its state equivalence, its selection of steps, and its observers. Each
- * has a default.
+ * The replaceable parts of a search: its stores, its state equivalence and its observers. Each has a default.
  *
  * @module
  */
@@ -38,20 +37,6 @@ export const inMemory: Stores = {
     exact ? new ExactSet(layout) : new FingerprintSet(layout.memory, numbered, expected),
   traces: (memory) => new ChunkedTraceStore(memory),
 }
-
-/**
- * Maps the state at `words[base]` to the representative of its equivalence class. One state per class is explored and
- * counted, so the caller must guarantee that equivalent states are bisimilar.
- */
-export type Representative = (words: Int32Array, base: number) => Int32Array
-
-/**
- * Selects which non-stuttering instances to take in the state at `words[base]`. If none leads to a new state, all are
- * taken, so no step is postponed forever. Skipped states are not checked, and traces may not be shortest.
- *
- * @returns the instances that are taken; at least one.
- */
-export type Selection = (instances: ReadonlyArray<number>, words: Int32Array, base: number) => ReadonlySet<number>
 
 /** The components of a search that a {@link Reduction} works on. */
 export interface Reducible {
@@ -92,11 +77,9 @@ export interface Parts {
   /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined
   readonly cycles?: CycleSchedule
-  readonly representative?: (layout: Layout) => Representative
   readonly reduction?: (search: Reducible) => Reduction
   /** For a visited set that needs the step to each successor. No duplicate is dropped before it reaches that set. */
   readonly inspect?: (search: Reducible) => void
-  readonly selection?: (transitions: Transitions) => Selection
   /**
    * Chooses a single step per state, for walks. Decided properties are then still evaluated: see
    * `ExplicitSearch.restart`.

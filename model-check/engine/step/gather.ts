@@ -5,7 +5,6 @@
  */
 import { RUN, RUN_MASK, RUN_POSITION, RUN_SHIFT, RUN_WORD } from "../abi.ts"
 import type { Layout } from "../state/layout.ts"
-import { WORTH_COMPILING } from "../thresholds.ts"
 
 /**
  * The total width of these fields in bits, including sparse ones, which may move; `Infinity` if one has no position.
@@ -51,41 +50,7 @@ export const gathered = (runs: Runs, words: Int32Array, base: number): number =>
 /** Gathers several numbers from the state at `words[base]`, into `places`. */
 export type Gather = (words: Int32Array, base: number, places: Int32Array) => void
 
-/**
- * Generates an unrolled gather function with constant offsets. Returns undefined if code generation is forbidden, for
- * example by a Content Security Policy.
- */
-const compiled = (all: ReadonlyArray<Runs>): Gather | undefined => {
-  const words = new Set<number>()
-  const lines = all.map((runs, at) => {
-    const parts = ["0"]
-    for (let run = 0; run < runs.length; run += RUN) {
-      const [word, shift, mask, position] = runs.subarray(run, run + RUN) as unknown as [number, number, number, number]
-      words.add(word)
-      parts.push(`(w${word} >>> ${shift} & ${mask}) << ${position}`)
-    }
-    return `places[${at}] = ${parts.join(" | ")}`
-  })
-  const read = Array.from(words, (word) => `const w${word} = words[base + ${word}]`)
-  try {
-    // Only the engine's own numbers are interpolated into this code.
-    return new Function("words", "base", "places", [...read, ...lines].join("\n")) as Gather
-  } catch (cause) {
-    if (cause instanceof EvalError) return undefined
-    throw cause
-  }
-}
-
-/**
- * Creates a function that gathers several numbers. Looping over the runs costs as much as all other work on a state, so
- * it switches to generated code after enough calls.
- */
-export const gatherer = (all: ReadonlyArray<Runs>): Gather => {
-  let calls = 0
-  let gather: Gather | undefined
-  return (words, base, places) => {
-    if (gather !== undefined) return gather(words, base, places)
-    for (let at = 0; at < all.length; at++) places[at] = gathered(all[at] as Runs, words, base)
-    if (++calls === WORTH_COMPILING) gather = compiled(all)
-  }
+/** Creates a function that gathers one number for each list of runs. */
+export const gatherer = (all: ReadonlyArray<Runs>): Gather => (words, base, places) => {
+  for (let at = 0; at < all.length; at++) places[at] = gathered(all[at] as Runs, words, base)
 }

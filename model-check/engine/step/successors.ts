@@ -367,19 +367,6 @@ export class Successors implements Batch {
     return this.#calls.answer(question, current.words, at + HEADER)
   }
 
-  /** Filters the batch from index `from`, keeping only the successors of these instances. */
-  keep(from: number, instances: ReadonlySet<number>): void {
-    let kept = from
-    for (let index = from; index < this.count; index++) {
-      if (!instances.has(this.instances[index] as number)) continue
-      for (const part of [this.lo, this.hi, this.instances, this.outcomes, this.parents]) {
-        part[kept] = part[index] as number
-      }
-      kept++
-    }
-    this.count = kept
-  }
-
   /** The vector of a successor in the batch; overwritten by the next call. */
   vector(index: number): Int32Array {
     const { current, stride } = this.#frontier

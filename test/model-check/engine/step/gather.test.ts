@@ -1,23 +1,11 @@
 import * as fc from "fast-check"
-import { afterEach, expect, it, vi } from "vitest"
+import { expect, it } from "vitest"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { gathered, gatherer, runsOf } from "../../../../model-check/engine/step/gather.ts"
-import { WORTH_COMPILING } from "../../../../model-check/engine/thresholds.ts"
 import { range } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
 
-afterEach(() => void vi.unstubAllGlobals())
-
-/** Imitates `Function` in a runtime that forbids code generation. */
-const forbidden = function() {
-  throw new EvalError("Code generation from strings disallowed for this context")
-}
-
-it.each([
-  { where: "where a function may be made for them", make: Function },
-  { where: "where that is forbidden", make: forbidden },
-])("gathers the values of several fields, $where", ({ make }) => {
-  vi.stubGlobal("Function", make)
+it("gathers different values of some fields into different numbers", () => {
   fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 64 }), { minLength: 1, maxLength: 30 }),
@@ -40,7 +28,7 @@ it.each([
         const gather = gatherer(runs)
         const places = new Int32Array(groups.length)
         const known = groups.map(() => new Map<number, string>())
-        for (let round = 0; round < WORTH_COMPILING + 50; round++) {
+        for (let round = 0; round < 200; round++) {
           const words = new Int32Array(layout.stride + 2)
           const numbers = sizes.map((size, field) => {
             const number = (random.next().value as number) % size

@@ -1,19 +1,17 @@
-import { Schema } from "effect"
 import * as fc from "fast-check"
 import { beforeEach, describe, expect, it } from "vitest"
 import { FRESH, HEADER } from "../../../../model-check/engine/abi.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import type { Parts, Representative, Selection, Stores } from "../../../../model-check/engine/explore/parts.ts"
+import type { Parts, Stores } from "../../../../model-check/engine/explore/parts.ts"
 import type { Frontier, Page } from "../../../../model-check/engine/state/frontier.ts"
 import { type Interner, OutsideDomain, slotEncoder } from "../../../../model-check/engine/state/interner.ts"
 import type { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
-import { type Model, names, range, record, variables } from "../../../../src/index.ts"
+import type { Model } from "../../../../src/index.ts"
 import type { Slot } from "../../../../src/model/variables/slot.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { models, replay } from "../../../support/replay.ts"
-import { slow } from "../../../support/slow.ts"
 import { lower } from "../../../support/thresholds.ts"
 
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, BATCH: 3 }))
@@ -144,7 +142,7 @@ const plainStores: Stores = {
 }
 
 describe("a search", () => {
-  slow("finds the same states and paths with custom stores", () => {
+  it("finds the same states and paths with custom stores", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const model = randomModel(description)
@@ -164,62 +162,4 @@ describe("a search", () => {
       { numRuns: models(40), ...replay },
     )
   }, 7_200_000)
-
-  /** Three processes that count to two, and the total number of steps. */
-  const { action, always, deadlockFree, model, reachable } = variables({
-    count: record(names("p", 3), Schema.Literals(range(0, 2))),
-    steps: Schema.Literals(range(0, 6)),
-  })
-  const counting = model({
-    name: "counting",
-    initial: { count: () => 0, steps: 0 },
-    actions: {
-      count: action(
-        { p: names("p", 3) },
-        (s, { p }) => s.count[p] < 2 && { count: { [p]: (s.count[p] + 1) as 1 | 2 }, steps: (s.steps + 1) as 1 },
-      ),
-    },
-    properties: {
-      few: always((s) => s.steps <= 6),
-      first: reachable((s) => s.count.p1 === 2 && s.count.p2 === 0),
-      ends: deadlockFree((s) => s.steps === 6),
-    },
-  })
-
-  it.each([{}, { exact: true }])("counts equivalent states once: %j", (options) => {
-    expect(explored(counting, {}, options).distinct).toBe(3 ** 3)
-    // The processes are interchangeable, so sort their counts.
-    const sorted = (layout: Layout): Representative => (words, base) => {
-      const representative = words.slice(base, base + layout.stride)
-      const fields = [0, 1, 2].map((slot) => layout.valueField[slot] as number)
-      const numbers = fields.map((field) => layout.get(words, base, field)).toSorted()
-      fields.forEach((field, index) => layout.set(representative, 0, field, numbers[index] as number))
-      return representative
-    }
-    const report = explored(counting, { representative: sorted }, options)
-    expect([report.verdict, report.distinct]).toEqual(["holds", 10])
-  })
-
-  /** Steps of different processes are independent, so taking one suffices. */
-  const one = (): Selection => (instances) => new Set(instances.slice(0, 1))
-
-  it.each([{}, { exact: true }, { search: "dfs" }] as const)("takes only the selected steps: %j", (options) => {
-    const { distinct, generated, properties } = explored(counting, { selection: one }, options)
-    expect([distinct, generated]).toEqual([7, 1 + 3 + 3 + 2 + 2 + 1 + 1])
-    expect(properties.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
-  })
-
-  it("expands a state fully if the selected steps reach no new state", () => {
-    const turning = variables({ turn: record(names("p", 2), Schema.Literals([0, 1])) })
-    const turns = turning.model({
-      name: "turning",
-      initial: { turn: () => 0 },
-      actions: {
-        turn: turning.action({ p: names("p", 2) }, (s, { p }) => ({ turn: { [p]: s.turn[p] === 0 ? 1 : 0 } })),
-      },
-      properties: { other: turning.reachable((s) => s.turn.p2 === 1) },
-    })
-    const { distinct, generated, verdict } = explored(turns, { selection: one })
-    expect([verdict, distinct, generated]).toEqual(["holds", 4, 1 + 2 * 4])
-  })
 })
