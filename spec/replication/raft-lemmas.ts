@@ -59,8 +59,9 @@ export const raftLemmas = (
     const [earlier, { currentTerm, votedFor }] = [before.state[voter] as Server, after.state[voter] as Server]
     if (votedFor === null || (votedFor === earlier.votedFor && currentTerm === earlier.currentTerm)) return true
     const candidate = after.state[votedFor] as Server
-    const committed = candidate.log.slice(0, candidate.commitIndex - candidate.snapshot.lastIncludedIndex)
-    const isMember = [candidate, { ...candidate, log: committed }].some((log) => membersOf(log).includes(votedFor))
+    const committed = Math.max(0, candidate.commitIndex - candidate.snapshot.lastIncludedIndex)
+    const isMember = range(committed, candidate.log.length)
+      .some((length) => membersOf({ ...candidate, log: candidate.log.slice(0, length) }).includes(votedFor))
     return candidate.currentTerm > currentTerm || candidate.role._tag !== "Candidate" ||
       (isUpToDate(candidate, earlier) && isMember)
   }),

@@ -111,7 +111,13 @@ import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
-import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, validateLimits } from "./raft-cluster/options.ts"
+import {
+  NESTED_RAFT_KEYS,
+  RAFT_KEYS,
+  type RaftOptions,
+  resetsMatchIndex,
+  validateLimits,
+} from "./raft-cluster/options.ts"
 import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
 import { replicaSet, validateServerNames } from "./replica-set.ts"
@@ -208,7 +214,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   ] as const
   const ruleOf = (name: string) =>
     servers.includes(name)
-      ? obsoleteAtRaftServer((options.changes ?? 0) !== 0 && options.learners !== false)
+      ? obsoleteAtRaftServer(resetsMatchIndex(options))
       : seeking === undefined
       ? obsoleteAtClient(maxSessions !== undefined)
       : undefined

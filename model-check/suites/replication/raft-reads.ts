@@ -44,6 +44,7 @@ import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { withMembershipInputs } from "./raft-cluster/membership-inputs.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
 import { basicRaft } from "./raft-cluster/service.ts"
@@ -111,7 +112,11 @@ const clusters = (
     recording: askedAndReplied,
   })
   return sabotaged(
-    system({ ...definition, ghosts: { ...isWatched && { conduct: ruleViolations(servers, rulesOf(lease)) } } }),
+    system({
+      ...definition,
+      processes: withMembershipInputs(definition.processes, false),
+      ghosts: { ...isWatched && { conduct: ruleViolations(servers, rulesOf(lease)) } },
+    }),
     "without heartbeats",
     (process, name) => name.startsWith("s") ? changed(process, { receive: silent, timers: silent }) : process,
   )

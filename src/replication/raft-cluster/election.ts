@@ -7,7 +7,7 @@
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { checkQuorum } from "./check-quorum.ts"
-import { committedMembers, isMajority, membersOf, peersOf } from "./members.ts"
+import { isMajority, mayBeMember, peersOf } from "./members.ts"
 import { checkLearner } from "./membership.ts"
 import type { Settings } from "./options.ts"
 import { becomeLeader } from "./replication.ts"
@@ -59,8 +59,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
    * A server whose removal is not known to be committed may have the only log that can win, so it still campaigns
    * (figure 4.6). `isMajority` does not count its own vote.
    */
-  const mayCampaign = (state: State): boolean =>
-    state.currentTerm < lastTerm && (membersOf(state).includes(self) || committedMembers(state).includes(self))
+  const mayCampaign = (state: State): boolean => state.currentTerm < lastTerm && mayBeMember(state, self)
 
   const campaign = (state: State): Step => {
     const term = state.currentTerm + 1

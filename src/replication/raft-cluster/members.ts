@@ -20,6 +20,14 @@ export const membersOf = ({ log, snapshot }: Log): ReadonlyArray<string> => {
 export const committedMembers = (state: State): ReadonlyArray<string> =>
   membersOf({ ...state, log: entriesAfter(state, state.snapshot.lastIncludedIndex, state.commitIndex) })
 
+/**
+ * Whether a server is in the committed configuration or any later one. A restart forgets the commit index, so there may
+ * be several later ones, such as one that adds the server and one that removes it.
+ */
+export const mayBeMember = (state: State, server: string): boolean =>
+  committedMembers(state).includes(server) ||
+  entriesAfter(state, state.commitIndex).some(({ members }) => members?.includes(server))
+
 /** Whether the log has a configuration that is not known to be committed. */
 export const hasOpenChange = (state: State): boolean =>
   entriesAfter(state, state.commitIndex).some(({ members }) => members !== null)
@@ -33,3 +41,9 @@ export const isMajority = (state: Log, some: ReadonlyArray<string>): boolean => 
 /** The members other than `self`. */
 export const peersOf = (state: Log, self: string): ReadonlyArray<string> =>
   membersOf(state).filter((name) => name !== self)
+
+/** The servers that receive a leader's log: the other members, and the learner. */
+export const followersOf = (state: State, self: string): ReadonlyArray<string> => {
+  const learner = state.role._tag === "Leader" ? state.role.learner?.server : undefined
+  return learner === undefined ? peersOf(state, self) : [...peersOf(state, self), learner]
+}

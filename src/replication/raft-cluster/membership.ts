@@ -3,8 +3,8 @@
  * 4.2.1, with his correction of 2015: a leader changes nothing until it has committed an entry of its own term.
  *
  * A new server first catches up as a *learner*, which receives the log but counts towards no majority. Otherwise the
- * cluster could be unable to commit until it has. Only the leader knows its learner, so after a leader change the
- * `change` must be requested again.
+ * cluster could be unable to commit until it has. Only the leader knows its learner, so after a leader change
+ * `addServer` must be requested again.
  *
  * @module
  */
@@ -93,19 +93,42 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     return round < ROUNDS ? next(startRound(state, role, from, round + 1)) : timed({ ...state, role: dropped })
   }
 
+  /** A new learner replaces the previous one. */
+  const toggle = (state: State, server: string) => {
+    const { role } = state
+    if (role._tag !== "Leader" || !mayChange(state) || role.learner?.server === server) return ignore
+    const members = membersOf(state)
+    if (members.includes(server)) {
+      return members.length === 1 ? ignore : reconfigure(state, role, members.filter((name) => name !== server))
+    }
+    if (!learners) return add(state, role, server)
+    return andThen(sendAppend(settings, startRound(state, role, server, 1), server), timed)
+  }
+
   return {
-    receive: { Appended: learnerResponds, ChunkReceived: learnerResponds },
+    receive: {
+      /** Add the learner to the configuration once it has caught up. */
+      Appended: learnerResponds,
+      /** Record that the learner is responding. */
+      ChunkReceived: learnerResponds,
+    },
     inputs: {
-      /** Removes a member, or adds any other server. A new learner replaces the previous one. */
-      change: input({ server: servers }, (state, { server }) => {
+      /** As the leader, remove a member, or add any other server. */
+      change: input({ server: servers }, (state, { server }) => toggle(state, server)),
+      /** As the leader, start adding a server, unless it is a member or the learner already. */
+      addServer: input({ server: servers }, (state, { server }) => {
         const { role } = state
-        if (role._tag !== "Leader" || !mayChange(state) || role.learner?.server === server) return ignore
-        const members = membersOf(state)
-        if (members.includes(server)) {
-          return members.length === 1 ? ignore : reconfigure(state, role, members.filter((name) => name !== server))
-        }
-        if (!learners) return add(state, role, server)
-        return andThen(sendAppend(settings, startRound(state, role, server, 1), server), timed)
+        if (role._tag !== "Leader") return ignore
+        return membersOf(state).includes(server) || role.learner?.server === server
+          ? next(state)
+          : toggle(state, server)
+      }),
+      /** As the leader, remove a server if it is the learner, or a member other than the last one. */
+      removeServer: input({ server: servers }, (state, { server }) => {
+        const { role } = state
+        if (role._tag !== "Leader") return ignore
+        if (role.learner?.server === server) return timed({ ...state, role: withField(role, "learner", undefined) })
+        return membersOf(state).includes(server) ? toggle(state, server) : next(state)
       }),
     },
   }

@@ -40,11 +40,18 @@ export interface RaftLimits {
    * Keep it below the runtime's `messageBytes`, by 1 KiB or more. Default: 256 KiB.
    */
   readonly batchBytes?: number
+  /** With `pipelining`, the maximum number of unacknowledged batches per follower. Default: 8. */
+  readonly batchesInFlight?: number
   /**
    * A server takes a snapshot when it has applied this many entries since the last one, and at least one entry per KiB
    * of that snapshot. Default: 256.
    */
   readonly snapshotEntries?: number | "unbounded"
+  /**
+   * For how many intervals between automatic snapshots a leader keeps the entries that a follower lacks, in memory. A
+   * snapshot transfer that takes longer starts again. Default: 16.
+   */
+  readonly retention?: number
 }
 
 /**
@@ -59,7 +66,10 @@ export interface RaftOptions extends SessionLimit {
   readonly servers: ReadonlyArray<string>
   /** The initial configuration. Default: all servers. */
   readonly members?: ReadonlyArray<string>
-  /** The maximum number of membership changes (input `change`) in a log. Default: 0. */
+  /**
+   * The maximum number of membership changes in a log. It enables the inputs `addServer` and `removeServer`, which are
+   * idempotent, and `change`, which toggles a server's membership. Default: 0.
+   */
   readonly changes?: Budget
   /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */
   readonly learners?: boolean
@@ -69,6 +79,8 @@ export interface RaftOptions extends SessionLimit {
   readonly checkQuorum?: boolean
   /** Whether a server ignores vote requests while it has a current leader (4.2.3). Default: true. */
   readonly stickyLeader?: boolean
+  /** Whether a leader sends each entry once, instead of all unacknowledged ones each time (10.2.2). Default: true. */
+  readonly pipelining?: boolean
   /** Serves read-only operations without appending them to the log. By default they are logged like any other. */
   readonly reads?: RaftReads
   /** The timeouts, which matter only in a system with a clock. Default: `{ heartbeat: 1, election: 2 }`. */
@@ -92,6 +104,7 @@ export const RAFT_KEYS = [
   "preVote",
   "checkQuorum",
   "stickyLeader",
+  "pipelining",
   "reads",
   "timing",
   "takesSnapshots",
@@ -103,7 +116,7 @@ export const RAFT_KEYS = [
 export const NESTED_RAFT_KEYS = {
   reads: ["isRead", "lease"],
   timing: ["heartbeat", "election", "jitter"],
-  limits: ["batchEntries", "batchBytes", "snapshotEntries"],
+  limits: ["batchEntries", "batchBytes", "batchesInFlight", "snapshotEntries", "retention"],
 } as const
 
 /** Rejects every unknown key of `limits`, where an unknown option would get only a warning. */
@@ -134,11 +147,18 @@ const flag = (name: string, value: unknown = true): boolean => {
   throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(value)}` })
 }
 
+/**
+ * Whether a leader acts on the rejection of an acknowledged entry. It may report a gap in a pipeline, or a server that
+ * has rejoined with a new disk. With neither feature, `matchIndex` only increases, as in figure 2 of the paper.
+ */
+export const resetsMatchIndex = ({ changes = 0, pipelining = true }: RaftOptions): boolean =>
+  pipelining || changes !== 0
+
 /** Checks the options of a server, and fills in the defaults. */
 export const settingsOf = (options: ServerOptions) => {
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
-  const { batchBytes = 2 ** 18, batchEntries = 64, snapshotEntries = 256 } = limits
+  const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, retention = 16, snapshotEntries = 256 } = limits
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
   return {
     self: options.self,
@@ -153,6 +173,8 @@ export const settingsOf = (options: ServerOptions) => {
     preVote: flag("preVote", options.preVote),
     checkQuorum: flag("checkQuorum", options.checkQuorum),
     stickyLeader: flag("stickyLeader", options.stickyLeader),
+    pipelining: flag("pipelining", options.pipelining),
+    resetsMatchIndex: resetsMatchIndex(options),
     leaderHints: options.leaderHints === true,
     isRead: reads?.isRead,
     lease: reads?.lease ?? 0,
@@ -162,6 +184,8 @@ export const settingsOf = (options: ServerOptions) => {
     compactsOnDemand: takesSnapshots === true,
     batchEntries: integer("batchEntries", batchEntries, 1),
     batchBytes: integer("batchBytes", batchBytes, 3),
+    batchesInFlight: integer("batchesInFlight", batchesInFlight, 1),
+    retention: integer("retention", retention, 0),
     snapshotEntries: takesSnapshots === false ? Infinity : interval,
   }
 }

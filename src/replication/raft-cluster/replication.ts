@@ -7,7 +7,7 @@ import { range } from "../../model/variables/domain.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { type ClientRequest, isApplied, responseTo } from "../sessions.ts"
-import { sendAppend, sendHeartbeats, sendNewEntry, withTransfer } from "./flow-control.ts"
+import { sendAppend, sendHeartbeats, sendMore, sendNewEntry, withTransfer } from "./flow-control.ts"
 import { hasOpenChange, isMajority, membersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
@@ -89,6 +89,41 @@ export const becomeLeader = (settings: Settings, state: State): Step => {
   )
 }
 
+/** A follower's log matches the leader's up to an index. */
+const acknowledged = (settings: Settings, state: State, role: Leader, follower: string, index: number) => {
+  // The response is a duplicate, or was overtaken.
+  if (index <= role.matchIndex[follower]!) return ignore
+  const matchIndex = { ...role.matchIndex, [follower]: index }
+  const nextIndex = { ...role.nextIndex, [follower]: Math.max(role.nextIndex[follower]!, index + 1) }
+  return andThen(
+    commit(settings, { ...state, role: withTransfer({ ...role, matchIndex, nextIndex }, follower, undefined) }),
+    (state) => sendMore(settings, state, follower, index),
+  )
+}
+
+/** A follower has no matching entry at an index, so the leader retries from an earlier one. */
+const rejected = (
+  settings: Settings,
+  state: State,
+  role: Leader,
+  follower: string,
+  index: number,
+  lastLogIndex: number = index - 1,
+) => {
+  // A pipelined batch was lost or overtaken.
+  if (role.inFlight?.[follower]?.includes(index)) return sendAppend(settings, state, follower)
+  // Only the rejection of the latest attempt moves `nextIndex`. Every log matches at index 0.
+  if (index + 1 !== role.nextIndex[follower] || index === 0) return ignore
+  // The follower has acknowledged this entry: either the rejection was overtaken, or its disk was replaced since.
+  // Forgetting an acknowledgement is always safe, and costs only a retransmission.
+  const isDenied = index === role.matchIndex[follower]
+  if (isDenied && !settings.resetsMatchIndex) return ignore
+  const matched = isDenied ? 0 : role.matchIndex[follower]!
+  const matchIndex = { ...role.matchIndex, [follower]: matched }
+  const nextIndex = { ...role.nextIndex, [follower]: Math.max(lastLogIndex, matched) + 1 }
+  return sendAppend(settings, { ...state, role: { ...role, matchIndex, nextIndex } }, follower)
+}
+
 /** The rules for requests and entries, as a leader and as a follower. */
 export const replication = (settings: Settings): MachineRole<typeof server> => ({
   receive: {
@@ -122,7 +157,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       // The consistency check. By induction, logs that agree on this entry agree on all earlier ones.
       if (!matches(prevLogIndex, prevLogTerm)) {
         // The leader steps back one entry per round trip, which is too slow for a long gap (dissertation, 4.2.1).
-        const isFarBehind = prevLogIndex - lastIndex(state) > settings.batchEntries
+        const isFarBehind = prevLogIndex - lastIndex(state) > (settings.pipelining ? 1 : settings.batchEntries)
         return next(state, send(leader, { ...rejection, ...isFarBehind && { lastLogIndex: lastIndex(state) } }))
       }
       // The log is truncated only at a conflict. A delayed message must not remove entries that were acknowledged.
@@ -141,23 +176,9 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       const { currentTerm, role } = state
       // A response from an earlier term describes a log that may have been overwritten since.
       if (role._tag !== "Leader" || term < currentTerm) return ignore
-      const [matched, following] = [role.matchIndex[follower]!, role.nextIndex[follower]!]
-      // The response is a duplicate, or was overtaken.
-      if (index <= matched) return ignore
-      if (success) {
-        const matchIndex = { ...role.matchIndex, [follower]: index }
-        const nextIndex = { ...role.nextIndex, [follower]: Math.max(following, index + 1) }
-        const advanced = { ...state, role: withTransfer({ ...role, matchIndex, nextIndex }, follower, undefined) }
-        return andThen(
-          commit(settings, advanced),
-          (state) => role.behind?.includes(follower) ? sendAppend(settings, state, follower) : next(state),
-        )
-      }
-      // Only the rejection of the latest attempt moves `nextIndex`, and never to an entry that is known to match.
-      if (index + 1 !== following) return ignore
-      const retry = lastLogIndex === undefined ? index : Math.max(lastLogIndex, matched) + 1
-      const nextIndex = { ...role.nextIndex, [follower]: retry }
-      return sendAppend(settings, { ...state, role: { ...role, nextIndex } }, follower)
+      return success
+        ? acknowledged(settings, state, role, follower, index)
+        : rejected(settings, state, role, follower, index, lastLogIndex)
     },
   },
   timers: { heartbeat: (state) => sendHeartbeats(settings, state) },

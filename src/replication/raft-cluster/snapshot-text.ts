@@ -3,18 +3,35 @@
  *
  * @module
  */
-import { isPlain } from "../../model/values/plain.ts"
+import { keyingOf } from "../../history/keyed.ts"
 import type { RaftSnapshot } from "./message.ts"
+import type { Settings } from "./options.ts"
 
 /** Snapshots are immutable, so each is serialized once, not once per chunk. */
 const texts = new WeakMap<RaftSnapshot, string>()
 
-const sorted = (_: string, value: unknown): unknown =>
-  isPlain(value) ? Object.fromEntries(Object.keys(value).toSorted().map((key) => [key, value[key]])) : value
+/** A shallow copy with sorted keys. */
+const sorted = (record: object): object =>
+  Object.fromEntries(Object.entries(record).toSorted(([one], [other]) => one < other ? -1 : 1))
 
-/** JSON with sorted keys. Equal snapshots must give equal chunks, or a handler would not be a function of the state. */
-export const snapshotText = (snapshot: RaftSnapshot): string => {
-  const text = texts.get(snapshot) ?? JSON.stringify(snapshot, sorted)
+/**
+ * The object and the results keep the order of their keys: `apply` may depend on it, and replicas would diverge.
+ * Keys whose order no operation can observe are sorted, so that states that are equal in a model give equal chunks.
+ */
+const canonical = (snapshot: RaftSnapshot, isKeyValueStore: boolean): object => {
+  const { answers, expiry, object } = snapshot.sessions
+  const sessions = sorted({
+    ...snapshot.sessions,
+    answers: sorted(Object.fromEntries(Object.entries(answers).map(([client, answer]) => [client, sorted(answer)]))),
+    expiry: expiry && sorted(expiry),
+    object: isKeyValueStore ? sorted(object as object) : object,
+  })
+  return sorted({ ...snapshot, sessions })
+}
+
+/** The JSON text of a snapshot. */
+export const snapshotText = ({ object }: Settings, snapshot: RaftSnapshot): string => {
+  const text = texts.get(snapshot) ?? JSON.stringify(canonical(snapshot, keyingOf(object) !== undefined))
   texts.set(snapshot, text)
   return text
 }

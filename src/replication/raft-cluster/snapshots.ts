@@ -10,6 +10,7 @@ import { sendAppend, withTransfer } from "./flow-control.ts"
 import { committedMembers } from "./members.ts"
 import type { RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
+import { retain } from "./retention.ts"
 import { snapshotText } from "./snapshot-text.ts"
 import { raftObject } from "./state-machine.ts"
 import { entriesAfter, server, type State, termAt, withField } from "./state.ts"
@@ -26,7 +27,7 @@ const restore = (state: State): State => {
 }
 
 /** Replaces the applied entries by a snapshot. */
-const compact = (state: State): State => {
+const compact = (state: State, retained?: State["retained"]): State => {
   const { commitIndex, sessions } = state
   const snapshot = {
     lastIncludedIndex: commitIndex,
@@ -36,18 +37,19 @@ const compact = (state: State): State => {
     // A later configuration stays in the log, since it may still be overwritten.
     members: committedMembers(state),
   }
-  return restore({ ...state, snapshot, log: entriesAfter(state, commitIndex) })
+  return restore({ ...withField(state, "retained", retained), snapshot, log: entriesAfter(state, commitIndex) })
 }
 
 /**
  * Takes a snapshot if the log is long enough. A snapshot writes the whole state, so the interval grows with the size of
  * the previous one (dissertation, 5.1.2). That keeps the amortized cost per entry constant.
  */
-export const compactIfDue = ({ snapshotEntries }: Settings, state: State): State => {
+export const compactIfDue = (settings: Settings, state: State): State => {
+  const { retention, snapshotEntries } = settings
   const applied = state.commitIndex - state.snapshot.lastIncludedIndex
-  return applied >= snapshotEntries && applied * BYTES_PER_ENTRY >= snapshotText(state.snapshot).length
-    ? compact(state)
-    : state
+  if (applied < snapshotEntries) return state
+  const interval = Math.max(snapshotEntries, Math.ceil(snapshotText(settings, state.snapshot).length / BYTES_PER_ENTRY))
+  return applied < interval ? state : compact(state, retain(settings, state, retention * interval))
 }
 
 const appended = ({ currentTerm: term }: State, leader: string, success: boolean, index: number) =>

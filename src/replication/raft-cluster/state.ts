@@ -35,12 +35,14 @@ const Role = Schema.TaggedUnion({
   PreCandidate: { votes: Servers },
   Candidate: { votes: Servers },
   Leader: {
-    /** Per follower, the index of the next entry to send. `matchIndex < nextIndex ≤ lastIndex + 1`. */
+    /** Per follower, the first unacknowledged entry to send. `matchIndex < nextIndex ≤ lastIndex + 1`. */
     nextIndex: Schema.Record(Schema.String, Schema.Int),
-    /** Per follower, the index up to which its log is known to match. It never decreases. */
+    /** Per follower, the index up to which its log is known to match. It is reset if the follower denies that. */
     matchIndex: Schema.Record(Schema.String, Schema.Int),
     /** The followers that need more than one message to catch up. */
     behind: Schema.optionalKey(Servers),
+    /** Per follower, the last index of each pipelined batch. Absent if one message covers the rest of the log. */
+    inFlight: Schema.optionalKey(Schema.Record(Schema.String, Schema.Array(Schema.Int))),
     /** Per follower that receives a snapshot in chunks, the offset that it needs next. */
     transfers: Schema.optionalKey(
       Schema.Record(Schema.String, Schema.Struct({ lastIncludedIndex: Schema.Int, offset: Schema.Int })),
@@ -65,6 +67,15 @@ const Role = Schema.TaggedUnion({
     /** The lease timer runs from when the leader `asked`. The lease is `held` once a majority has confirmed. */
     lease: Schema.Literals(["over", "asked", "held"]),
   },
+})
+
+const Retained = Schema.Struct({
+  /** The index and term of the entry before `log`. */
+  snapshot: Schema.Struct({ lastIncludedIndex: Schema.Int, lastIncludedTerm: Schema.Int }),
+  /** The last entries that the server's snapshot covers. */
+  log: Schema.Array(RaftLogEntry),
+  /** An earlier snapshot that a follower may still be receiving. */
+  outgoing: Schema.optionalKey(RaftSnapshot),
 })
 
 /** The constructors of servers, their reactions and their commands. */
@@ -92,6 +103,8 @@ export const server = machine({
      * deleted. `sessions.object` includes them.
      */
     recentWrites: RecentWrites,
+    /** The compacted entries that a leader keeps for lagging followers. */
+    retained: Schema.optionalKey(Retained),
   },
   messages: RaftClusterMessage,
   timers: ["election", "heartbeat", "lease"],
@@ -114,7 +127,12 @@ export const withField = <R extends object, K extends keyof R>(record: R, key: K
 export const including = (servers: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
   servers.includes(name) ? servers : [...servers, name].toSorted()
 
-type Log = Pick<State, "log" | "snapshot">
+/** Whether a follower has unsent entries, or more than one batch in flight. */
+export const isLagging = ({ behind, inFlight }: Leader, follower: string): boolean =>
+  behind?.includes(follower) === true || inFlight?.[follower] !== undefined
+
+/** Consecutive entries, with the index and term of the one before them. */
+export type Log = Pick<typeof Retained.Type, "log" | "snapshot">
 
 /** The index of the last entry. */
 export const lastIndex = ({ log, snapshot }: Log): number => snapshot.lastIncludedIndex + log.length

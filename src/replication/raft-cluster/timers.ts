@@ -6,7 +6,7 @@
 import { andThen } from "../../system/process/process.ts"
 import { hash } from "./hash.ts"
 import type { Settings } from "./options.ts"
-import { server, type State, type Step } from "./state.ts"
+import { server, type State, type Step, withField } from "./state.ts"
 
 const { cancelTimer, next, setTimer } = server
 
@@ -27,6 +27,10 @@ export const resetElectionTimer = ({ election, jitter, lastTerm, self }: Setting
 /** Becomes a follower. A leader drops its lease and its pending reads; their clients retry. */
 export const stepDown = (settings: Settings, state: State): Step =>
   andThen(
-    next({ ...state, role: { _tag: "Follower" } }, cancelTimer("heartbeat"), cancelTimer("lease")),
+    next(
+      { ...withField(state, "retained", undefined), role: { _tag: "Follower" } },
+      cancelTimer("heartbeat"),
+      cancelTimer("lease"),
+    ),
     (state) => resetElectionTimer(settings, state),
   )

@@ -9,7 +9,13 @@ import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
 
 /** The defaults of `raftCluster`. */
-export const extended = { preVote: true, checkQuorum: true, stickyLeader: true, learners: true } as const
+export const extended = {
+  preVote: true,
+  checkQuorum: true,
+  stickyLeader: true,
+  learners: true,
+  pipelining: true,
+} as const
 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
 

@@ -51,6 +51,7 @@ import { configurationRows, type PropertySource, type Timing } from "../../confi
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import { type InitialDisks, withInitialDisks } from "./initial-disks.ts"
+import { withMembershipInputs } from "./membership-inputs.ts"
 import { stepsWhen } from "./steps-when.ts"
 
 /** The constants of a configuration. */
@@ -66,7 +67,13 @@ export const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Raft as in figure 2 of the paper. Most configurations check these rules alone, which keeps them small. */
-export const basicRaft = { preVote: false, checkQuorum: false, stickyLeader: false, learners: false } as const
+export const basicRaft = {
+  preVote: false,
+  checkQuorum: false,
+  stickyLeader: false,
+  learners: false,
+  pipelining: false,
+} as const
 
 /** The faults, the network and the options of a cluster. */
 export interface Scenario extends Timing {
@@ -79,6 +86,8 @@ export interface Scenario extends Timing {
   /** The initial configuration, and the number of membership changes. */
   readonly members?: ReadonlyArray<string>
   readonly changes?: number
+  /** Whether changes use `addServer` and `removeServer`, instead of `change`. */
+  readonly isIdempotent?: boolean
   /** The initial disk contents. By default, disks are empty. */
   readonly past?: InitialDisks
   /** Whether a ghost records broken rules: those of the clients if they are seeking, otherwise those of the servers. */
@@ -114,6 +123,7 @@ const clusters = (
     takesSnapshots = false,
     members,
     changes = 0,
+    isIdempotent = false,
     options = {},
     bounds,
     obsolete = false,
@@ -148,7 +158,7 @@ const clusters = (
   }
   return system({
     ...definition,
-    processes: past === undefined ? definition.processes : withInitialDisks(definition.processes, past),
+    processes: withInitialDisks(withMembershipInputs(definition.processes, isIdempotent), past ?? {}),
     ghosts: { simulated, ...watching },
   })
 }
