@@ -22,7 +22,7 @@
  *
  * **Costs** two numbers per backend, and no extra requests.
  *
- * **Differences from Envoy.** A sole member is never ejected. The statistical methods (success rate, failure
+ * **Differences from Envoy.** A sole member is ejected only at 100 %. The statistical methods (success rate, failure
  * percentage) are not implemented.
  *
  * @module

@@ -28,7 +28,7 @@ export const clusterMutants = [
   mutant(
     "what was found is not noted for a checkpoint",
     SET,
-    "if (this.asked !== undefined) this.writer?.note(this.asked)",
+    "if (this.pending !== undefined) this.writer?.buffer(this.pending)",
   ),
   mutant(
     "the initial states count once for each runner",
@@ -38,25 +38,25 @@ export const clusterMutants = [
   mutant(
     "a level is over while another runner still asks",
     SESSION,
-    "if (hasAsked) continue",
-    "if (hasAsked && !frontier.isResting) continue",
+    "if (hadLookUps) continue",
+    "if (hadLookUps && !frontier.isIdle) continue",
   ),
   mutant(
     "all is explored when one runner has no states",
     SESSION,
-    "this.told.every(({ queue }) => queue === 0)",
-    "this.told.some(({ queue }) => queue === 0)",
+    "this.statuses.every(({ queue }) => queue === 0)",
+    "this.statuses.some(({ queue }) => queue === 0)",
   ),
   mutant(
     "a violation ends the search only where all have one",
     SESSION,
-    "this.told.some(({ isViolated })",
-    "this.told.every(({ isViolated })",
+    "this.statuses.some(({ isViolated })",
+    "this.statuses.every(({ isViolated })",
   ),
   mutant(
     "states that were given keep the numbers of the giver",
     SESSION,
-    "(from, state) => traces.far(from, state)",
+    "(from, state) => traces.addRemote(from, state)",
     "(_, state) => state + 0 * traces.count",
   ),
   mutant(
@@ -70,7 +70,7 @@ export const clusterMutants = [
     "[...before.steps, ...steps]",
     "[...steps, ...before.steps]",
   ),
-  mutant("what the others have counted is left out", SEARCH, "      enter(exploration, other)\n"),
+  mutant("what the others have counted is left out", SEARCH, "      mergeCounts(exploration, other)\n"),
   mutant(
     "that another runner was cut off at a depth is no reason to be incomplete",
     SEARCH,

@@ -306,7 +306,10 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
       )
     }
     const translation = Object.hasOwn(own, f) ? own[f] : undefined
-    if (name === "queue" && f === "drain") return drainEvent({ f, process, reject, type, value: given })
+    if (name === "queue" && f === "drain") {
+      if (independent) return reject("f", ":drain is not supported with independent keys; record each :dequeue instead")
+      return drainEvent({ f, process, reject, type, value: given })
+    }
     if (translation === undefined) {
       return reject("f", `a ${name} has no :${f}; expected one of: ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
     }

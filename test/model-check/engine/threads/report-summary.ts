@@ -7,6 +7,7 @@ import type { ExplicitSearch } from "../../../../model-check/engine/explore/expl
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
+import type { Trace } from "../../../../src/model/trace.ts"
 
 /** Milliseconds after which threads on a small model count as deadlocked. No timer can end a test that never yields. */
 const DEADLOCK_TIMEOUT = 60_000
@@ -28,6 +29,9 @@ export const runToEnd = (search: ExplicitSearch | ParallelSearch): Report => {
   return search.report()
 }
 
+/** Stuttering forever counts as one step, as in the engine, which may choose either of two equally long lassos. */
+const lengthOf = ({ loop, steps }: Trace): number => steps.length + Number(loop === steps.length - 1)
+
 /** The parts of a report that depend neither on scheduling nor on caching. */
 export const reportSummary = (
   { coverage, depth, distinct, generated, outside, properties, stuttering, verdict, ...report }: Report,
@@ -39,7 +43,7 @@ export const reportSummary = (
   vacuous: report.vacuous,
   enabled: coverage.map(({ enabled }) => enabled),
   fresh: coverage.reduce((sum, { fresh }) => sum + fresh, 0),
-  properties: properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length]),
+  properties: properties.map(({ name, trace, verdict }) => [name, verdict, trace && lengthOf(trace)]),
 })
 
 /** The summary of a search, or the tag of its model error. */

@@ -138,8 +138,10 @@ describe.each<[string, BalancerSubject["policy"], Bugs]>([
     return vi.mocked(loadBalancing).mock.lastCall![0].balancer
   }
 
-  it("passes its kit", async () => {
-    expect((await references.balancer(balancerOf(), policy, { effort: all ? 1 : 0.3 })).report).toMatch(/^\w+ passed/)
+  it("passes its kit, apart from its documented limitation", async () => {
+    // HAProxy is inexact for weights in the ratio 2:3:3 (`short-3-3-2`), which only the full effort draws.
+    const expected = all && suite === "haproxy-round-robin" ? /fairShare is violated.*\[ 4, 6, 6 \]/s : /^\w+ passed/
+    expect((await references.balancer(balancerOf(), policy, { effort: all ? 1 : 0.3 })).report).toMatch(expected)
   })
 
   it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
