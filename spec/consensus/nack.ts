@@ -168,7 +168,7 @@ export const multiPaxosNacks = (
       response._tag === "Preempted"
         ? response.ballot > ballot
         : request._tag === "Prepare"
-        ? response._tag === "Promise" && response.ballot === ballot
+        ? (response._tag === "Promise" || response._tag === "PartialPromise") && response.ballot === ballot
         : response._tag === "Accepted" && response.ballot === ballot && response.slot === request.slot
     )
   }

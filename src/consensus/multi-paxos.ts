@@ -15,7 +15,7 @@
  *
  * A server rejects a ballot below its promise with a *nack* that carries the promised ballot. The preempted leader
  * abandons its ballot, and later picks a higher one. A promise includes votes only for the slots whose outcome the
- * candidate does not know.
+ * candidate does not know, and travels in batches if it is large.
  *
  * **Guarantees** that the logs of two servers never conflict, and that the service is linearizable. This holds for any
  * number of leaders, with messages lost, duplicated, reordered or delayed, and with any number of crashes. Each request
@@ -53,8 +53,9 @@
  *
  * No process waits for the notification that an entry is chosen, or for the other servers to log it. The leader writes
  * its own vote before sending the proposal, although it could do both concurrently. The log is forced even though a
- * quorum has voted, so that a recovering server need not ask which entries are chosen. A heartbeat retransmits
- * everything that may have been lost, so its cost grows with the log.
+ * quorum has voted, so that a recovering server need not ask which entries are chosen. An acknowledged heartbeat
+ * costs 3 (*n* − 1) messages, and the election timeout must exceed its period plus a round trip. A plain one repeats the
+ * whole log.
  *
  * **Not implemented** are several features of production systems (Chandra, Griesemer and Redstone, *Paxos made live*,
  * PODC 2007, section 5; Ongaro, *Consensus: bridging theory and practice*, 2014, chapters 4 to 6):
@@ -66,7 +67,7 @@
  * - *pipelining and batching*: concurrent requests from one client, or several requests in one slot.
  *
  * **The exhaustively checked configurations** are small: three servers (two where a request must appear twice in the
- * log, five with one leader), with up to three candidacies, two clients and two requests. They allow one crash of a
+ * log, five with up to two leaders), with up to three candidacies, two clients and two requests. They allow one crash of a
  * server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
  * duplication; on unordered or FIFO channels. Fuzzing covers five servers, three leaders, three clients and four
  * crashes.
@@ -97,8 +98,8 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  *
  * @param definition - the replicated `object`, and the `operations` that clients may request; the `quorums`; `rounds`:
  *   the maximum candidacies of each server; `requests`: the number of requests of each client; `contacts`: the servers
- *   that each client sends to (default: all); `negativeAnswers`: whether servers send nacks (default: true); the
- *   `network`; optional `faults`; an optional `recording` of the history.
+ *   that each client sends to (default: all); `negativeAnswers`, `acknowledgedHeartbeats` and `batchBytes`, as for
+ *   {@link multiPaxosServer}; the `network`; optional `faults`; an optional `recording` of the history.
  *
  * @category Multi-Paxos
  * @example
@@ -127,6 +128,8 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     readonly requests: ReadonlyArray<Budget>
     readonly contacts?: ReadonlyArray<ReadonlyArray<string>>
     readonly negativeAnswers?: boolean
+    readonly acknowledgedHeartbeats?: boolean
+    readonly batchBytes?: number
     readonly network: Network
     readonly faults?: Faults
     readonly recording?: R
@@ -135,7 +138,6 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
   const {
     contacts,
     faults = {},
-    negativeAnswers = true,
     network,
     object,
     operations,
@@ -143,6 +145,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     recording,
     requests,
     rounds,
+    ...options
   } = knownOptions(
     "multiPaxos",
     definition,
@@ -154,6 +157,8 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
       "requests",
       "contacts",
       "negativeAnswers",
+      "acknowledgedHeartbeats",
+      "batchBytes",
       "network",
       "faults",
       "recording",
@@ -164,7 +169,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     name: "Multi-Paxos",
     processes: [
       ...servers.map((self, index) =>
-        named(self, multiPaxosServer({ self, quorums, object, rounds: rounds[index]!, negativeAnswers }))
+        named(self, multiPaxosServer({ ...options, self, quorums, object, rounds: rounds[index]! }))
       ),
       ...names("c", requests.length).map((name, index) =>
         named(name, multiPaxosClient({ servers: contacts?.[index] ?? servers, operations, requests: requests[index]! }))

@@ -3,6 +3,10 @@
  * and Cowling, *Viewstamped Replication Revisited* (2012), section 4.5, states the problem. Here the client reserves
  * numbers in blocks, with one forced write per block.
  *
+ * A client that has lost its disk continues from the time in microseconds, which is above all its earlier numbers unless
+ * it reserved a million per second. With `maxSessions`, clients adopt each other's numbers, so their clocks must differ
+ * by less than the time that a restart takes.
+ *
  * These are transitions of the state alone. Each client adds its own routing and retries.
  *
  * @module
@@ -12,6 +16,12 @@ import { PROBE } from "./sessions.ts"
 
 /** The numbers that a client may use without having written `reserved`. Logs of release 0.3.0 have no such field. */
 const FIRST_BLOCK = 1_000_000_000
+
+/** Greater numbers derive from a clock. */
+const FIRST_TIMESTAMP = 1e15
+
+/** The largest block of such numbers. It lasts a millisecond, so that restarts do not outrun the clock. */
+const TIMESTAMP_BLOCK = 1_000
 
 /** The volatile fields of a client. */
 export const clientSessionFields = {
@@ -60,11 +70,12 @@ export const clientSession = ({ block = 1_000_000, expires, maxOperations, needs
   /** Gives an operation the next sequence number. */
   const numbered = <S extends ClientSession>(state: S, operation: Schema.Json): S => {
     const sequence = sessionOf(state).last + 1
+    const size = sequence > FIRST_TIMESTAMP ? Math.min(block, TIMESTAMP_BLOCK) : block
     return {
       ...state,
       asked: { sequence, operation },
       waiting: true,
-      ...sequence > (state.reserved ?? FIRST_BLOCK) && { reserved: sequence - 1 + block },
+      ...sequence > (state.reserved ?? FIRST_BLOCK) && { reserved: sequence - 1 + size },
       ...state.session && { session: { ...state.session, last: sequence } },
     }
   }
@@ -78,6 +89,12 @@ export const clientSession = ({ block = 1_000_000, expires, maxOperations, needs
     /** The state after a crash: the rest of the reserved block is skipped. */
     restarted: <S extends ClientSession>(state: S): S => {
       const { reserved = FIRST_BLOCK } = state
+      return { ...state, reserved, session: { last: reserved, operations: 0, isOpen: false } }
+    },
+
+    /** The state on a disk that replaced a lost one at this time. */
+    afterDataLoss: <S extends ClientSession>(state: S, time: number): S => {
+      const reserved = Math.max(state.reserved ?? 0, time)
       return { ...state, reserved, session: { last: reserved, operations: 0, isOpen: false } }
     },
 
@@ -107,10 +124,15 @@ export const clientSession = ({ block = 1_000_000, expires, maxOperations, needs
     },
 
     /** Handles a `SessionExpired`. */
-    expired: <S extends ClientSession>(state: S, { upTo }: { readonly upTo: number }): SessionStep<S> | undefined => {
+    expired: <S extends ClientSession>(
+      state: S,
+      { highest, upTo }: { readonly upTo: number; readonly highest?: number },
+    ): SessionStep<S> | undefined => {
       const { asked, waiting } = state
       if (!waiting || asked === null || asked.sequence > upTo || !needsSession(asked.operation)) return undefined
-      if (asked.sequence === PROBE) return { _tag: "Send", state: numbered(above(state, upTo), asked.operation) }
+      if (asked.sequence === PROBE) {
+        return { _tag: "Send", state: numbered(above(state, highest ?? upTo), asked.operation) }
+      }
       // An earlier copy of the request may have been executed, so retrying under a new number could execute it twice.
       return { _tag: "Reply", state: { ...above(state, upTo), waiting: false }, result: { _tag: "SessionExpired" } }
     },

@@ -6,6 +6,7 @@
 import { Effect, Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
+import { survivingDataLoss } from "../system/process/data-loss.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
@@ -23,7 +24,11 @@ export const ServiceMessage = Schema.TaggedUnion({
   /** The result of the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
   /** The client has no session. Its requests numbered up to `upTo` are rejected; they may have been executed before. */
-  SessionExpired: { upTo: Schema.Int },
+  SessionExpired: {
+    upTo: Schema.Int,
+    /** The greatest sequence number of any live session, if it exceeds `upTo`. A new session starts above it. */
+    highest: Schema.optionalKey(Schema.Int),
+  },
 })
 
 /**
@@ -55,7 +60,8 @@ const client = (first: ReplicaView) =>
  * A client that runs one operation at a time (input `ask`) and replies with its result. If the view changes while a
  * request is outstanding, it retries in the new view with the same sequence number, so the servers can deduplicate it.
  *
- * The client may crash and restart: it never reuses a sequence number. A client that loses its disk needs a new name.
+ * The client may crash and restart: it never reuses a sequence number. That also holds if the runtime
+ * starts it without its disk (`acceptDataLoss`), but it then knows only the first view until the next is announced.
  *
  * @param definition - the first `view`; the workload ({@link ServiceRequests}); `serverFor`, which picks the member
  *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); and `needsSession`, which is false
@@ -112,7 +118,7 @@ export const serviceClient = (
   const perform = (step: SessionStep<State> | undefined) =>
     step === undefined ? ignore : step._tag === "Send" ? transmit(step.state) : next(step.state, reply(step.result))
 
-  return process({
+  const rules = process({
     initial: { view: first, asked: null, waiting: false },
     restart: (state) => next(session.restarted(state)),
     inputs: {
@@ -127,4 +133,5 @@ export const serviceClient = (
       NewView: (state, { view }) => view.number <= state.view.number ? ignore : transmit({ ...state, view }),
     },
   })
+  return survivingDataLoss(rules, session.afterDataLoss)
 }

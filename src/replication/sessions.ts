@@ -11,11 +11,16 @@
  * bound of Liskov, Shrira and Wroclawski, *Efficient At-Most-Once Messages Based on Synchronized Clocks* (1991), with
  * sequence numbers for timestamps.
  *
+ * A new client starts above the numbers of all live sessions, at the cost of a round trip. The bound then reaches its
+ * first request only if more than `maxSessions` other clients are served first.
+ *
  * @module
  */
 import { Schema } from "effect"
+import { tryApply } from "../history/failed-operation.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { maximum } from "../model/values/extremes.ts"
 import { show } from "../model/values/show.ts"
 
 /**
@@ -109,7 +114,8 @@ export const isApplied = ({ answers, expiry }: Sessions, { client, sequence }: R
   (answers[client]?.sequence ?? expiry?.upTo ?? 0) >= sequence
 
 /**
- * Applies a request, unless it is a duplicate or may belong to an expired session.
+ * Applies a request, unless it is a duplicate or may belong to an expired session. An operation that throws leaves the
+ * object unchanged, and its result is `{ _tag: "OperationFailed", error }`.
  *
  * @example
  * ```ts
@@ -125,13 +131,13 @@ export const isApplied = ({ answers, expiry }: Sessions, { client, sequence }: R
  * @category Sessions
  */
 export const applyOnce = (
-  { apply }: SequentialObject<any, any, any>,
+  replicated: SequentialObject<any, any, any>,
   sessions: Sessions,
   request: ClientRequest,
 ): Sessions => {
   if (isApplied(sessions, request)) return sessions
   const { client, operation, sequence } = request
-  const [object, result] = apply(sessions.object, operation)
+  const [object, result] = tryApply(replicated, sessions.object, operation)
   const answers = { ...sessions.answers, [client]: { sequence, result } }
   const { expiry } = sessions
   if (expiry === undefined) return { object, answers }
@@ -144,10 +150,12 @@ export const applyOnce = (
 }
 
 /** The message for a client whose request {@link isApplied}: its latest result, or that it has no session. */
-export const latestResponse = ({ answers, expiry }: Sessions, client: string) =>
-  Object.hasOwn(answers, client)
-    ? { _tag: "Response", ...answers[client]! } as const
-    : { _tag: "SessionExpired", upTo: expiry?.upTo ?? 0 } as const
+export const latestResponse = ({ answers, expiry }: Sessions, client: string) => {
+  if (Object.hasOwn(answers, client)) return { _tag: "Response", ...answers[client]! } as const
+  const upTo = expiry?.upTo ?? 0
+  const highest = maximum([upTo, ...Object.values(answers).map(({ sequence }) => sequence)])
+  return { _tag: "SessionExpired", upTo, ...highest > upTo && { highest } } as const
+}
 
 /** The {@link latestResponse} for an applied request, or nothing if a later request of the client has superseded it. */
 export const responseTo = (sessions: Sessions, { client, sequence }: RequestId) => {

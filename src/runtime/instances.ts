@@ -66,6 +66,8 @@ export interface RecordedEvent {
 export interface World {
   /** The time, in ticks. */
   readonly now: () => number
+  /** If the log replaces a lost one: since when, in microseconds. */
+  readonly replacedAt: number | undefined
   /** Persists the changed entries of an instance: see {@link StoredEntries}. */
   readonly persist: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void
   /** Counts a step. The event is built only if tracing is on. */
@@ -233,9 +235,14 @@ export class Instances {
     }
   }
 
+  #repaired(state: unknown): any {
+    const { replacedAt } = this.#world
+    return replacedAt === undefined ? state : this.#process.afterDataLoss?.(state, replacedAt) ?? state
+  }
+
   /** Creates an instance and runs the process's start step. The creation is a forced write. */
   begin(name: string): void {
-    const { start } = this.#process
+    const start = { ...this.#process.start, state: this.#repaired(this.#process.start.state) }
     const instance = this.#create(name)
     const now = this.#world.now()
     const sends = this.#applyStep(name, instance, realStep(this.#processes, this.#name, start.state, start), now)
@@ -252,11 +259,12 @@ export class Instances {
    */
   restart(name: string, entries: StoredEntries): void {
     const { log, waiting } = this.#log.read(name, entries)
-    const state = recovered(this.#process, { ...this.#process.start.state, ...log })
+    const stored = recovered(this.#process, { ...this.#process.start.state, ...log })
+    const state = this.#repaired(stored)
     // Format 1 stored an instance as one entry, so such an instance must be rewritten in full.
     const instance: Instance = {
       state,
-      persisted: entries.size > 1 ? state : undefined,
+      persisted: entries.size > 1 ? stored : undefined,
       timers: new Map(),
       waiting,
       requested: new Set(),

@@ -161,7 +161,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     answerPeers(stamps),
   )
   const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
-  if (tolerance.acceptsLoss) {
+  if (tolerance.acceptsLoss && !definition.processes.some((one) => one.name === name && one.process.afterDataLoss)) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
   }
   const channels = new Channels(
@@ -190,6 +190,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 
   const world: World = {
     now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
+    replacedAt: journal.stamp.replaces ? journal.stamp.log : undefined,
     persist: (instance, changes, isForced) => journal.putEntries(instance, changes, isForced),
     record: (instance, event) => {
       journal.count()

@@ -23,6 +23,7 @@ import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suit
 import { omitting } from "../configuration-rows.ts"
 import { becomes } from "../progress.ts"
 import { suite } from "../shipped-suite.ts"
+import { flowControl } from "./multi-paxos/flow-control.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
 import { seededBugs } from "./multi-paxos/sabotage.ts"
 import {
@@ -201,6 +202,7 @@ export const multiPaxosSuite: Suite = suite({
       "everybodyIsAnswered",
       4,
     ),
+    ...flowControl,
     ...seededBugs,
   ],
 })

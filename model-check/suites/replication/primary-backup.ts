@@ -254,7 +254,10 @@ export const primaryBackupSuite: Suite = suite({
       holds("client-restarts", writes, claiming(clientRestarts, safe, finish), 573, 1250, 18),
       "clientRestart + crashStop",
     ),
-    covering(holds("sessions-expire", expiring, claiming(expires, safe, finish), 351, 721, 13), "expiry + duplication"),
+    covering(
+      holds("sessions-expire", expiring, claiming(expires, safe, finish), 539, 1099, 13),
+      "expiry + duplication",
+    ),
     covering(
       holds("primary-fails-after-join", writes, claiming(afterJoin, safe, answers), 13745, 55423, 32),
       "join + crashStop",

@@ -4,6 +4,7 @@
  * @module
  */
 import type { MachineRole } from "../../system/composition/role.ts"
+import { fitting } from "../../system/process/message-size.ts"
 import { ignore } from "../../system/process/process.ts"
 import type { SlotVote } from "./message.ts"
 import { server, type State } from "./state.ts"
@@ -24,8 +25,9 @@ export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<Sl
  * The acceptor role of a server.
  *
  * @param negativeAnswers - whether it sends a nack to a leader whose ballot is too low.
+ * @param batchBytes - the size limit of the votes in one message.
  */
-export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> => {
+export const acceptor = (negativeAnswers: boolean, batchBytes: number): MachineRole<typeof server> => {
   const nack = (state: State, from: string) =>
     negativeAnswers ? next(state, send(from, { _tag: "Preempted", ballot: state.promised })) : ignore
 
@@ -38,7 +40,12 @@ export const acceptor = (negativeAnswers: boolean): MachineRole<typeof server> =
         // have been lost.
         if (state.votes.some((vote) => vote.ballot === ballot)) return next(after)
         const votes = state.votes.filter((vote) => vote.slot >= slot)
-        return next(after, send(from, { _tag: "Promise", ballot, votes }))
+        const batch = fitting(votes, batchBytes)
+        if (batch.length === votes.length) return next(after, send(from, { _tag: "Promise", ballot, votes }))
+        return next(
+          after,
+          send(from, { _tag: "PartialPromise", ballot, votes: batch, slot: votes[batch.length]!.slot }),
+        )
       },
       Accept: (state, { ballot, entry, slot }, { from }) =>
         ballot < state.promised ? nack(state, from) : next(

@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { survivingDataLoss } from "../../system/process/data-loss.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { LogMessage } from "./message.ts"
@@ -14,6 +15,8 @@ const client = machine({
   durable: {
     /** Its last request. */
     asked: Schema.NullOr(LogMessage.cases.Request),
+    /** After the loss of its disk: its sequence numbers are above this one. */
+    floor: Schema.optionalKey(Schema.Int),
   },
   volatile: {
     /** Whether that request is outstanding. */
@@ -63,11 +66,11 @@ export const multiPaxosClient = (definition: {
   type State = MachineState<typeof client>
 
   /** Sends a request to the servers, for the first time or as a retry. */
-  const transmit = (asked: NonNullable<State["asked"]>) =>
-    next({ asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
-  const retransmit = ({ asked }: State) => asked === null ? ignore : transmit(asked)
+  const transmit = (state: State, asked: NonNullable<State["asked"]>) =>
+    next({ ...state, asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
+  const retransmit = (state: State) => state.asked === null ? ignore : transmit(state, state.asked)
 
-  return process({
+  const rules = process({
     initial: { asked: null, waiting: false },
     receive: {
       Response: (state, { result, sequence }) =>
@@ -78,10 +81,14 @@ export const multiPaxosClient = (definition: {
     timers: { retry: retransmit },
     restart: retransmit,
     inputs: {
-      ask: input({ operation: operations }, ({ asked, waiting }, { operation }) => {
-        const sequence = (asked?.sequence ?? 0) + 1
-        return waiting || sequence > maxRequests ? ignore : transmit({ _tag: "Request", sequence, operation })
+      ask: input({ operation: operations }, (state, { operation }) => {
+        const { asked, floor = 0, waiting } = state
+        const sequence = (asked?.sequence ?? floor) + 1
+        return waiting || sequence - floor > maxRequests
+          ? ignore
+          : transmit(state, { _tag: "Request", sequence, operation })
       }),
     },
   })
+  return survivingDataLoss(rules, (state, floor) => state.floor === floor ? state : { ...state, asked: null, floor })
 }

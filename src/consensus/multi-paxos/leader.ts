@@ -1,8 +1,7 @@
 /**
  * The leader and candidate roles of Multi-Paxos: a single-decree Paxos proposer that acts in all slots together.
  *
- * Three things are not in the papers. A leader or candidate sends heartbeats, which also retransmit whatever may have
- * been lost. A follower resets its election timer on each heartbeat. `rounds` bounds the number of candidacies.
+ * The papers have no election timer, and no bound on the number of candidacies (`rounds`).
  *
  * @module
  */
@@ -18,15 +17,17 @@ import type { ChosenEntry, LogEntry } from "./message.ts"
 import { isKnown, learn, responseFor } from "./replica.ts"
 import { server, type State, type Step } from "./state.ts"
 
-const { broadcast, cancelTimer, next, setTimer } = server
+const { broadcast, cancelTimer, next, send, setTimer } = server
 
 /** The follower, candidate and leader roles of a server. */
-export const leader = ({ object, quorums, rounds, self }: {
+export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
   /** The maximum number of candidacies. */
   readonly rounds: number
+  /** Whether a candidate keeps its ballot until it is preempted. */
+  readonly keepsBallot: boolean
 }): MachineRole<typeof server> => {
   const peers = quorums.members.filter((name) => name !== self)
 
@@ -117,6 +118,22 @@ export const leader = ({ object, quorums, rounds, self }: {
         const promised = [...role.promised, from].toSorted()
         return lead({ ...state, role: { ...role, promised, votes: withVotes(role.votes, votes) } })
       },
+      /** A candidate records a batch of votes and requests the next one, without counting the promise yet. */
+      PartialPromise: (state, { ballot, slot, votes }, { from }) => {
+        const { role } = state
+        if (role._tag !== "Candidate" || role.ballot !== ballot || slot <= (role.reportedBelow?.[from] ?? 0)) {
+          return ignore
+        }
+        // Each batch is requested only after the previous one has arrived, so the final `Promise` leaves no gap.
+        const reportedBelow = { ...role.reportedBelow, [from]: slot }
+        return andThen(
+          next(
+            { ...state, role: { ...role, reportedBelow, votes: withVotes(role.votes, votes) } },
+            send(from, { _tag: "Prepare", ballot, slot }),
+          ),
+          resetElectionTimer,
+        )
+      },
       Accepted: (state, { ballot, slot }, { from }) => {
         const { role } = state
         if (role._tag !== "Leader" || role.ballot !== ballot) return ignore
@@ -132,6 +149,8 @@ export const leader = ({ object, quorums, rounds, self }: {
     },
     timers: {
       election: (state) => {
+        // A candidate that cannot receive would otherwise preempt the leader on every timeout.
+        if (keepsBallot && state.role._tag === "Candidate") return resetElectionTimer(state)
         const rank = quorums.members.indexOf(self)
         // The lowest of its own ballots that exceeds its promise.
         const round = Math.ceil((state.promised + 1 - rank) / quorums.members.length)
@@ -146,19 +165,6 @@ export const leader = ({ object, quorums, rounds, self }: {
           ),
           resetElectionTimer,
           lead,
-        )
-      },
-      heartbeat: (state) => {
-        const { role } = state
-        if (role._tag === "Follower") return ignore
-        const { ballot, slot } = role
-        const repeated = [setTimer("heartbeat"), ...broadcast(peers, { _tag: "Prepare", ballot, slot })]
-        if (role._tag === "Candidate") return next(state, repeated)
-        return next(
-          state,
-          repeated,
-          role.proposals.flatMap(({ entry, slot }) => broadcast(peers, { _tag: "Accept", ballot, slot, entry })),
-          state.log.flatMap((entry, slot) => broadcast(peers, { _tag: "Chosen", slot, entry })),
         )
       },
     },

@@ -49,10 +49,12 @@ export const LogMessage = Schema.TaggedUnion({
   Request: { sequence: Schema.Int, operation: Schema.Json },
   /** The response to the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-  /** Phase 1a, for this slot and all later ones. The candidate knows the outcome of the earlier slots. */
+  /** Phase 1a, for this slot and all later ones. Of earlier slots, the candidate has the outcome or this peer's votes. */
   Prepare: { ballot: Schema.Int, slot: Schema.Int },
   /** Phase 1b: a server promises, and reports its latest vote in each of these slots. */
   Promise: { ballot: Schema.Int, votes: Schema.Array(SlotVote) },
+  /** Phase 1b, if the votes exceed one batch: those below `slot`. The candidate requests the others with a `Prepare`. */
+  PartialPromise: { ballot: Schema.Int, votes: Schema.Array(SlotVote), slot: Schema.Int },
   /** Phase 2a, for one slot. */
   Accept: { ballot: Schema.Int, slot: Schema.Int, entry: LogEntry },
   /** Phase 2b, for one slot. */
@@ -61,4 +63,8 @@ export const LogMessage = Schema.TaggedUnion({
   Preempted: { ballot: Schema.Int },
   /** An entry is chosen. */
   Chosen: { slot: Schema.Int, entry: LogEntry },
+  /** A leader or candidate has this many entries in its log. */
+  Heartbeat: { chosen: Schema.Int },
+  /** The response to a `Heartbeat`, with the slots from `start` to before `end` that the server has not applied. */
+  HeartbeatAck: { missing: Schema.optionalKey(Schema.Struct({ start: Schema.Int, end: Schema.Int })) },
 })

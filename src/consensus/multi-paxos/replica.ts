@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { tryApply } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import type { MachineCommand } from "../../system/process/machine.ts"
@@ -28,13 +29,13 @@ const { next, send } = server
  * ```
  */
 export const applyEntry = (
-  { apply }: SequentialObject<any, any, any>,
+  replicated: SequentialObject<any, any, any>,
   applied: Applied,
   entry: LogEntry,
 ): Applied => {
   if (entry._tag === "Noop" || (applied.answers[entry.client]?.sequence ?? 0) >= entry.sequence) return applied
   const { client, operation, sequence } = entry
-  const [object, result] = apply(applied.object, operation)
+  const [object, result] = tryApply(replicated, applied.object, operation)
   return { object, answers: { ...applied.answers, [client]: { sequence, result } } }
 }
 

@@ -4,11 +4,14 @@
  * @module
  */
 import type { SequentialObject } from "../../history/sequential-object.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { show } from "../../model/values/show.ts"
 import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
 import { acceptor } from "./acceptor.ts"
+import { heartbeats } from "./heartbeats.ts"
 import { leader } from "./leader.ts"
 import { nothingApplied, replica } from "./replica.ts"
 import { server } from "./state.ts"
@@ -19,8 +22,10 @@ import { server } from "./state.ts"
  *
  * @param definition - `self`: its name; `quorums`, whose members are all the servers; `object`: the replicated state
  *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `negativeAnswers`: whether it rejects a
- *   low ballot with a nack that carries its promise (default: true).
- * @throws InvalidBudget
+ *   low ballot with a nack that carries its promise (default: true); `acknowledgedHeartbeats`: whether it retransmits
+ *   only what a peer reports missing (default: true if `rounds` is unbounded; it multiplies the states of a bounded
+ *   model); `batchBytes`: the size limit of a promise and of such a retransmission (default: 256 KiB).
+ * @throws InvalidBudget; InvalidDefinition if `batchBytes` is not positive.
  *
  * @category Multi-Paxos
  * @example
@@ -40,12 +45,21 @@ export const multiPaxosServer = (definition: {
   readonly object: SequentialObject<any, any, any>
   readonly rounds?: Budget
   readonly negativeAnswers?: boolean
+  readonly acknowledgedHeartbeats?: boolean
+  readonly batchBytes?: number
 }) => {
-  const { negativeAnswers = true, object, quorums, rounds = "unbounded", self } = knownOptions(
+  const { batchBytes = 2 ** 18, negativeAnswers = true, object, quorums, rounds = "unbounded", self } = knownOptions(
     "multiPaxosServer",
     definition,
-    ["self", "quorums", "object", "rounds", "negativeAnswers"],
+    ["self", "quorums", "object", "rounds", "negativeAnswers", "acknowledgedHeartbeats", "batchBytes"],
   )
+  if (!(batchBytes > 0)) {
+    throw new InvalidDefinition({ reason: `batchBytes is ${show(batchBytes)}; give a positive number` })
+  }
+  const { acknowledgedHeartbeats = rounds === "unbounded" } = definition
+  // Without nacks, a timeout is the only sign that a ballot is too low.
+  const keepsBallot = acknowledgedHeartbeats && negativeAnswers
+  const peers = quorums.members.filter((name) => name !== self)
   const maxRounds = atMost("rounds", rounds)
   return server.process({
     initial: {
@@ -57,7 +71,12 @@ export const multiPaxosServer = (definition: {
       ahead: [],
       applied: nothingApplied(object),
     },
-    ...roles(leader({ self, quorums, object, rounds: maxRounds }), acceptor(negativeAnswers), replica(object)),
+    ...roles(
+      leader({ self, quorums, object, rounds: maxRounds, keepsBallot }),
+      heartbeats({ peers, acknowledgedHeartbeats, batchBytes }),
+      acceptor(negativeAnswers, batchBytes),
+      replica(object),
+    ),
     exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,
     observed: ["log", "promised"],
   })

@@ -21,6 +21,8 @@ const Role = Schema.TaggedUnion({
     slot: Schema.Int,
     promised: Schema.Array(Schema.String),
     votes: Schema.Array(SlotVote),
+    /** For each server that has sent a `PartialPromise`, the slot below which all its votes have arrived. */
+    reportedBelow: Schema.optionalKey(Schema.Record(Schema.String, Schema.Int)),
   },
   /** The proposals that are not chosen yet, each with the servers that have voted for it. */
   Leader: {

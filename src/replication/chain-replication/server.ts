@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { tryApply } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
@@ -153,7 +154,7 @@ export const chainServer = (
   }
 
   const read = (sessions: Sessions, { client, operation, sequence }: ClientRequest) =>
-    send(client, { _tag: "Response", sequence, result: object.apply(sessions.object, operation)[1] })
+    send(client, { _tag: "Response", sequence, result: tryApply(object, sessions.object, operation)[1] })
 
   /** Defers a message of a later view until the server enters that view, and drops one of an earlier view. */
   const inView = (state: State, view: number, react: (sessions: Sessions) => Reaction<State>): Reaction<State> => {

@@ -8,13 +8,13 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost } from "../../system/faults/budget.ts"
+import { survivingDataLoss } from "../../system/process/data-loss.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"
 import type { SessionLimit } from "../sessions.ts"
 import { NotLeader } from "./message.ts"
-import { withField } from "./state.ts"
 
 /**
  * The options of a client that finds the leader itself.
@@ -40,6 +40,8 @@ const client = machine({
     server: Schema.String,
     /** Present if the client has followed a hint since its retry timer was set. */
     isRedirected: Schema.optionalKey(Schema.Literal(true)),
+    /** The server that gave that hint. */
+    redirectedBy: Schema.optionalKey(Schema.String),
     ...clientSessionFields,
   },
   messages: Schema.Union([ServiceMessage, NotLeader]),
@@ -102,16 +104,17 @@ export const raftClient = (
   const request = ({ asked, server }: State) =>
     asked === null ? [] : [send(server, { _tag: "Request", view: 0, ...asked })]
 
-  const transmit = (state: State) =>
-    next(withField(state, "isRedirected", undefined), request(state), setTimer("retry", patience))
+  const withoutHint = ({ isRedirected: _, redirectedBy: __, ...state }: State): State => state
+
+  const transmit = (state: State) => next(withoutHint(state), request(state), setTimer("retry", patience))
 
   const perform = (step: SessionStep<State> | undefined) => {
     if (step === undefined) return ignore
     if (step._tag === "Send") return transmit(step.state)
-    return next(withField(step.state, "isRedirected", undefined), cancelTimer("retry"), reply(step.result))
+    return next(withoutHint(step.state), cancelTimer("retry"), reply(step.result))
   }
 
-  return process({
+  const rules = process({
     initial: { reserved: 0, server: servers[0] ?? "", asked: null, waiting: false },
     inputs: {
       ask: input({ operation: operations }, (state, { operation }) => {
@@ -128,16 +131,18 @@ export const raftClient = (
         if (!hints || !isCurrent || !servers.includes(leader)) return ignore
         // Hints may be stale, and two servers may name each other. So the client follows one hint per timeout.
         if (state.isRedirected) return ignore
-        const redirected: State = { ...state, server: leader, isRedirected: true }
+        const redirected: State = { ...state, server: leader, isRedirected: true, redirectedBy: from }
         return next(redirected, request(redirected), setTimer("retry", patience))
       },
     },
     timers: {
-      // The sequence number stays, so that the servers can deduplicate the request.
-      retry: (state) =>
-        state.waiting
-          ? transmit({ ...state, server: servers[(servers.indexOf(state.server) + 1) % servers.length] as string })
-          : ignore,
+      /** The client sends the same request to the next server in turn. */
+      retry: (state) => {
+        // A hint does not change the turn, or a deposed leader and its follower could keep the client between them.
+        const tried = servers.indexOf(state.redirectedBy ?? state.server)
+        return state.waiting ? transmit({ ...state, server: servers[(tried + 1) % servers.length]! }) : ignore
+      },
     },
   })
+  return survivingDataLoss(rules, session.afterDataLoss)
 }

@@ -267,6 +267,13 @@ export interface Process<
   readonly exhausted?: ((state: S) => boolean) | undefined
   /** Whether it ignores a message in this state and in all later ones. By default, no message is obsolete. */
   readonly obsolete?: ((state: S, message: any, context: { readonly from: string }) => boolean) | undefined
+  /**
+   * Repairs the state on each start from a log that replaces a lost one. `time` is that of the replacement, in
+   * microseconds since 1970; peers reject a time that goes back. Only the runtime calls it.
+   *
+   * @internal
+   */
+  readonly afterDataLoss?: (state: S, time: number) => S
   /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */

@@ -283,7 +283,7 @@ describe("Multi-Paxos", () => {
     run.settle()
     run.timers.delete("s2: election")
     run.timeout("s1", "heartbeat")
-    run.deliver()
+    run.settle()
     expect(run.timers).toContain("s2: election")
   })
 
@@ -322,6 +322,11 @@ describe("Multi-Paxos", () => {
     const other: SlotVote = { slot: 1, ballot: 2, entry: noop }
     expect(withVotes([low, other], [high])).toEqual([high, other])
     expect(withVotes([high], [other, low])).toEqual([high, other])
+  })
+
+  it.each([0, NaN])("rejects batchBytes = %s", (batchBytes) => {
+    expect(() => multiPaxosServer({ self: "s1", quorums: majority(["s1"]), object: counter, batchBytes }))
+      .toThrow(`batchBytes is ${batchBytes}; give a positive number`)
   })
 
   it("rejects a budget that is not a natural number", () => {

@@ -34,6 +34,15 @@ describe("a client of Raft that finds the leader itself", () => {
     expect(reaction(client, reaction(client, third.state, response(3)).state, ask)._tag).toBe("Ignored")
   })
 
+  it("tries every server, even if hints keep naming one that does not respond", () => {
+    const client = made({ servers: ["s0", "s1", "s2"] })
+    const timeout = { _tag: "Timer", timer: "retry" }
+    const hint = { _tag: "Message", message: { _tag: "NotLeader", sequence: 1, leader: "s0" } }
+    let { state } = client.start
+    const tried = [ask, timeout, hint, timeout].map((event) => (state = reaction(client, state, event).state).server)
+    expect(tried).toEqual(["s0", "s1", "s0", "s2"])
+  })
+
   it("uses the configured retry timeout", () => {
     const client = made({ patience: 50 })
     expect(reaction(client, client.start.state, ask).commands[1]).toMatchObject({ after: 50 })

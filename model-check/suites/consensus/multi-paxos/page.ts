@@ -67,6 +67,9 @@ export const multiPaxosPage: ProtocolPage = {
       roleOf(after, process) === "Leader"
         ? `${process} has a majority, and leads.`
         : `${process} receives a promise from ${from}.`,
+    PartialPromise: ({ from, process }) => `${process} receives a batch of votes from ${from}.`,
+    Heartbeat: ({ process }) => `${process} acknowledges a heartbeat.`,
+    HeartbeatAck: ({ from, process }) => `${process} learns what ${from} lacks.`,
     Accept: ({ after, message, process }) =>
       after.state[process].votes.some(({ ballot, slot }: any) => ballot === message.ballot && slot === message.slot)
         ? `${process} votes for ${entryLabel(message.entry)}.`
@@ -109,6 +112,9 @@ export const multiPaxosPage: ProtocolPage = {
     validity: "logs contain only requested operations",
     logIsChosen: "logs contain only chosen entries",
     "votes in slot 0": "votes are safe",
+    "votes in slot 1": "votes in the second slot are safe",
+    deafServerYields: "a server that cannot receive delays no election",
+    promisesFit: "a promise fits into a message",
     grows: "a log only grows",
     toldAlike: "a retry returns the same result",
     heardOnce: "each vote counts once",
@@ -146,6 +152,9 @@ export const multiPaxosPage: ProtocolPage = {
     "outbid-unaided": { fails: "Two candidates, without relying on redelivery" },
     "outbid-loss": { fails: "Two messages are lost during an election" },
     "answered-in-the-end": { fails: "Unbounded message loss" },
+    "acknowledged-heartbeats": { fails: "A crash and a lost message, with acknowledged heartbeats" },
+    "acknowledged-leader-change": { fails: "Two candidates, with acknowledged heartbeats" },
+    "promise-in-batches": { fails: "A promise exceeds one message" },
     "outbid-forever": {
       fails: "Two servers repeatedly become candidates",
       story: {

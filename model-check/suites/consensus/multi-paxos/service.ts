@@ -77,7 +77,8 @@ type Constants = ConstantsOf<typeof constants>
 
 type Servers = ReadonlyArray<string>
 
-const definitionOf = (
+/** The arguments of `multiPaxos` for some constants. */
+export const definitionOf = (
   {
     candidacies,
     clients,
@@ -145,7 +146,7 @@ export const consistentRetries: PropertySet = (service, { requests }) => ({
 export const acceptorsRespond: PropertySet = (service, { quorums }) => multiPaxosNacks(service, quorums.members)
 
 /** The properties that every configuration checks. */
-const always: PropertySet = (service, definition) => ({
+export const always: PropertySet = (service, definition) => ({
   ...multiDecree(service, definition),
   ...boundedServerState(service, definition.quorums.members),
   ...logWaits(service, {
@@ -283,7 +284,7 @@ const livenessModel = (
   bug?: Omit<Sabotage, "property">,
 ): Model<any> => {
   const { recording: _, ...given } = definitionOf(constants, majority)
-  const system = multiPaxos({ ...given, ...definition })
+  const system = multiPaxos({ ...given, acknowledgedHeartbeats: false, ...definition })
   const propertySets = (of: typeof system) => ({
     everybodyIsAnswered: allClientsGetResponses(of, names("c", constants.clients)),
   })

@@ -1,0 +1,92 @@
+/**
+ * The configurations and seeded bugs of acknowledged heartbeats, and of promises that travel in batches.
+ *
+ * @module
+ */
+import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
+import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/replication/step-rules.ts"
+import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "../../../../src/consensus/index.ts"
+import { type StateOf, system } from "../../../../src/index.ts"
+import type { ConstantsOf } from "../../../suite-definition/constant.ts"
+import { holds, violated } from "../../../suite-definition/suite.ts"
+import { countingOnRepeats } from "../../repeats.ts"
+import { type Sabotage, sabotage } from "../../sabotage.ts"
+import { always, base, type constants, definitionOf, leaderProgress, withNacks } from "./service.ts"
+
+type Message = typeof LogMessage.Type
+type Options = Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">
+
+const rules: Rules<StateOf<ReturnType<typeof multiPaxosServer>>> = {
+  // Timers are the only events of a server that cannot receive. Any other message would reset an election timer.
+  deafServerYields: (step) =>
+    step.event._tag !== "Timer" || step.before.role._tag === "Follower" ||
+    sentIn<Message>(step).every(({ _tag }) => _tag === "Heartbeat"),
+  promisesFit: (step) => sentIn<Message>(step).every((message) => !("votes" in message) || message.votes.length <= 1),
+}
+
+const modelOf = (options: Options, rule: string, bug?: Sabotage) => (given: ConstantsOf<typeof constants>) => {
+  const definition = definitionOf(given, majority)
+  const checked = { [rule]: rules[rule]! }
+  const plain = withSlotVotes(multiPaxos({ ...definition, ...options }), definition)
+  const conduct = ruleViolations(definition.quorums.members, checked)
+  const service = system({ ...plain.definition, ghosts: { ...plain.definition.ghosts!, conduct } })
+  const properties = (of: typeof service) =>
+    countingOnRepeats({
+      ...always(of, definition),
+      ...slotVotes(of, definition),
+      ...leaderProgress(of, definition),
+      ...ruleInvariants(of, checked),
+    })
+  return bug === undefined ? service.model(properties(service)) : sabotage(service, bug, properties)
+}
+
+const acknowledged = (bug?: Sabotage) => modelOf({ acknowledgedHeartbeats: true }, "deafServerYields", bug)
+const batched = (bug?: Sabotage) => modelOf({ batchBytes: 1 }, "promisesFit", bug)
+
+const retrying = { ...withNacks, servers: 2, candidacies: 2 }
+const lagging = { ...base, servers: 2, leaders: 2, requests: 2 }
+
+/** The rows of the suite. */
+export const flowControl = [
+  holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged(), 13089, 113150, 23),
+  holds("acknowledged-leader-change", { ...withNacks, servers: 2, leaders: 2 }, acknowledged(), 9472, 89011, 22),
+  holds("promise-in-batches", lagging, batched(), 1332, 8326, 24),
+  violated(
+    "sabotage-heartbeats-unacknowledged",
+    retrying,
+    modelOf({}, "deafServerYields", { property: "deafServerYields" }),
+    "deafServerYields",
+    2,
+  ),
+  // A candidate starts a higher ballot on every timeout.
+  violated(
+    "sabotage-ballot-raised",
+    retrying,
+    acknowledged({
+      who: "s",
+      property: "deafServerYields",
+      change: { timers: { election: (usual, state) => usual({ ...state, role: { _tag: "Follower" } }) } },
+    }),
+    "deafServerYields",
+    2,
+  ),
+  violated(
+    "sabotage-promise-too-large",
+    lagging,
+    modelOf({ batchBytes: Infinity }, "promisesFit", { property: "promisesFit" }),
+    "promisesFit",
+    12,
+  ),
+  // A candidate takes the first batch for the whole promise.
+  violated(
+    "sabotage-partial-promise-counted",
+    { ...lagging, servers: 3, clients: 2, contacts: "own" },
+    batched({
+      who: "s",
+      property: "votes in slot 1",
+      change: { receive: { PartialPromise: (usual, state, message) => usual(state, { ...message, _tag: "Promise" }) } },
+    }),
+    "votes in slot 1",
+    15,
+  ),
+]

@@ -1,0 +1,116 @@
+import { Effect, Logger } from "effect"
+import { describe, expect, it } from "vitest"
+import { names, range } from "../../../src/index.ts"
+import { pass, running, simulated } from "../runtime/simulated.ts"
+import { SERVERS, type Service, SERVICES, started, systemOf, timeoutOf } from "./replicated-services.ts"
+
+const except = (service: Service) => SERVICES.filter((other) => other !== service)
+
+/** Twelve writes of 100 kB, which together exceed a message. The keys are not in sorted order. */
+const LARGE = [..."lkjihgfedcba"].map((key) => `${key}=${"€\"😀x".repeat(10_000)}`)
+
+describe.each(SERVICES)("%s", (service) => {
+  it("returns the exception of an operation, and serves later ones", () => {
+    const { ask } = started(service)
+    const failure = { _tag: "OperationFailed", error: "RangeError: no value" }
+    expect([ask("x=1"), ask("x"), ask("?"), ask("x=2", "c2"), ask("x=3")]).toEqual([1, failure, failure, 2, 3])
+  })
+
+  it("applies the writes of a client whose disk was lost, or restored from a backup", () =>
+    simulated(Effect.provide(
+      Effect.gen(function*() {
+        const system = systemOf(service, { clients: 1 })
+        const { kept, run } = running(system)
+        const { clock, processes } = system.definition
+        const begin = (name: string, acceptDataLoss = false) => {
+          const timers = Object.keys(processes.find((one) => one.name === name)!.process.timers)
+          const milliseconds = clock ? 1 : Object.fromEntries(timers.map((timer) => [timer, timeoutOf(name, timer)]))
+          return Effect.tap(run(name, {}, { milliseconds, acceptDataLoss, trace: false }), (node) => node.begin())
+        }
+        const write = Effect.fnUntraced(function*(acceptDataLoss: boolean) {
+          // The runtime dates a log by the wall clock, on which no real restart is instantaneous.
+          yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5)))
+          const client = yield* begin("c1", acceptDataLoss)
+          yield* pass()
+          const result = yield* Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(30))
+          return yield* Effect.as(client.crash, result)
+        })
+        for (const { name } of processes) if (name !== "c1") yield* begin(name)
+        expect(yield* write(false)).toBe(1)
+        const backup = kept.get("c1")!
+        for (const [index, disk] of [new Map(), new Map(), backup].entries()) {
+          kept.set("c1", disk)
+          expect([yield* write(true), yield* write(false)]).toEqual([2 * index + 2, 2 * index + 3])
+        }
+      }),
+      Logger.layer([]),
+    )))
+})
+
+it.each(except("Multi-Paxos"))("%s serves new clients while idle sessions expire", (service) => {
+  const { cluster } = started(service, { clients: 60, maxSessions: 12 })
+  names("c", 60).forEach((name, at) => cluster.after(at, () => cluster.input(name, "ask", { operation: "x=1" })))
+  cluster.run(1_000)
+  expect(cluster.replies.map(({ value }) => value)).toEqual(range(1, 60))
+})
+
+describe.each(except("Raft"))("%s", (service) => {
+  it("keeps a distant server up to date under load, without resending each write", () => {
+    let copies = 0
+    const { cluster, replica } = started(service, {
+      clients: 8,
+      latency: ({ from, message, to }) => {
+        if (to === "s3" && SERVERS.includes(from)) copies += JSON.stringify(message).split("x=1").length - 1
+        return from === "s3" || to === "s3" ? 60 : 1
+      },
+    })
+    for (const name of names("c", 8)) cluster.every(40, () => cluster.input(name, "ask", { operation: "x=1" }))
+    cluster.run(2_000)
+    const { length } = cluster.replies
+    expect(length).toBeGreaterThan(80)
+    expect(replica("s3").writes).toBeGreaterThan(0.9 * length)
+    expect(copies / length).toBeLessThan(2.5)
+  })
+})
+
+describe("Multi-Paxos", () => {
+  it("elects a candidate that lacks more than one message can carry", () => {
+    const { ask, cluster } = started("Multi-Paxos")
+    cluster.crash("s1")
+    for (const write of LARGE) ask(write)
+    for (const name of SERVERS) cluster.restart(name)
+    expect(ask("x=1")).toBe(13)
+    expect(cluster.state("s1").role._tag).toBe("Leader")
+  })
+
+  it("sends a follower the entries that it missed in batches, and then no more", () => {
+    let sent = 0
+    const { ask, cluster, replica } = started("Multi-Paxos", { latency: ({ bytes }) => (sent += bytes, 1) })
+    cluster.crash("s3")
+    for (const write of LARGE) ask(write)
+    cluster.restart("s3")
+    sent = 0
+    cluster.run(100)
+    expect(sent).toBeLessThan(2 ** 18)
+    cluster.run(2_000)
+    expect(replica("s3").writes).toBe(12)
+    expect(sent).toBeLessThan(1_300_000)
+  })
+
+  it.each(
+    [["leader", "to"], ["leader", "from"], ["candidate", "to"], ["candidate", "from"]] as const,
+  )("keeps one stable leader if a %s loses all messages %s it", (role, end) => {
+    let isPartitioned = role === "candidate"
+    const { ask, cluster, replica } = started("Multi-Paxos", {
+      latency: (packet) => isPartitioned && packet[end] === "s1" ? Infinity : 1,
+    })
+    isPartitioned = true
+    expect(ask("x=1")).toBe(1)
+    const { promised } = cluster.state("s2")
+    cluster.run(5_000)
+    expect(cluster.state("s2").promised).toBe(promised)
+    isPartitioned = false
+    cluster.run(1_000)
+    expect(replica("s1").writes).toBe(1)
+  })
+})

@@ -1,0 +1,100 @@
+/**
+ * Every replicated service with three servers and its default options, so that a fault of one is tried on all.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { majority, multiPaxos } from "../../../src/consensus/index.ts"
+import { fifo, range, sampled, type SequentialObject, unordered } from "../../../src/index.ts"
+import {
+  chainReplication,
+  failoverByHeartbeats,
+  primaryBackup,
+  raftCluster,
+  viewstampedReplicationByHeartbeats,
+} from "../../../src/replication/index.ts"
+import type { RunnableSystem } from "../../../src/runtime/index.ts"
+import { type Packet, VirtualCluster } from "../../support/virtual-cluster.ts"
+
+export const SERVERS = ["s1", "s2", "s3"]
+export const SERVICES = ["Raft", "Multi-Paxos", "Viewstamped", "primary-backup", "failover", "chain"] as const
+export type Service = typeof SERVICES[number]
+
+/** Stores `key=value`, and returns the number of writes so far. */
+const object: SequentialObject<{ writes: number; values: object }, string, number> = {
+  initial: { writes: 0, values: {} },
+  isQuery: (operation) => operation === "?",
+  apply: ({ values, writes }, operation) => {
+    const [key, value] = operation.split("=")
+    if (value === undefined) throw new RangeError("no value")
+    return [{ writes: writes + 1, values: { ...values, [key!]: value } }, writes + 1]
+  },
+}
+
+interface Options {
+  readonly clients?: number
+  readonly maxSessions?: number
+  readonly latency?: (packet: Packet) => number
+}
+
+/** The system of a service. A tick is a millisecond. */
+export const systemOf = (service: Service, { clients: count = 2, maxSessions }: Options = {}): RunnableSystem => {
+  const operations = sampled(Schema.String, ["x=1"])
+  const clients = range(1, count).map(() => ({ operations, requests: "unbounded" as const }))
+  const [shared, servers] = [{ object, clients, maxSessions }, SERVERS]
+  const [heartbeats, delay] = [{ period: 100, timeout: 400, clock: {} }, { min: 0, max: 60 }]
+  const network = unordered({ loss: "unbounded" })
+  switch (service) {
+    case "Raft": {
+      const [timing, reads] = [{ heartbeat: 100, election: 400 }, { isRead: object.isQuery! }]
+      return raftCluster({ ...shared, servers, timing, reads, seeking: { patience: 300 }, clock: {}, network })
+    }
+    case "Multi-Paxos": {
+      const [rounds, requests] = [servers.map(() => "unbounded" as const), clients.map(({ requests }) => requests)]
+      return multiPaxos({ object, operations, quorums: majority(servers), rounds, requests, network })
+    }
+    case "Viewstamped": {
+      const replicas = { replicas: servers, recovery: "viewOnDisk" } as const
+      return viewstampedReplicationByHeartbeats({
+        ...shared,
+        ...heartbeats,
+        ...replicas,
+        network: unordered({ delay }),
+      })
+    }
+    case "primary-backup":
+      return primaryBackup({ ...shared, servers, network: fifo(), detector: "unreliable" })
+    case "failover":
+      return failoverByHeartbeats({ ...shared, ...heartbeats, servers, network: fifo({ delay }) })
+    case "chain":
+      return chainReplication({ ...shared, servers, network: fifo(), detector: "unreliable" })
+  }
+}
+
+/** The duration of a timer in a system without a clock. s1 times out first, and the view service suspects nobody. */
+export const timeoutOf = (name: string, timer: string): number =>
+  name === "views" ? 1e9 : timer === "election" ? 400 + 150 * SERVERS.indexOf(name) : 100
+
+/** Runs a service in virtual time, until it has had time to elect a leader. */
+export const started = (service: Service, options: Options = {}) => {
+  const cluster = new VirtualCluster(systemOf(service, options), {
+    latency: options.latency ?? (() => 1),
+    timeout: (name, timer, ticks) => ticks || timeoutOf(name, timer),
+  })
+  cluster.run(2_000)
+  return {
+    cluster,
+    /** The result of an operation, or `undefined` after ten seconds. */
+    ask: (operation: string, client = "c1"): unknown => {
+      const { length } = cluster.replies
+      cluster.input(client, "ask", { operation })
+      cluster.run(10_000, () => cluster.replies.length > length)
+      return cluster.replies[length]?.value
+    },
+    /** A server's copy of the object. */
+    replica: (name: string): typeof object.initial => {
+      const { applied, sessions = applied } = cluster.state(name)
+      return sessions?.object ?? object.initial
+    },
+  }
+}
