@@ -60,7 +60,7 @@ export {
   ProgressThrew,
   type ThreadOptions,
 } from "./check/check.ts"
+export type { SearchOptions } from "./check/options.ts"
 export { CheckpointFailed } from "./engine/checkpoint/checkpoint-failed.ts"
-export type { SearchOptions } from "./engine/explore/search-options.ts"
 export * from "./engine/report.ts"
 export * from "./touchstone-deprecated.ts"

@@ -7,7 +7,6 @@ import { Data, Effect, Runtime } from "effect"
 import { InvalidDefinition, isModelError, type ModelError } from "../../src/model/errors.ts"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
 import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
-import { withKnownKeys } from "../../src/model/validation/definition.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/validation/runtime-support.ts"
 import { show } from "../../src/model/values/show.ts"
 import { CheckpointFailed } from "../engine/checkpoint/checkpoint-failed.ts"
@@ -19,13 +18,15 @@ import { auditView } from "../engine/reduce/view-audit.ts"
 import type { Report, StateGraph, Stopped } from "../engine/report.ts"
 import { growingIn } from "../report/diagnosis/growth.ts"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
-import { type CheckOptions, OPTIONS, searchOf } from "./chosen-search.ts"
+import { Budget } from "./budget.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
-import { availableMemory, isHeapFull, usedMemory } from "./process-memory.ts"
+import { type CheckOptions, validateOptions } from "./options.ts"
+import { usedMemory } from "./process-memory.ts"
 import { profiledSearch } from "./profiled-search.ts"
+import { runPlan } from "./run-plan.ts"
 
-export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./chosen-search.ts"
+export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./options.ts"
 
 /**
  * The memory limit is too small to start a search.
@@ -120,8 +121,6 @@ export class GraphTooLarge extends Data.TaggedError("GraphTooLarge")<{
 const SLICE = 100
 /** The minimum memory that a search needs, in bytes. */
 const MIN_MEMORY = 16 * 2 ** 20
-/** The fraction of the free memory, and of the JavaScript heap limit, that a search may use. */
-const MAX_MEMORY_FRACTION = 0.9
 
 /** The empty report of a check that failed to start or finish. */
 export const emptyReport = (model: Model<any>): Report => ({
@@ -172,9 +171,14 @@ const failure = (model: Model<any>, error: unknown, report: () => Report): Effec
 }
 
 /** Runs a search for one time slice, and returns whether it has finished. */
-const runSlice = (model: Model<any>, search: Search, slice: number): Effect.Effect<boolean, CheckFailed> =>
+const runSlice = (
+  model: Model<any>,
+  search: Search,
+  budget: Budget,
+  slice: number,
+): Effect.Effect<boolean, CheckFailed> =>
   Effect.flatMap(
-    attempt(model, () => search.run(slice), () => search.report()),
+    attempt(model, () => budget.run(search, slice), () => search.report()),
     (finished) =>
       typeof finished === "boolean"
         ? Effect.succeed(finished)
@@ -219,13 +223,13 @@ const runViewAudit = Effect.fnUntraced(function*(model: Model<any>, { generated 
 })
 
 /** Returns a function that runs follow-up searches: the same strategy, on another model and with other limits. */
-const followUpSearch = (options: CheckOptions) => {
+const followUpSearch = (options: CheckOptions, budget: Budget) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
   const searchOptions: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
-  return (model: Model<any>, limits: CheckOptions): Effect.Effect<Report> =>
+  return (model: Model<any>, limits: CheckOptions = {}): Effect.Effect<Report> =>
     Effect.catch(
-      runCheck(model, { ...searchOptions, ...limits, profile: false }, false),
+      runCheck(model, { ...searchOptions, ...limits, profile: false }, budget),
       ({ report }) => Effect.succeed(report),
     )
 }
@@ -233,33 +237,34 @@ const followUpSearch = (options: CheckOptions) => {
 /**
  * Starts a check. `next` runs one time slice, yields to other fibers, and returns the report once the check is over.
  *
- * @param isFirst - whether to search for counterexamples with fewer faults afterwards.
+ * @param shared - for a follow-up search, the budget of its check. Such a search has no follow-ups of its own.
  * @internal
  */
-export const startCheck = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, isFirst = true) {
+export const startCheck = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, shared?: Budget) {
   yield* attempt(model, requireSupportedRuntime, () => emptyReport(model))
-  yield* attempt(model, () => withKnownKeys("the options of check", options, OPTIONS), () => emptyReport(model))
-  const used = usedMemory()
-  const { memory = used + MAX_MEMORY_FRACTION * availableMemory(), onProgress: _, signal, slice: __, ...rest } = options
+  yield* attempt(model, () => validateOptions(options), () => emptyReport(model))
+  const budget = shared ?? new Budget(options)
+  const [{ memory }, used] = [budget, usedMemory()]
   if (memory < used + MIN_MEMORY) {
     const reason = new MemoryTooSmall({ memory, needed: used + MIN_MEMORY, isGuessed: options.memory === undefined })
     return yield* new CheckFailed({ reason, report: emptyReport(model) })
   }
-  const [search, slice] = yield* attempt(
+  const slice = yield* attempt(model, () => sliceOf(options), () => emptyReport(model))
+  // With checkpoints every run must make progress, so the time to set up the search does not count.
+  if (options.checkpoint === undefined) budget.resume()
+  const search = yield* attempt(
     model,
-    () =>
-      [
-        profiledSearch(model, { ...rest, memory: memory - used }, (searchOptions) => searchOf(model, searchOptions)),
-        sliceOf(options),
-      ] as const,
+    () => profiledSearch(model, { ...options, memory: memory - used }, runPlan),
     () => emptyReport(model),
   )
   const next = Effect.gen(function*() {
-    if (signal?.aborted === true) search.stop("interrupted")
-    if (usedMemory() > memory || isHeapFull(MAX_MEMORY_FRACTION)) search.stop("memory")
-    const finished = yield* runSlice(model, search, slice)
-    if (!finished) return yield* Effect.as(Effect.yieldNow, undefined)
-    if (!isFirst) return search.report()
+    if (!(yield* runSlice(model, search, budget, slice))) {
+      // A cluster keeps searching between slices.
+      if (options.cluster === undefined) budget.pause()
+      return yield* Effect.as(Effect.yieldNow, undefined)
+    }
+    if (shared !== undefined) return search.report()
+    budget.pause()
     const report = withGrowth(model, search)
     // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
     const isExplored = report.stopped !== undefined && report.vacuous !== undefined
@@ -268,26 +273,26 @@ export const startCheck = Effect.fnUntraced(function*(model: Model<any>, options
       yield* runViewAudit(model, report, isExplored ? { slice } : options)
     }
     if (isAborted) return report
-    const { maxSeconds } = options
     const faults = (property: string) => search.faults(property)
-    const again = followUpSearch(options)
-    const shortest = yield* withFewestFaults(model, { report, faults, maxSeconds, again })
-    return yield* withObligations(model, shortest, again, maxSeconds)
+    const again = followUpSearch(options, budget)
+    const shortest = yield* withFewestFaults(model, { report, faults, again })
+    return yield* withObligations(model, shortest, again)
   })
-  return { next, search, end: Effect.sync(() => search.end()) }
+  return { budget, next, search, end: Effect.sync(() => search.end()) }
 })
 
 /** Explores a model, and calls `onProgress`: see {@link check}. */
 const runCheck = Effect.fnUntraced(function*(
   model: Model<any>,
   options: CheckOptions,
-  isFirst: boolean,
+  shared?: Budget,
 ): Effect.fn.Return<Report, CheckFailed> {
-  const { end, next, search } = yield* startCheck(model, options, isFirst)
+  const { budget, end, next, search } = yield* startCheck(model, options, shared)
   const all = Effect.gen(function*() {
     for (;;) {
       const report = yield* next
       if (report !== undefined) return report
+      budget.resume()
       yield* Effect.try({
         try: () => options.onProgress?.(search.progress(), () => search.report()),
         catch: (cause) => {
@@ -337,7 +342,7 @@ export const check = <M extends Model<any>>(
   model: M,
   options: CheckOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, CheckFailed> =>
-  runCheck(model, options, true).pipe(
+  runCheck(model, options).pipe(
     Effect.tap(({ distinct, verdict }) => Effect.annotateCurrentSpan({ verdict, states: distinct })),
     Effect.map((report) => report as Report<PlainStateOf<M>>),
     Effect.withSpan("touchstone.check", { attributes: { model: model.name } }),
@@ -369,10 +374,9 @@ export const graph = <M extends Model<any>>(
   Effect.gen(function*() {
     const report = () => emptyReport(model)
     yield* attempt(model, requireSupportedRuntime, report)
-    const used = usedMemory()
-    const maxMemory = options.memory ?? used + MAX_MEMORY_FRACTION * availableMemory()
+    const budget = new Budget(options)
     const memory = new Memory()
-    memory.limit = maxMemory - used
+    memory.limit = budget.memory - usedMemory()
     const within = <A>(engine: () => A): A | "states" | "memory" => {
       try {
         return engine()
@@ -389,9 +393,7 @@ export const graph = <M extends Model<any>>(
       const finished = yield* attempt(model, () => within(() => search.run(slice)), report)
       if (typeof finished === "string") return yield* new GraphTooLarge({ limit, reached: finished })
       if (finished) return search.graph as StateGraph<PlainStateOf<M>>
-      if (usedMemory() > maxMemory || isHeapFull(MAX_MEMORY_FRACTION)) {
-        return yield* new GraphTooLarge({ limit, reached: "memory" })
-      }
+      if (budget.isOutOfMemory) return yield* new GraphTooLarge({ limit, reached: "memory" })
       yield* Effect.yieldNow
     }
   })

@@ -4,7 +4,7 @@
  * @module
  */
 import type { WalkOptions } from "../engine/walk/walk-search.ts"
-import type { CheckOptions } from "./chosen-search.ts"
+import type { CheckOptions } from "./options.ts"
 
 /**
  * The options of `check` for a configuration with this expected result. A fuzzed configuration is too large to explore, so

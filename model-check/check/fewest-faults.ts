@@ -18,8 +18,6 @@ interface FinishedSearch {
   readonly report: Report
   /** The faults in the trace that decided a property. */
   readonly faults: (property: string) => Faults
-  /** The total time limit of all searches. */
-  readonly maxSeconds?: number | undefined
   /** Explores another model with other limits. An error yields a partial report instead of a failure. */
   readonly again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>
 }
@@ -27,7 +25,7 @@ interface FinishedSearch {
 /** Replaces each trace in a report with one of the same length and the fewest faults, as far as the budget allows. */
 export const withFewestFaults = Effect.fnUntraced(function*(
   model: Model<any>,
-  { again, faults, maxSeconds = Infinity, report }: FinishedSearch,
+  { again, faults, report }: FinishedSearch,
 ) {
   let { seconds, userCalls } = report
   let states = MAX_EXTRA_STATES
@@ -41,7 +39,7 @@ export const withFewestFaults = Effect.fnUntraced(function*(
       // A deadlock is detected only when the state is expanded, which takes one more level.
       const maxDepth = trace.steps.length + (about === "ends" ? 1 : 0)
       for (const fewerFaults of smallerBudgets(faults(name))) {
-        const limits = { keepGoing: false, maxDepth, maxStates: states, maxSeconds: Math.max(0, maxSeconds - seconds) }
+        const limits = { keepGoing: false, maxDepth, maxStates: states }
         // A refinement that a step refutes must not get a lasso of the restricted model instead.
         const restricted = withoutLiveness(withFaults(model, name, fewerFaults))
         const { distinct, properties: [found], ...spent } = yield* again(restricted, limits)

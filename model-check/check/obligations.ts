@@ -5,8 +5,8 @@
  */
 import { Effect } from "effect"
 import type { Model, Obligation } from "../../src/model/model.ts"
-import type { SearchOptions } from "../engine/explore/search-options.ts"
-import type { Report } from "../engine/report.ts"
+import { remarkFields } from "../engine/remarks.ts"
+import type { Remark, Report } from "../engine/report.ts"
 
 /** Explores another model within the remaining time. */
 type Explore = (model: Model<any>) => Effect.Effect<Report>
@@ -35,29 +35,21 @@ const failureOf = Effect.fnUntraced(function*(
 /**
  * Checks the model's obligations and updates the report's remarks with the results. Only a `holds` verdict depends on
  * them.
- *
- * @param maxSeconds - the total time limit of all searches.
  */
 export const withObligations = Effect.fnUntraced(function*(
   { obligations = [] }: Model<any>,
   report: Report,
-  again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>,
-  maxSeconds = Infinity,
-) {
-  let { remarks = [], seconds } = report
-  if (report.verdict !== "holds" || obligations.length === 0) return report
-  const explore: Explore = (model) =>
-    Effect.map(again(model, { maxSeconds: Math.max(0, maxSeconds - seconds) }), (other) => {
-      seconds += other.seconds
-      return other
-    })
-  for (const obligation of obligations) {
-    const { assumed, checked } = obligation
-    // Subsystems prefix the remark with their name, and several may share one.
-    if (!remarks.some((remark) => remark.endsWith(assumed))) continue
-    const failure = yield* failureOf(obligation, explore)
-    const outcome = failure === undefined ? checked : `${assumed}; ${failure}`
-    remarks = remarks.map((remark) => remark.endsWith(assumed) ? remark.slice(0, -assumed.length) + outcome : remark)
-  }
-  return { ...report, ...(remarks.length > 0 && { remarks }) }
+  explore: Explore,
+): Effect.fn.Return<Report> {
+  if (report.verdict !== "holds") return report
+  // Several subsystems may share an obligation.
+  const failures = new Map<Model<any>, string | undefined>()
+  const resolved = Effect.fnUntraced(function*(remark: Remark): Effect.fn.Return<Remark> {
+    if (remark.kind !== "obligation") return remark
+    const obligation = obligations[remark.index]!
+    if (!failures.has(obligation.model)) failures.set(obligation.model, yield* failureOf(obligation, explore))
+    const failure = failures.get(obligation.model)
+    return { ...remark, text: failure === undefined ? obligation.checked : `${obligation.assumed}; ${failure}` }
+  })
+  return { ...report, ...remarkFields(yield* Effect.forEach(report.typedRemarks ?? [], resolved)) }
 })

@@ -3,15 +3,14 @@
  *
  * @module
  */
-import { InvalidDefinition, type ModelCall } from "../../src/model/errors.ts"
+import type { ModelCall } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
-import { show } from "../../src/model/values/show.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { CallCache } from "../engine/memo/call-cache.ts"
 import { Profiler } from "../engine/memo/profiler.ts"
 import type { FunctionProfile } from "../engine/report.ts"
 import { handlerOf } from "../report/diagnosis/handler-names.ts"
-import type { CheckOptions } from "./chosen-search.ts"
+import type { CheckOptions } from "./options.ts"
 
 /** The first window opens after this many seconds, and each later one after twice as many as the previous one. */
 const FIRST_WINDOW = 20
@@ -22,27 +21,22 @@ const DOMINANT_SHARE = 1 / 3
 const DOMINANT_CALLS = 20
 
 /** Creates a search with `searchOf`, and adds `profile` and `bottleneck` to its reports. */
-export const profiledSearch = <Options extends Pick<CheckOptions, "onCall" | "profile" | "threads">>(
+export const profiledSearch = (
   model: Model<any>,
-  { profile = false, ...options }: Options,
-  searchOf: (options: Omit<Options, "profile">) => Search,
+  options: CheckOptions,
+  searchOf: (model: Model<any>, options: CheckOptions) => Search,
 ): Search => {
-  if (typeof profile !== "boolean") {
-    throw new InvalidDefinition({ reason: `profile must be true or false, but is ${show(profile)}` })
-  }
+  const { onCall: given, profile = false } = options
   const newProfiler = () => new Profiler(model.processes === undefined ? undefined : handlerOf)
   let profiler = profile ? newProfiler() : undefined
-  const { onCall: given, threads } = options
   const onCall = (call: ModelCall, caller?: CallCache): unknown => {
     const onReturn: unknown = given?.(call)
     if (profiler === undefined) return onReturn
     const exit = profiler.enter(call, caller)
     return typeof onReturn === "function" ? () => (exit(), onReturn() as unknown) : exit
   }
-  // Worker threads are not profiled, so a profiled search does without them.
-  const isParallel = profile && typeof threads === "object" && threads?.count > 1
   const startedAt = performance.now()
-  const search = searchOf({ ...options, onCall, ...(isParallel && { threads: { ...threads, count: 1 } }) })
+  const search = searchOf(model, { ...options, onCall })
   /** Some searches call functions while they are constructed, and do not count that time. */
   const setUp = (performance.now() - startedAt) / 1_000
 
@@ -70,6 +64,9 @@ export const profiledSearch = <Options extends Pick<CheckOptions, "onCall" | "pr
       const report = search.report()
       if (profile) return { ...report, profile: profiler!.profile(report.seconds + setUp) }
       return bottleneck === undefined ? report : { ...report, bottleneck }
+    },
+    get loading() {
+      return search.loading ?? 0
     },
     stop: (why) => search.stop(why),
     end: () => search.end(),

@@ -182,8 +182,8 @@ export interface Progress {
   /** The number of states found but not yet expanded. */
   readonly queue: number
   /**
-   * While a model with liveness properties is being checked, the current phase:
-   * - `safety`: a search for the safety properties alone, with symmetry reduction or threads;
+   * While a check with liveness properties or two phases is running, the current phase:
+   * - `safety`: a search for the safety properties alone, with reductions or threads;
    * - `liveness graph`: the exploration of the unreduced state graph, which checks the safety properties too;
    * - `liveness cycles`: a search for fair cycles in that graph.
    *
@@ -198,6 +198,19 @@ export interface Progress {
   readonly memoryBytes: number
   readonly seconds: number
 }
+
+/** A note on a run. */
+export type Remark =
+  | {
+    /**
+     * Its subject: the `model`; an `undecided` property; a feature that the `plan` turned off; the effect of a
+     * `reduction`; or the course of the `search`.
+     */
+    readonly kind: "model" | "undecided" | "plan" | "reduction" | "search"
+    readonly text: string
+  }
+  /** On the obligation at this index of the model's `obligations`. */
+  | { readonly kind: "obligation"; readonly text: string; readonly index: number }
 
 /**
  * The result of a complete or partial exploration.
@@ -231,6 +244,12 @@ export interface Report<S = PlainState> extends Progress {
   readonly undecided?: ReadonlyArray<string>
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
+  /**
+   * The same with their kinds. `remarks.ts` writes both fields.
+   *
+   * @internal
+   */
+  readonly typedRemarks?: ReadonlyArray<Remark>
   /** The assumptions on which the verdicts depend, besides the model's actions. Absent if there are none. */
   readonly assumptions?: ReadonlyArray<Assumption>
   /** The peak memory usage of the exploration, in bytes. */

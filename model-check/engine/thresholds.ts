@@ -244,7 +244,7 @@ export const FIRST_RETRY_DEPTH = 16
 // Searches take the following sizes as arguments, so that a test's values also reach other threads.
 
 /** Other threads join a search at this many states. */
-export const WORTH_THREADS = 500_000
+const WORTH_THREADS = 500_000
 /** See `Sizes` in `threads/shared-memory.ts`. The shared table holds as many states as that of one thread. */
 export const THREAD_SIZES = {
   alone: WORTH_THREADS,
@@ -259,7 +259,10 @@ export const THREAD_SIZES = {
 }
 /** See `ClusterSizes`. A round takes some milliseconds whatever is sent, so it covers many states. */
 export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16] as const, rest: 10 }
-/** See `PhaseSizes`. */
+/**
+ * A reduced safety phase starts once the liveness search has `headStart` states. One that only adds threads starts after
+ * the first cycle check with `alone` states, `width` of them queued.
+ */
 export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 ** 14, firstCheck: FIRST_CHECK }
 
 // Budgets. Unlike the thresholds above, these can change a report.

@@ -53,7 +53,7 @@ const TESTS = [
   "state/interner",
   "random-models",
   "slices",
-  "explore/parts",
+  "explore/parts.slow",
   "walk/walk",
 ]
 

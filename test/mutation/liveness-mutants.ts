@@ -46,9 +46,9 @@ export const livenessMutants = [
   },
   {
     name: "liveness: a refinement holds if its safety part does",
-    file: "explore/phased-search.ts",
-    from: "isLiveness(property) ? result : other",
-    to: "isLiveness(property) ? other : other",
+    file: "../check/plan-report.ts",
+    from: "? result : other",
+    to: "? other : other",
   },
   {
     name: "liveness: a behaviour may stop wherever it likes",

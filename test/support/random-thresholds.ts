@@ -10,7 +10,6 @@ import type { Thresholds } from "./thresholds.ts"
 type Fixed =
   | `${"AUDITED" | "PROBE_" | "PROPERTY_" | "VIEW_AUDIT_"}${string}`
   | `${string}_${"BUDGET" | "SIZES"}`
-  | "WORTH_THREADS"
 
 /** The type requires an entry for each new threshold. */
 const LOW: { readonly [name in Exclude<keyof Thresholds, Fixed>]: ReadonlyArray<number> } = {

@@ -9,10 +9,9 @@ import { findPackageJSON } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { check, type CheckOptions, emptyReport } from "../../check/check.ts"
-import { obsoleteReductionObstacle } from "../../check/chosen-search.ts"
 import { optionsFor } from "../../check/configured-search.ts"
+import { plan as planCheck } from "../../check/plan.ts"
 import type { ClusterOptions } from "../../cluster/join.ts"
-import type { Report } from "../../engine/report.ts"
 import { watchNondeterminism } from "../../engine/transfer/nondeterminism.ts"
 import type { Outcome } from "../../report/outcome/judgement.ts"
 import type { Renderer } from "../../report/outcome/rendered.ts"
@@ -53,26 +52,11 @@ const expectedForSearch = (expected: Expected, search: CheckOptions["search"]): 
   return counts
 }
 
-/**
- * Checks a model under a wall-clock time limit. The search's own limit excludes the time spent publishing progress,
- * which the user also waits for. With checkpoints the search's own limit applies, since it excludes loading.
- */
-const withinTime = (model: Selected["model"], options: CheckOptions) => {
-  if (options.checkpoint !== undefined) return check(model, options)
-  const { maxSeconds = Infinity, onProgress, signal = stopping } = options
-  const [startedAt, timeout] = [performance.now(), new AbortController()]
-  return check(model, {
-    ...options,
-    signal: AbortSignal.any([signal, timeout.signal]),
-    onProgress: (progress, report) => {
-      if (performance.now() - startedAt >= 1_000 * maxSeconds) timeout.abort()
-      else onProgress?.(progress, report)
-    },
-  }).pipe(Effect.map((report): Report =>
-    timeout.signal.aborted && !signal.aborted && report.stopped === "interrupted"
-      ? { ...report, stopped: "max-seconds" }
-      : report
-  ))
+/** Whether the options turn off the reduction of obsolete messages, which the pinned counts of a model include. */
+const losesReduction = (model: Selected["model"], options: CheckOptions): boolean => {
+  // Options that cannot be planned fail the check itself.
+  const isReduced = Option.liftThrowable((given: CheckOptions) => planCheck(model, given).full.on.has("obsolete"))
+  return Option.contains(isReduced({}), true) && Option.contains(isReduced(options), false)
 }
 
 const drawings = Effect.promise(() => import("./drawings.ts"))
@@ -93,9 +77,7 @@ const outcomeOf = Effect.fnUntraced(function*(
   flags: CheckFlags,
   expressions: Expressions,
 ) {
-  // The pinned counts of a model with obsolete messages are those of the reduced search.
-  const countsDiffer = selected.model.obsolete !== undefined && obsoleteReductionObstacle(given) !== undefined &&
-    selected.expected.verdict === "holds"
+  const countsDiffer = selected.expected.verdict === "holds" && losesReduction(selected.model, given)
   const expected = expectedForSearch(countsDiffer ? withoutCounts(selected.expected) : selected.expected, given.search)
   const about = { ...selected, expected }
   const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
@@ -104,7 +86,7 @@ const outcomeOf = Effect.fnUntraced(function*(
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
     : given
   const lackedMemory = watchMemory(given.memory, () => shareOf("workers"))
-  const outcome = yield* withinTime(selected.model, { ...checkOptions, ...publisher.options }).pipe(
+  const outcome = yield* check(selected.model, { ...checkOptions, ...publisher.options }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
@@ -272,7 +254,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     keepGoing,
     profile: flags.profile,
     signal: stopping,
-    obsolete: flags.obsolete,
+    ...(!flags.obsolete && { obsolete: false }),
     ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
     ...(Option.isSome(flags.scheduler) && { scheduler: flags.scheduler.value }),
     ...(Option.isSome(flags.walks) && { walks: flags.walks.value }),
@@ -312,6 +294,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
         ...(expected.verdict === "holds" && expected.distinct !== undefined && { expectedStates: expected.distinct }),
         threads: {
           count,
+          isDefault: Option.isNone(flags.threads),
           entry: THREAD_ENTRY,
           module: THREAD_MODEL,
           given,

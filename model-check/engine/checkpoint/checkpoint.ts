@@ -8,7 +8,7 @@
  * @module
  */
 import type { Found } from "../check/checks.ts"
-import type { SafetyResults } from "../explore/phased-search.ts"
+import type { SafetyResults } from "../explore/search.ts"
 import type { Counts } from "../transfer/partial-report.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
 import { CheckpointFailed } from "./checkpoint-failed.ts"

@@ -13,8 +13,8 @@ import type { Sample } from "../explore/depth-samples.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { inMemory } from "../explore/parts.ts"
-import type { LivenessSearch, SafetyResults } from "../explore/phased-search.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
+import type { LivenessSearch, SafetyResults } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import type { Page } from "../state/frontier.ts"
@@ -116,7 +116,7 @@ export class ResumableSearch implements LivenessSearch {
     const writer = this.#writer = new CheckpointWriter(folder.place, 0)
     const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
     // These limits would drop states or end in mid-page. They suspend the search between two pages instead.
-    const { maxDepth: _, maxSeconds: __, maxStates: ___, ...others } = options
+    const { maxDepth: _, maxStates: __, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
       memory,
       kernel: sizes.kernel,
@@ -140,16 +140,17 @@ export class ResumableSearch implements LivenessSearch {
 
   /** As {@link LivenessSearch.run}. */
   run(milliseconds: number, states?: number): boolean {
-    const { maxSeconds = Infinity } = this.#options
-    const left = 1000 * (maxSeconds - this.#search.progress().seconds + this.loading)
-    if (left <= 0) this.stop("max-seconds")
-    const isOver = this.#search.run(left > 0 ? Math.min(milliseconds, left) : milliseconds, states)
+    const isOver = this.#search.run(milliseconds, states)
     if (isOver) this.#replayFound()
     return isOver
   }
 
-  store(safety: SafetyResults): void {
-    this.safety = safety
+  store({ distinct, outside, properties, reached = [], symmetric, vacuous = [] }: Report): void {
+    this.safety = {
+      ...{ distinct, properties: properties.filter(({ trace }) => trace === undefined), reached, vacuous },
+      ...(outside !== undefined && { outside }),
+      ...(symmetric !== undefined && { symmetric }),
+    }
   }
 
   get reached(): number {
@@ -238,7 +239,7 @@ export class ResumableSearch implements LivenessSearch {
     try {
       const firstUses = lookUp(resume([part], search, writer))
       const sampler = new Sampler(search, writer, { firstUses, size: this.#sizes.audit })
-      const audited = lookUp(audit(this.#model, { ...this.#options, symmetry: false }, sampler))
+      const audited = lookUp(audit(this.#model, this.#options, sampler))
       for (const one of samplesOf(search.frontier)) {
         verifyPath(search.exploration, writer, one, this.#traces.path(one.state))
       }

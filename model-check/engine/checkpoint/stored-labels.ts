@@ -10,7 +10,7 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { Exploration } from "../explore/exploration.ts"
-import type { SafetyResults } from "../explore/phased-search.ts"
+import type { SafetyResults } from "../explore/search.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import { AUDITED_STEPS } from "../thresholds.ts"
 import type { Audited } from "./audit.ts"

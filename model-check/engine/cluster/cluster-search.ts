@@ -20,7 +20,7 @@ import type { Search } from "../explore/search.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
 import { CLUSTER_SIZES } from "../thresholds.ts"
-import { difference, identityOf, type SearchIdentity, storedIdentityOf, type Wording } from "../transfer/identity.ts"
+import { difference, identityOf, type SearchIdentity, type Wording } from "../transfer/identity.ts"
 import {
   interimReport,
   mergeCounts,
@@ -40,7 +40,7 @@ import { isLeaving, Session } from "./session.ts"
 /** The runners of a search, and this runner's checkpoint folder. */
 export interface Cluster {
   readonly runners: Runners
-  readonly checkpoint?: { readonly folder: string; readonly given?: SearchIdentity } | undefined
+  readonly checkpoint?: { readonly folder: string; readonly identity: SearchIdentity } | undefined
   readonly sizes?: ClusterSizes
 }
 
@@ -79,8 +79,9 @@ export class ClusterSearch implements Search {
   readonly #startedAt = performance.now()
   readonly #upgrade: (() => void) | undefined
   #phase: "greeting" | "loading" | "exploring" | "concluding" = "greeting"
-  /** The seconds spent on loading checkpoints. The time limit leaves them out, so that every run makes progress. */
-  #loading = 0
+  /** The seconds spent on finished loads of checkpoints, and the start of the latest load. */
+  #loaded = 0
+  #loadingSince = 0
   /** When a runner that is leaving stops waiting for a last checkpoint. */
   #leavesAt = Infinity
 
@@ -101,7 +102,7 @@ export class ClusterSearch implements Search {
     ;[this.#runner, this.#session] = this.#newSession()
     if (checkpoint === undefined) return
     const owner = { [RUNNER]: `number ${runners.self + 1} of ${runners.names.length}` }
-    this.#upgrade = takeFolder(checkpoint.folder, storedIdentityOf(model, options, { ...owner, ...checkpoint.given }))
+    this.#upgrade = takeFolder(checkpoint.folder, { ...checkpoint.identity, ...owner })
   }
 
   #throwIfEnded<A>(result: A): A {
@@ -111,7 +112,7 @@ export class ClusterSearch implements Search {
 
   #newSession(): readonly [Runner, Session] {
     const { runners, sizes } = this.#cluster
-    const { maxSeconds: _, maxStates: __, ...options } = this.#options
+    const { maxStates: _, ...options } = this.#options
     this.#exchanges = 0
     const runner = new Runner(this.#model, options, runners, sizes)
     const yieldNow = async () => this.#throwIfEnded(await new Promise<void>((resolve) => setTimeout(resolve)))
@@ -125,8 +126,6 @@ export class ClusterSearch implements Search {
    * @returns a promise of whether it is over, rejected with a ModelError, CheckpointFailed or {@link ClusterFailed}.
    */
   async run(milliseconds: number): Promise<boolean> {
-    const { maxSeconds = Infinity } = this.#options
-    if (this.#phase !== "loading" && this.#seconds - this.#loading >= maxSeconds) this.stop("max-seconds")
     if (performance.now() >= this.#leavesAt) this.#stopNow(this.#runner.frontier.suspension ?? "interrupted")
     if (!this.#isOver) {
       const { promise, resolve } = Promise.withResolvers<void>()
@@ -171,12 +170,12 @@ export class ClusterSearch implements Search {
       for (const [key, areSets] of part?.header.areSets ?? []) exploration.names?.areSets.set(key, areSets)
       await session.start()
       if (part !== undefined) {
-        const startedAt = this.#seconds
+        this.#loadingSince = this.#seconds
         this.#phase = "loading"
         await session.resume(part)
-        this.#loading += this.#seconds - startedAt
       }
       if (checkpoint !== undefined && await session.isSound()) session.locally(() => this.#upgrade?.())
+      this.#loaded = this.loading
       this.#phase = "exploring"
       const ending = await session.explore(name, this.#options.maxStates ?? Infinity)
       this.#phase = "concluding"
@@ -288,6 +287,11 @@ export class ClusterSearch implements Search {
   /** Why the search ended before everything was explored, if it did. */
   get stopped(): Stopped | undefined {
     return this.#runner.search.stopped
+  }
+
+  /** As {@link Search.loading}. */
+  get loading(): number {
+    return this.#loaded + (this.#phase === "loading" ? this.#seconds - this.#loadingSince : 0)
   }
 
   get #seconds(): number {

@@ -1,5 +1,5 @@
 /**
- * Selects and builds the components of an exploration from the model and the options.
+ * Builds the components of an exploration from the model and the options.
  *
  * @module
  */
@@ -31,7 +31,7 @@ import { Observers } from "./observers.ts"
 import { inMemory, type Parts, type Reduction } from "./parts.ts"
 import { Paths } from "./paths.ts"
 import { withoutLiveness } from "./safety-model.ts"
-import { needsStates, type SearchOptions } from "./search-options.ts"
+import type { SearchOptions } from "./search-options.ts"
 
 /** The data structures that the phases of an exploration share. */
 export interface Components {
@@ -78,10 +78,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const { batch = BATCH, choice, memory = new Memory(), observe, stores = inMemory } = parts
   const isWalk = choice !== undefined
   const reopens = search === "dfs" && maxDepth !== undefined
-  const { names, remarks } = symmetricNamesOf(model, {
-    symmetry: isWalk ? false : options.symmetry,
-    isByState: needsStates(options) || observe !== undefined,
-  })
+  const names = isWalk ? undefined : symmetricNamesOf(model, options.symmetry)
   const counts = new Counts()
   const store = stores.traces(memory)
   const transitions: Transitions = compile(model, {
@@ -105,6 +102,9 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)
   const observers = new Observers(observe === undefined ? labellers : [...labellers, observe(transitions)], transitions)
   const { observesSteps } = observers
+  if (names !== undefined && (exact || reopens || labellers.length > 0 || observe || transitions.hasView)) {
+    throw new Error("this search needs concrete states, so its caller must turn symmetry reduction off")
+  }
 
   const states = stores.visited(layout, exact, reopens || observesSteps || isLive, options.expectedStates)
   const frontier = stores.frontier(layout, search)
@@ -129,7 +129,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
   const findings = new Findings(model, checks, graphProperties, liveness, {
     trace: (found) => traceOf(model, components, found),
     prepare: (state) => void paths.vector(state),
-  }, { names, remarks })
+  }, names)
 
   const reducible = { transitions, frontier, successors, checks, counts }
   const reduction = parts.reduction?.(reducible)

@@ -94,16 +94,11 @@ export class DeepeningSearch implements Search {
   }
 
   #nextIteration(): ExplicitSearch {
-    const { maxSeconds = Infinity, ...options } = this.#options
     const isDue = this.#states >= this.#nextCheck
     if (isDue) this.#nextCheck = 2 * this.#states
-    const isDeepened = !isDue && this.#bound < (options.maxDepth ?? Infinity)
-    return new ExplicitSearch(this.#model, {
-      ...options,
-      search: "dfs",
-      maxDepth: this.#bound,
-      maxSeconds: Math.max(0, maxSeconds - this.#previousTotals.seconds),
-    }, { cycles: { isDeepened } })
+    const isDeepened = !isDue && this.#bound < (this.#options.maxDepth ?? Infinity)
+    const options: SearchOptions = { ...this.#options, search: "dfs", maxDepth: this.#bound }
+    return new ExplicitSearch(this.#model, options, { cycles: { isDeepened } })
   }
 
   #recordIteration(): void {

@@ -19,7 +19,7 @@ import type { InitialStates } from "./initial-states.ts"
 import { type Faults, NO_FAULTS } from "./minimal-faults.ts"
 import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
-import type { Search } from "./search.ts"
+import type { LivenessSearch } from "./search.ts"
 
 /** The time for the last cycle check, in milliseconds: exact after an interrupt, a minimum after a time limit. */
 const GRACE = 150
@@ -27,7 +27,7 @@ const GRACE = 150
 const GRACE_SHARE = 1 / 10
 
 /** One search of a model. */
-export class ExplicitSearch implements Search {
+export class ExplicitSearch implements LivenessSearch {
   readonly #model: Model<any>
   readonly #options: SearchOptions
   readonly #exploration: Exploration
@@ -79,11 +79,10 @@ export class ExplicitSearch implements Search {
    */
   run(milliseconds: number, states = Infinity): boolean {
     const startedAt = performance.now()
-    const { maxSeconds = Infinity } = this.#options
     const { cycles, questions: { slice } } = this.#exploration
     const isHurried = () => cycles?.isHurried === true
     const wasHurried = isHurried()
-    const until = startedAt + (wasHurried ? milliseconds : Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds)))
+    const until = startedAt + milliseconds
     slice.begin(until)
     try {
       this.#work(until, states)
@@ -97,7 +96,6 @@ export class ExplicitSearch implements Search {
       slice.end()
       this.#seconds += (performance.now() - startedAt) / 1000
     }
-    if (!this.#over && this.#seconds >= maxSeconds) this.stop("max-seconds")
     if (this.#over || wasHurried || !isHurried()) return this.#over
     // The search has just stopped, and the rest of the slice is for its last cycle check.
     return this.run(milliseconds - (performance.now() - startedAt))
@@ -155,10 +153,7 @@ export class ExplicitSearch implements Search {
   }
 
   #graceAfter(reason: Stopped): number {
-    const { maxSeconds = Infinity } = this.#options
-    // The command's clock is a little ahead of this one, and it interrupts the search at the time limit.
-    const isOutOfTime = reason === "max-seconds" || this.#seconds >= (1 - GRACE_SHARE) * maxSeconds
-    return isOutOfTime ? Math.max(GRACE, 1000 * GRACE_SHARE * this.#seconds) : GRACE
+    return reason === "max-seconds" ? Math.max(GRACE, 1000 * GRACE_SHARE * this.#seconds) : GRACE
   }
 
   /** The number of states after the last whole page. */

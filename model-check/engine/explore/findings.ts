@@ -11,7 +11,8 @@ import type { Checks, Found } from "../check/checks.ts"
 import type { GraphProperties } from "../check/graph-properties.ts"
 import { type CutOff, isLasso } from "../liveness/fair-cycle-search.ts"
 import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/liveness.ts"
-import type { ActionCoverage, PropertyResult, Report, Vacuous, Verdict } from "../report.ts"
+import { remarkFields } from "../remarks.ts"
+import type { ActionCoverage, PropertyResult, Remark, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { evaluator } from "../step/evaluator.ts"
 
@@ -20,15 +21,20 @@ const WARNING = "warning: "
 const withWarnings = (model: Model<any>, milestones: ReadonlySet<string>): ReadonlySet<string> =>
   milestones.union(new Set(model.warnings?.().map((text) => WARNING + text)))
 
-/** The model's warnings, the remarks that the search triggered, and the model's assumptions. */
+/** The search's `own` remarks, those of the model that it triggered, and the model's warnings and assumptions. */
 export const remarksOn = (
   model: Model<any>,
   milestones: ReadonlySet<string>,
-): Pick<Report, "assumptions" | "remarks"> => {
+  own: ReadonlyArray<Remark> = [],
+): Pick<Report, "assumptions" | "remarks" | "typedRemarks"> => {
   const warnings = [...withWarnings(model, milestones)].filter((text) => text.startsWith(WARNING)).toSorted()
-  const remarks = [...new Set([...(model.remarks ?? []).filter((remark) => milestones.has(remark)), ...warnings])]
+  const triggered = (model.remarks ?? []).filter((remark) => milestones.has(remark))
+  const remarks = [...triggered, ...warnings].map((text): Remark => {
+    const index = model.obligations?.findIndex(({ assumed }) => assumed === text) ?? -1
+    return index < 0 ? { kind: "model", text } : { kind: "obligation", text, index }
+  })
   const assumptions = assumptionsOf(model)
-  return { ...(remarks.length > 0 && { remarks }), ...(assumptions.length > 0 && { assumptions }) }
+  return { ...remarkFields([...own, ...remarks]), ...(assumptions.length > 0 && { assumptions }) }
 }
 
 /**
@@ -76,12 +82,6 @@ export const exercised = (
   }
 }
 
-/** The symmetric names, if the reduction is on, and the report's remarks about it. */
-export interface SymmetryInfo {
-  readonly names?: SymmetricNames | undefined
-  readonly remarks: ReadonlyArray<string>
-}
-
 /** Rebuilds traces. */
 export interface Tracer {
   readonly trace: (found: Found) => Trace
@@ -98,7 +98,8 @@ export class Findings {
   readonly #checks: Checks
   readonly #graphProperties: GraphProperties
   readonly #liveness: LivenessChecker
-  readonly #symmetry: SymmetryInfo
+  /** Absent without symmetry reduction. */
+  readonly #names: SymmetricNames | undefined
   readonly #tracer: Tracer
   /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
   readonly #lassos = new Map<string, Found>()
@@ -114,9 +115,9 @@ export class Findings {
     graphProperties: GraphProperties,
     liveness: LivenessChecker,
     tracer: Tracer,
-    symmetry: SymmetryInfo = { remarks: [] },
+    names?: SymmetricNames,
   ) {
-    this.#symmetry = symmetry
+    this.#names = names
     this.#model = model
     this.#checks = checks
     this.#graphProperties = graphProperties
@@ -160,7 +161,7 @@ export class Findings {
   }
 
   /** The report's remarks and assumptions, including the bounds that leave properties undecided. */
-  remarks(milestones: ReadonlySet<string>): Pick<Report, "assumptions" | "remarks"> {
+  remarks(milestones: ReadonlySet<string>): ReturnType<typeof remarksOn> {
     const open = Array.from(this.#undecided, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
       const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
@@ -170,9 +171,7 @@ export class Findings {
         : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, (s) => hiddenBy?.(s) ?? boundOf(s))
       return `${property} is undecided: ${bound} cuts off a behaviour that could still satisfy it`
     })
-    const { remarks = [], ...assumed } = remarksOn(this.#model, milestones)
-    const all = [...open, ...this.#symmetry.remarks, ...remarks]
-    return all.length === 0 ? assumed : { remarks: all, ...assumed }
+    return remarksOn(this.#model, milestones, open.map((text) => ({ kind: "undecided", text })))
   }
 
   /** Adds the model's warnings to the milestones, with which they pass between threads and into checkpoints. */
@@ -186,8 +185,7 @@ export class Findings {
     milestones: ReadonlySet<string>,
   ): Required<Pick<Report, "reached" | "vacuous">> {
     // Under symmetry reduction, coverage of one name implies coverage of all symmetric names.
-    const { names } = this.#symmetry
-    const anonymize = (text: string): string => names?.anonymized(text) ?? text
+    const anonymize = (text: string): string => this.#names?.anonymized(text) ?? text
     const vacuity = (name: string, property: Property): string | undefined =>
       property.about === "cycles" ? this.#liveness.vacuity(name) : this.#checks.predicates.vacuity(name, property)
     return exercised(this.#model, coverage, milestones, vacuity, anonymize)

@@ -83,7 +83,8 @@ export class GraphSearch {
   constructor(model: Model<any>, limit: number, memory: Memory) {
     const observe = (transitions: Transitions) => this.#graph = new Graph(transitions, limit)
     // Listing the graph does not check properties.
-    this.#search = new ExplicitSearch({ ...model, properties: {} }, { memory: memory.limit }, { memory, observe })
+    const options = { memory: memory.limit, symmetry: false }
+    this.#search = new ExplicitSearch({ ...model, properties: {} }, options, { memory, observe })
   }
 
   /**

@@ -6,11 +6,7 @@
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/values/show.ts"
 
-/**
- * The strategy and limits of a search.
- *
- * @category Checking
- */
+/** The strategy and limits of a search. The caller limits its time, with `Search.stop`. */
 export interface SearchOptions {
   /** Breadth-first (shortest counterexamples) or depth-first. Default: `bfs`. */
   readonly search?: "bfs" | "dfs"
@@ -18,8 +14,6 @@ export interface SearchOptions {
   readonly maxDepth?: number
   /** The search stops once it has found more distinct states than this. */
   readonly maxStates?: number
-  /** The time limit in seconds. A call of a model function that is in progress is allowed to return first. */
-  readonly maxSeconds?: number
   /**
    * An estimate of the number of distinct states. If memory is ample, the fingerprint table gets its final size early
    * instead of doubling repeatedly. A wrong estimate costs time or memory, but never changes a verdict.
@@ -46,9 +40,11 @@ export interface SearchOptions {
   readonly onCall?: (asked: ModelCall) => void
 }
 
-/** Whether these options need the identity of each state, which rules out symmetry reduction. */
-export const needsStates = ({ exact, maxDepth, search }: SearchOptions): boolean =>
-  exact === true || (search === "dfs" && maxDepth !== undefined)
+/** Validates an optional limit. */
+export const validateLimit = (name: string, value: unknown): void => {
+  if (value === undefined || value === null || (typeof value === "number" && value >= 0)) return
+  throw new InvalidDefinition({ reason: `${name} must be a non-negative number, but is ${show(value)}` })
+}
 
 /** Validates the options at run time, for JavaScript callers and for numeric ranges that types cannot express. */
 export const validate = (options: SearchOptions): void => {
@@ -58,10 +54,5 @@ export const validate = (options: SearchOptions): void => {
       reason: `search must be "bfs", "dfs", "dfid", "symbolic" or "walk", but is ${show(search)}`,
     })
   }
-  for (const name of ["maxDepth", "maxStates", "maxSeconds", "memory", "expectedStates"] as const) {
-    const value: unknown = options[name] ?? 0
-    if (typeof value !== "number" || !(value >= 0)) {
-      throw new InvalidDefinition({ reason: `${name} must be a non-negative number, but is ${show(value)}` })
-    }
-  }
+  for (const name of ["maxDepth", "maxStates", "memory", "expectedStates"] as const) validateLimit(name, options[name])
 }

@@ -17,10 +17,12 @@ export interface Search {
    * @throws a ModelError; `report` then has the results so far.
    */
   run(milliseconds: number): boolean | Promise<boolean>
-  /** Asks the search to stop early. Call `run` until it returns true. */
+  /** Asks the search to stop early. Call `run` until it returns true; `stop` may be repeated in between. */
   stop(why: Stopped): void
   /** Releases threads, files and connections. The caller must call it however the search ended. */
   end(): void
+  /** The seconds that it has spent on loading checkpoints. */
+  readonly loading?: number
   /** The current counts. */
   progress(): Progress
   /** The results so far. */
@@ -32,4 +34,23 @@ export interface Search {
    * breadth-first reports none, so its traces stay as they are.
    */
   faults(property: string): Faults
+}
+
+/** The results of a safety phase. Checkpoints store them without the traces, so the field names are fixed. */
+export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" | "reached" | "symmetric" | "vacuous">
+
+/** A search with liveness properties, which can take turns with a safety phase. */
+export interface LivenessSearch extends Search {
+  /** @param states - also return after the page that reaches this state count, and after each cycle check. */
+  run(milliseconds: number, states?: number): boolean
+  /** Why it ended early, if it did. */
+  readonly stopped: Stopped | undefined
+  /** The number of states after the last whole page. */
+  readonly reached: number
+  /** The number of states at which the next cycle check is due. */
+  readonly nextCheck: number
+  /** Stores the results of a complete safety phase in later checkpoints. */
+  store?(safety: Report): void
+  /** The stored safety results, possibly from an earlier process. */
+  readonly safety?: SafetyResults | undefined
 }

@@ -1,5 +1,5 @@
 /**
- * Symmetry reduction: explores one state per orbit, if the model declares symmetric names and the search allows it.
+ * Symmetry reduction: explores one state per orbit.
  *
  * States are explored as they are found; only the visited set uses their orbits. So every trace is a behaviour of the
  * model.
@@ -14,41 +14,17 @@ import type { VisitedSet } from "../state/visited-set.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
 
-/** The options of a search that decide whether it can look states up by orbit. */
-export interface Lookup {
-  readonly symmetry?: boolean | undefined
-  /** Whether it needs the identity of a state, not only its orbit. */
-  readonly isByState: boolean
-}
+/** The groups of names that the `symmetry` option asks to permute. */
+export const symmetricGroups = (
+  { alike = [], symmetric = [] }: Model<any>,
+  symmetry: boolean | undefined,
+): ReadonlyArray<ReadonlyArray<string>> =>
+  symmetry === false ? [] : [...symmetric, ...symmetry === true ? alike : []].filter(({ length }) => length > 1)
 
-/** The reason why symmetry reduction must be off, if there is one. */
-const obstacleTo = ({ numbers, properties }: Model<any>, { isByState }: Lookup): string | undefined => {
-  const temporal = Object.entries(properties).find(([, property]) =>
-    property.about === "cycles" || property.about === "graph" ||
-    (property.about === "behaviours" && property.liveness === true)
-  )
-  return temporal !== undefined
-    ? `${temporal[0]} needs the whole state graph`
-    : numbers !== undefined
-    ? "the model has a view"
-    : isByState
-    ? "the search needs concrete states"
-    : undefined
-}
-
-/** The names to permute, or a remark for the report if the declared symmetry cannot be used. */
-export const symmetricNamesOf = (
-  model: Model<any>,
-  lookup: Lookup,
-): { readonly names?: SymmetricNames; readonly remarks: ReadonlyArray<string> } => {
-  const { alike = [], symmetric = [] } = model
-  const lists = lookup.symmetry === false ? [] : lookup.symmetry === true ? [...symmetric, ...alike] : symmetric
-  const groups = lists.filter(({ length }) => length > 1)
-  if (groups.length === 0) return { remarks: [] }
-  const reason = obstacleTo(model, lookup)
-  return reason === undefined
-    ? { names: new SymmetricNames(groups, undefined, model.nameEncoding), remarks: [] }
-    : { remarks: [`symmetry reduction is off: ${reason}`] }
+/** The names in these groups, if there are any. */
+export const symmetricNamesOf = (model: Model<any>, symmetry: boolean | undefined): SymmetricNames | undefined => {
+  const groups = symmetricGroups(model, symmetry)
+  return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, model.nameEncoding)
 }
 
 /** A visited set that stores one state per orbit. */

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
+import { isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { exercised, remarksOn } from "../explore/findings.ts"
@@ -14,8 +14,7 @@ import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
-import { symmetricNamesOf } from "../reduce/symmetry.ts"
-import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { Progress, PropertyResult, Remark, Report, Stopped } from "../report.ts"
 import { rounded } from "./counting.ts"
 import type { Task } from "./diagrams.ts"
 import { isRepeatable, TreeAbandoned } from "./examiner.ts"
@@ -35,20 +34,13 @@ export class SymbolicSearch implements Search {
   #seconds = 0
   /** The calls and the peak memory of an exploration that was replaced. */
   #former = { userCalls: 0, peak: 0 }
-  readonly #remarks: Array<string> = []
+  readonly #remarks: Array<Remark> = []
 
   /** @throws a ModelError. */
   constructor(model: Model<any>, options: SymbolicOptions = {}) {
     validate(options)
-    if (model.numbers !== undefined) {
-      const reason =
-        `symbolic search does not support the view of the model ${model.name}, because renumbering reads ` +
-        "the whole state; use breadth-first search, or replace the view with a constraint"
-      throw new InvalidDefinition({ reason })
-    }
     this.#model = model
     this.#options = options
-    this.#remarks.push(...symmetricNamesOf(model, { symmetry: options.symmetry, isByState: true }).remarks)
     this.#reachability = new Reachability(model, options)
     this.#task = this.#explore()
   }
@@ -66,8 +58,7 @@ export class SymbolicSearch implements Search {
    */
   run(milliseconds: number): boolean {
     const started = performance.now()
-    const { maxSeconds = Infinity } = this.#options
-    const deadline = started + Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
+    const deadline = started + milliseconds
     try {
       while (!this.#isOver) {
         this.#isOver = this.#task.next().done === true
@@ -76,7 +67,9 @@ export class SymbolicSearch implements Search {
         if (deadline < Infinity && performance.now() >= deadline) break
       }
     } catch (error) {
-      if (error instanceof TreeAbandoned) this.#remarks.push(`${error.message}; use breadth-first search`)
+      if (error instanceof TreeAbandoned) {
+        this.#remarks.push({ kind: "search", text: `${error.message}; use breadth-first search` })
+      }
       const isLimit = error instanceof LimitReached || error instanceof TreeAbandoned
       this.#stopped ??= isLimit ? "memory" : "error"
       this.#isOver = true
@@ -84,7 +77,6 @@ export class SymbolicSearch implements Search {
     } finally {
       this.#seconds += (performance.now() - started) / 1000
     }
-    if (this.#seconds >= maxSeconds) this.stop("max-seconds")
     return this.#isOver
   }
 
@@ -126,8 +118,7 @@ export class SymbolicSearch implements Search {
     })
     const holds = isComplete && properties.every(({ verdict }) => verdict === "holds")
     const coverage = actions.map((name, action) => ({ name, enabled: totals.enabled[action] ?? 0, fresh: 0 }))
-    const { remarks: ofModel = [], ...assumed } = remarksOn(model, milestones)
-    const remarks = [...undecided.map(([name, why]) => `${name} is undecided: ${why}`), ...this.#remarks, ...ofModel]
+    const open = undecided.map(([name, why]): Remark => ({ kind: "undecided", text: `${name} is undecided: ${why}` }))
     return {
       model: model.name,
       properties,
@@ -143,8 +134,7 @@ export class SymbolicSearch implements Search {
           (name, property) => examiner.undecided.has(name) ? undefined : examiner.predicates.vacuity(name, property),
         )),
       ...(undecided.length > 0 && { undecided: undecided.map(([name]) => name) }),
-      ...(remarks.length > 0 && { remarks }),
-      ...assumed,
+      ...remarksOn(model, milestones, [...open, ...this.#remarks]),
       ...this.progress(),
       peakMemoryBytes: Math.max(this.#former.peak, memory.peak),
       collisionProbability: 0,

@@ -7,6 +7,7 @@
 import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { LimitReached } from "../memory.ts"
+import { withRemarks } from "../remarks.ts"
 import type { Report, Stopped } from "../report.ts"
 
 /** Repeats the threads' findings on one thread. If it is stopped early, their counterexamples are reported instead. */
@@ -62,9 +63,9 @@ export class FirstCounterexamples {
   /** The threads' report, with their counterexamples replaced by the deterministic ones. */
   appliedTo(report: Report): Report {
     if (!this.#isDone) {
-      const remark =
+      const text =
         "the counterexample was found by a parallel search, so the next run may show a different one of the same length"
-      return { ...report, remarks: [...report.remarks ?? [], remark] }
+      return withRemarks(report, { kind: "search", text })
     }
     const { properties } = (this.#search as ExplicitSearch).report()
     return {

@@ -18,6 +18,7 @@ import { inMemory } from "../explore/parts.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
+import { withRemarks } from "../remarks.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { THREAD_SIZES } from "../thresholds.ts"
 import { identityOf } from "../transfer/identity.ts"
@@ -44,21 +45,6 @@ import {
   tableBytes,
 } from "./shared-memory.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
-
-/** Why a search cannot be split across threads, runners or checkpointed runs; `undefined` if it can. */
-export const parallelismObstacle = (
-  model: Model<any>,
-  { exact = false, search = "bfs" }: { readonly exact?: boolean; readonly search?: string },
-): string | undefined => {
-  if (exact) return "the exact option stores whole states"
-  if (search !== "bfs") return `search is "${search}", not "bfs"`
-  const [graphProperty] =
-    Object.entries(model.properties).find(([, property]) =>
-      property.about === "graph" || property.about === "cycles" ||
-      (property.about === "behaviours" && property.liveness === true)
-    ) ?? []
-  return graphProperty === undefined ? undefined : `${graphProperty} needs the whole state graph`
-}
 
 /** The worker threads and the checkpoint folder of a search. */
 export interface ParallelOptions {
@@ -112,35 +98,20 @@ export class ParallelSearch implements Search {
       options.memory,
       parallel.folder?.place,
     )
-    // With checkpoints, the time limit suspends the search: see `#limitTime`.
-    const limits = parallel.folder && { maxSeconds: Infinity }
     validate(options)
-    this.#main = new SearchThread(model, { ...own, ...limits }, this.#shared, 0, parallel.folder)
+    this.#main = new SearchThread(model, own, this.#shared, 0, parallel.folder)
   }
 
   /** As {@link Search.run}. */
   run(milliseconds: number): boolean {
     const startedAt = performance.now()
     try {
-      if (this.#first !== undefined) {
-        if (this.#seconds >= (this.#options.maxSeconds ?? Infinity)) this.#first.stop("max-seconds")
-        return this.#first.run(milliseconds)
-      }
-      this.#isOver ||= this.#sequential?.run(milliseconds) ?? this.#run(this.#limitTime(milliseconds))
+      if (this.#first !== undefined) return this.#first.run(milliseconds)
+      this.#isOver ||= this.#sequential?.run(milliseconds) ?? this.#run(milliseconds)
       return this.#isOver && this.#first === undefined
     } finally {
       this.#seconds += (performance.now() - startedAt) / 1000
     }
-  }
-
-  /** Suspends the search if its time is up, and shortens a slice. Loading does not count, so every run makes progress. */
-  #limitTime(milliseconds: number): number {
-    if (this.#parallel.folder === undefined) return milliseconds
-    const { maxSeconds = Infinity } = this.#options
-    const left = 1000 * (maxSeconds - this.#seconds + this.#main.loading)
-    if (left > 0) return Math.min(milliseconds, left)
-    this.stop("max-seconds")
-    return milliseconds
   }
 
   #run(milliseconds: number): boolean {
@@ -200,7 +171,7 @@ export class ParallelSearch implements Search {
     // They load the engine while this thread probes the model.
     threads.start(wanted)
     if (this.#task === undefined) {
-      const { maxSeconds: _, maxStates: __, onCall: ___, ...options } = this.#options
+      const { maxStates: _, onCall: __, ...options } = this.#options
       const identity = {
         ...identityOf(this.#model, options),
         ...probe(this.#model, this.#options, this.#shared.sizes.probe),
@@ -290,14 +261,10 @@ export class ParallelSearch implements Search {
     return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#remainingOptions, expectedStates }) : undefined
   }
 
-  /** The options for a follow-up search, with the remaining time and memory. */
+  /** The options for a follow-up search, with the remaining memory. */
   get #remainingOptions(): SearchOptions {
-    const { maxSeconds = Infinity, memory = Infinity } = this.#options
-    return {
-      ...this.#options,
-      maxSeconds: Math.max(0, maxSeconds - this.#seconds),
-      memory: Math.max(1, memory - publishedTotal(this.#shared, "memoryBytes")),
-    }
+    const { memory = Infinity } = this.#options
+    return { ...this.#options, memory: Math.max(1, memory - publishedTotal(this.#shared, "memoryBytes")) }
   }
 
   get #others(): ReadonlyArray<PartialReport> {
@@ -402,11 +369,10 @@ export class ParallelSearch implements Search {
     if (!this.#isOver) return { ...interimReport(search, traces), ...this.progress() }
     const report = this.#first?.appliedTo(search.report()) ?? search.report()
     const { stopped } = this
-    const remarks = this.#joinFailure === undefined ? [] : [`the search ran on a single thread: ${this.#joinFailure}`]
+    const text = `the search ran on a single thread: ${this.#joinFailure}`
     return {
-      ...report,
+      ...this.#joinFailure === undefined ? report : withRemarks(report, { kind: "search", text }),
       ...this.progress(),
-      ...(remarks.length > 0 && { remarks: [...report.remarks ?? [], ...remarks] }),
       ...(stopped !== undefined && { stopped }),
       peakMemoryBytes: this.#others.reduce(
         (sum, partial) => sum + partial.peakMemoryBytes,

@@ -12,6 +12,7 @@ import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { remarksOn } from "../explore/findings.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
+import { validateLimit } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
@@ -37,8 +38,6 @@ export interface WalkOptions {
   readonly scheduler?: "swarm" | "uniform"
   /** Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. */
   readonly replay?: ReadonlyArray<number>
-  /** The time limit, in seconds. */
-  readonly maxSeconds?: number
   /** The memory limit, in bytes. */
   readonly memory?: number
   /** Whether to continue after a violation. */
@@ -54,18 +53,14 @@ const validateInteger = (name: string, value: unknown, min: number): void => {
 
 /** @throws an InvalidDefinition if an option is out of range. */
 export const validateWalks = (
-  { depth = 1, maxSeconds = 0, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
+  { depth = 1, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
 ): void => {
   oneOf("scheduler", scheduler, ["swarm", "uniform"])
   validateInteger("the number of walks", walks, 1)
   validateInteger("the depth of walks", depth, 1)
   validateInteger("the seed of walks", seed, Number.MIN_SAFE_INTEGER)
   for (const number of replay) validateInteger("a number of the walk to replay", number, 0)
-  for (const [name, value] of Object.entries({ maxSeconds, memory })) {
-    if (typeof value !== "number" || !(value >= 0)) {
-      throw new InvalidDefinition({ reason: `the limit ${name} is ${show(value)}; give a number of at least 0` })
-    }
-  }
+  validateLimit("memory", memory)
 }
 
 /** The steps that may be spent on shortening the witness of a `reachable` property. A counterexample has no limit. */
@@ -115,15 +110,13 @@ export class WalkSearch implements Search {
    */
   run(milliseconds: number): boolean {
     const startedAt = performance.now()
-    const { maxSeconds = Infinity } = this.#options
-    const budget = Math.min(milliseconds, 1000 * (maxSeconds - this.#seconds))
     try {
       do {
         if (this.#shortenings.length > 0) {
           if (this.#shortenings[0]!.next().done === true) this.#shortenings.shift()
         } else if (this.#isDone()) this.stop(this.#isDecided() ? "violation" : "max-walks")
         else this.#walk()
-      } while (!this.#over && performance.now() - startedAt < budget)
+      } while (!this.#over && performance.now() - startedAt < milliseconds)
     } catch (error) {
       if (!(error instanceof LimitReached)) {
         this.stop("error")
@@ -133,7 +126,6 @@ export class WalkSearch implements Search {
     } finally {
       this.#seconds += (performance.now() - startedAt) / 1000
     }
-    if (!this.#over && this.#seconds >= maxSeconds) this.stop("max-seconds")
     return this.#over
   }
 

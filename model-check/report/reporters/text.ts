@@ -101,14 +101,14 @@ export const columns = (head: ReadonlyArray<string>, rows: ReadonlyArray<Readonl
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`
 
-const reasonOf = ({ outside = 0, properties, remarks = [], stopped, undecided }: TextReport): string => {
+const reasonOf = ({ outside = 0, properties, stopped, typedRemarks = [], undecided }: TextReport): string => {
   if (stopped !== undefined) return STOPPED[stopped]
   if (outside > 0 && undecided === undefined) {
     return "a state that was not reached within the constraint may be reachable beyond it"
   }
   // The search was complete, so a bound of the model left a property open. A remark names the bound.
   const open = properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
-  return remarks.find((remark) => open.some((name) => remark.startsWith(`${name} is undecided`))) ??
+  return typedRemarks.find(({ kind }) => kind === "undecided")?.text ??
     `a bound of the model leaves ${open.join(", ")} undecided`
 }
 

@@ -13,6 +13,7 @@
  */
 import type { Recording } from "../../history/history.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
+import type { Obligation } from "../../model/model.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { named, type Processes, type SystemDefinition } from "../blueprint.ts"
 import { type LinkFault, mayBreak } from "../environment/breakable.ts"
@@ -242,6 +243,15 @@ export const composedSystem = <
       ),
       ...definition.remarks ?? [],
     ],
-    obligations: [...subsystems, { definition }].flatMap(({ definition }) => definition.obligations ?? []),
+    obligations: [
+      ...subsystems.flatMap(({ definition, name }) =>
+        (definition.obligations ?? []).map((obligation: Obligation) => ({
+          ...obligation,
+          assumed: `${name}: ${obligation.assumed}`,
+          checked: `${name}: ${obligation.checked}`,
+        }))
+      ),
+      ...definition.obligations ?? [],
+    ],
   } as SystemDefinition<ComposedProcesses<L, S>, N, C, R, G>)
 }

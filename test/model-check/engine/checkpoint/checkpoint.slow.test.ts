@@ -10,7 +10,7 @@ import { latestCheckpoint, Part } from "../../../../model-check/engine/checkpoin
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { parallelismObstacle, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import {
@@ -28,7 +28,7 @@ import { staysPossible } from "../../../support/custom-property.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
 import { replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
-import { everyKind, listsInstances, load, options } from "../threads/random-source.ts"
+import { everyKind, isDivisible, listsInstances, load, options } from "../threads/random-source.ts"
 import { outcome, reportSummary, runToEnd, until, verdicts } from "../threads/report-summary.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 
@@ -138,7 +138,7 @@ it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmet
     fc.assert(
       fc.property(described, options, kills, (described, options, kills) => {
         const model: Model<any> = load({ kind, described })
-        fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
+        fc.pre(isDivisible(model) && !listsInstances(described))
         const one = whole(model, options)
         fc.pre(one !== undefined)
         const report = runWithCrashes(model, options, kills)
@@ -187,7 +187,7 @@ it.each(
     fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
       const given = { kind, described }
       const model: Model<any> = load(given)
-      fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
+      fc.pre(isDivisible(model) && !listsInstances(described))
       const one = whole(model, options)
       fc.pre(one !== undefined)
       fs.rmSync(join(root, "kept"), { recursive: true, force: true })

@@ -11,13 +11,13 @@ import type { Runners } from "../../../../model-check/engine/cluster/runners.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { parallelismObstacle } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { bag, type Model, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
-import { everyKind, listsInstances, load, options } from "../threads/random-source.ts"
+import { everyKind, isDivisible, listsInstances, load, options } from "../threads/random-source.ts"
 import { outcome, reportSummary, runToEnd, verdicts } from "../threads/report-summary.ts"
 import { type Kill, runnersInMemory, searchAsRunner, TINY } from "./runners-in-memory.ts"
 
@@ -68,7 +68,7 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
         fc.nat(3),
         async (described, options, count, kills, checkpointMode) => {
           const model: Model<any> = load({ kind, described })
-          fc.pre(parallelismObstacle(model, options) === undefined && !listsInstances(described))
+          fc.pre(isDivisible(model) && !listsInstances(described))
           const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)
           fc.pre(alone.stopped !== "max-states")
@@ -171,7 +171,13 @@ it("writes a checkpoint before an interrupted runner leaves, while the others wa
     (self) => self === 1 && ++exchanges === 150 && searches[1]!.stop("interrupted"),
   )
   for (const runners of all) {
-    searches.push(new ClusterSearch(model, {}, { runners, sizes: SELDOM, checkpoint: { folder: folderOf(runners) } }))
+    searches.push(
+      new ClusterSearch(model, {}, {
+        runners,
+        sizes: SELDOM,
+        checkpoint: { folder: folderOf(runners), identity: storedIdentityOf(model, {}) },
+      }),
+    )
   }
   const [staying, leaving] = searches as [ClusterSearch, ClusterSearch]
   await staying.run(0)

@@ -8,6 +8,7 @@ import type { ClusterSizes } from "../../../../model-check/engine/cluster/runner
 import { type Runners, ViewChanged } from "../../../../model-check/engine/cluster/runners.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
+import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import type { Model } from "../../../../src/index.ts"
 
 /** Sizes with which even the smallest model transfers states, and each level ends in a checkpoint. */
@@ -68,7 +69,7 @@ export const searchAsRunner = async (
     const search = new ClusterSearch(model, options, {
       runners,
       sizes,
-      checkpoint: folder === undefined ? undefined : { folder },
+      checkpoint: folder === undefined ? undefined : { folder, identity: storedIdentityOf(model, options) },
     })
     try {
       while (!await search.run(Infinity));

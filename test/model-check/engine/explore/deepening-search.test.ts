@@ -129,7 +129,6 @@ describe("iterative deepening", () => {
       stopped: "max-depth",
       distinct: finished(new ExplicitSearch(TwoPhase({ rms: 3 }), { maxDepth: 5 })).distinct,
     })
-    expect(finished(new DeepeningSearch(TwoPhase({ rms: 4 }), { maxSeconds: 0 })).stopped).toBe("max-seconds")
     const sliced = finished(new DeepeningSearch(TwoPhase({ rms: 4 })), 0)
     expect(sliced).toMatchObject({ verdict: "holds", distinct: 1_568, generated: 8_258 })
   })

@@ -54,14 +54,15 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
     fc.assert(
       fc.property(source, endings, fc.boolean(), fc.constantFrom(4, 1_000), (model, endings, keepGoing, firstCheck) => {
         const whole = finished(
-          new ExplicitSearch(model, { keepGoing, maxStates: 300 }, { cycles: { first: firstCheck } }),
+          new ExplicitSearch(model, { keepGoing, maxStates: 300, symmetry: false }, { cycles: { first: firstCheck } }),
         )
         fc.pre(whole.stopped !== "max-states")
         clear()
         const open = (limits: SearchOptions, sizes: { page: number; rest: number; kernel?: number }) => {
           const opened = openFolder(folder, {}, LIVENESS_FORMAT)
           if (opened.parts !== undefined) seen.resumed++
-          return new ResumableSearch(model, { keepGoing, ...limits }, opened, { ...sizes, firstCheck, audit: 8 })
+          const options = { keepGoing, symmetry: false, ...limits }
+          return new ResumableSearch(model, options, opened, { ...sizes, firstCheck, audit: 8 })
         }
         for (const { how, kernel, page, share } of endings) {
           const limits = how === "max-states"
@@ -98,7 +99,8 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
 
 it("a crash after a periodic cycle check loses no state of the page that waited for it", () => {
   const sizes = { page: 4, rest: 1e6, firstCheck: 16 }
-  const open = () => new ResumableSearch(counters(4, 3), {}, openFolder(folder, {}, LIVENESS_FORMAT), sizes)
+  const open = () =>
+    new ResumableSearch(counters(4, 3), { symmetry: false }, openFolder(folder, {}, LIVENESS_FORMAT), sizes)
   const crashing = open()
   while (crashing.nextCheck === 16) crashing.run(Infinity)
   crashing.stop("error")

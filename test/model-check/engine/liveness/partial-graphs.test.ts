@@ -195,10 +195,11 @@ describe("a livelock in a search that never ends", () => {
   })
 
   it("is reported at the time limit", () => {
-    const search = new ExplicitSearch(endless(), { maxSeconds: 1_000 })
+    const search = new ExplicitSearch(endless())
     while (search.progress().distinct < 50) search.run(0)
     let now = performance.now()
     vi.spyOn(performance, "now").mockImplementation(() => now += 1e6)
+    search.stop("max-seconds")
     const report = finished(search)
     expect([report.stopped, lengths(report)]).toEqual(["max-seconds", LIVELOCK])
   })

@@ -2,8 +2,8 @@ import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { runPlan } from "../../../../model-check/check/run-plan.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { PhasedSearch } from "../../../../model-check/engine/explore/phased-search.ts"
 import { safetyModel } from "../../../../model-check/engine/explore/safety-model.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
@@ -16,19 +16,20 @@ import { counters } from "./counters.ts"
 import { finished, lengths, symmetricModels, timeless } from "./live-models.ts"
 
 const phased = (model: Model<any>, options: SearchOptions, firstCheck = 2 ** 20) =>
-  new PhasedSearch(model, {
-    liveness: new ExplicitSearch(model, options, { cycles: { first: firstCheck } }),
-    safety: () => new ExplicitSearch(safetyModel(model), options),
-    isSymmetric: true,
-    sizes: { headStart: 2, alone: 0, width: 0, firstCheck },
-  })
+  runPlan(
+    model,
+    options,
+    ({ model, on }) =>
+      new ExplicitSearch(model, { ...options, symmetry: on.has("symmetry") }, { cycles: { first: firstCheck } }),
+    { headStart: 2, alone: 0, width: 0, firstCheck },
+  )
 
 it("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
   let kept = 0
   fc.assert(
     fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {
       const options = { keepGoing: true, maxStates: 150 }
-      const whole = finished(new ExplicitSearch(model, options))
+      const whole = finished(new ExplicitSearch(model, { ...options, symmetry: false }))
       fc.pre(whole.stopped === undefined)
       const both = finished(phased(model, options, firstCheck))
       expect([lengths(both), both.distinct, both.generated, both.verdict, both.vacuous])
@@ -120,7 +121,7 @@ describe("a symmetric model with a liveness property", () => {
     }))
     const report = checked(skewed, { keepGoing: true, maxStates: 5_000 })
     expect(report.verdicts).toEqual(["violated", "incomplete"])
-    expect(report.remarks?.at(-1)).toContain("the safety properties were checked without symmetry reduction: ")
+    expect(report.remarks?.at(-1)).toMatch(/^symmetry reduction is off: .*bounded/)
   })
 
   it("leaves a refinement with liveness incomplete if only the safety phase finishes", () => {
@@ -140,19 +141,16 @@ slow("worker threads load the model with its liveness properties, and join its s
   const options = { symmetry: false }
   const threads = new Threads(1)
   let parallel: ParallelSearch | undefined
-  const search = new PhasedSearch(model, {
-    liveness: new ExplicitSearch(model, { ...options, maxStates: 100 }, { cycles: { first: 8 } }),
-    safety: () =>
-      parallel = new ParallelSearch(safetyModel(model), options, {
+  const search = runPlan(model, { ...options, threads: { count: 2, module: "" } }, ({ model, on }) =>
+    !on.has("threads")
+      ? new ExplicitSearch(model, { ...options, maxStates: 100 }, { cycles: { first: 8 } })
+      : parallel = new ParallelSearch(model, options, {
         threads,
         source: { module: new URL("counters.ts", import.meta.url).href, model: model.name, given: 4 },
         sizes: { alone: 0, again: 0, page: 2, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0, probe: 4 },
-      }),
-    isSymmetric: false,
-    sizes: { headStart: 0, alone: 0, width: 0, firstCheck: 8 },
-  })
+      }), { headStart: 0, alone: 0, width: 0, firstCheck: 8 })
   const { properties, remarks } = finished(search)
   await threads.end()
   expect([properties.map(({ verdict }) => verdict), remarks, parallel?.threads])
-    .toEqual([["holds", "incomplete"], undefined, 2])
+    .toEqual([["holds", "incomplete"], ["threads apply only to the safety phase, which found 256 states"], 2])
 })

@@ -1,7 +1,6 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { obsoleteReductionObstacle } from "../../../../model-check/check/chosen-search.ts"
 import { ObsoleteReaders } from "../../../../model-check/engine/reduce/obsolete-readers.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import {
@@ -226,7 +225,7 @@ describe("the reduction is off, with the reason", () => {
     ["a reads the clock", ballots(lookingAtClock, { clock: {} }).model()],
     ["symmetry reduction is on", { ...plain, symmetric: [["x", "y"]] }],
     ["search is \"symbolic\"", plain, { search: "symbolic" }],
-    ["the search needs concrete states", plain, { search: "dfs", maxDepth: 3 }],
+    ["the depth-first search has a depth limit", plain, { search: "dfs", maxDepth: 3 }],
   ]
 
   it.each(cases.map(([reason, model, options]) => ({ reason, model, options })))(
@@ -237,11 +236,6 @@ describe("the reduction is off, with the reason", () => {
       expect(report(model, { ...options, obsolete: false })).toMatchObject({ distinct, properties })
     },
   )
-
-  it("if a search is split between processes", () => {
-    expect(obsoleteReductionObstacle({ checkpoint: { folder: "any" } })).toContain("a checkpoint does not store")
-    expect(obsoleteReductionObstacle({ cluster: {} as never })).toContain("no runner of a cluster")
-  })
 
   it("if a function without a decision tree reads a dropped message", () => {
     const transitions = compile(plain)

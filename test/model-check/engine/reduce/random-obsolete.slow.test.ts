@@ -3,6 +3,7 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { runPlan } from "../../../../model-check/check/run-plan.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { ObsoleteSearch } from "../../../../model-check/engine/explore/obsolete-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
@@ -200,11 +201,10 @@ it("agrees with the full search, or rejects a wrong declaration", () => {
       fc.pre(!isOutside)
       const { classes, report: full } = unreduced(model)
       const options = { keepGoing: true, exact: given.exact, search: given.search }
-      const search = new ObsoleteSearch(model, model.obsolete!, {
-        options,
-        unreduced: () => new ExplicitSearch(model, options),
-        parts: given.hasKernel ? { kernel: 0 } : {},
-      })
+      const search = runPlan(model, options, ({ on }) =>
+        on.has("obsolete")
+          ? new ObsoleteSearch(model, options, given.hasKernel ? { kernel: 0 } : {})
+          : new ExplicitSearch(model, options))
       const isSuspect = given.declarations.slice(0, model.processes!.length).some(({ fault }) => fault !== "none") ||
         "wipe" in model.actions
       try {
@@ -215,7 +215,7 @@ it("agrees with the full search, or rejects a wrong declaration", () => {
       }
       const report = search.report()
       expect(verdicts(report, given.search === "bfs")).toEqual(verdicts(full, given.search === "bfs"))
-      const obstacle = report.remarks?.find((remark) => remark.startsWith("obsolete messages are not dropped"))
+      const obstacle = report.typedRemarks?.find(({ kind }) => kind === "plan")?.text
       expect(report.distinct).toBe(obstacle === undefined ? classes : full.distinct)
       if (obstacle !== undefined) count(`off: ${obstacle.replace(/.*?: /, "")}`)
       else if (classes === full.distinct) count("nothing merged")

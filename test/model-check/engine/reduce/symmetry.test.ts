@@ -1,5 +1,6 @@
-import { Schema } from "effect"
+import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
+import { check } from "../../../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Paxos, TwoPhase, Voting } from "../../../../spec/tla/index.ts"
@@ -274,11 +275,11 @@ it("turns the reduction off where necessary, and reports the reason", () => {
     const [subject, options, reason] of [
       [ends, {}, "ends needs the whole state graph"],
       [view(model(usual), { order: ["term"] }), {}, "the model has a view"],
-      [model(usual), { exact: true }, "the search needs concrete states"],
-      [model(usual), { search: "dfs", maxDepth: 100 }, "the search needs concrete states"],
+      [model(usual), { exact: true }, "the exact option stores whole states"],
+      [model(usual), { search: "dfs", maxDepth: 100 }, "the depth-first search has a depth limit"],
     ] as const
   ) {
-    const { distinct, remarks } = explored(subject, options)
+    const { distinct, remarks } = Effect.runSync(check(subject, { keepGoing: true, ...options }))
     expect(distinct).toBe(all.distinct)
     expect(remarks).toContain(`symmetry reduction is off: ${reason}`)
   }

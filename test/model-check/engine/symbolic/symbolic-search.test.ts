@@ -65,7 +65,7 @@ describe("counts", () => {
     const { action, model } = variables({ on: record(keys, Schema.Boolean) })
     const actions = { set: action({ key: keys }, (_, { key }) => ({ on: { [key]: true } })) }
     expect(checked(model({ name: "alike", initial: { on: () => false }, actions })))
-      .toMatchObject({ distinct: 8, remarks: ["symmetry reduction is off: the search needs concrete states"] })
+      .toMatchObject({ distinct: 8, remarks: ["symmetry reduction is off: search is \"symbolic\", not \"bfs\""] })
   })
 })
 

@@ -3,16 +3,12 @@ import { isDeepStrictEqual } from "node:util"
 import { afterAll, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import {
-  parallelismObstacle,
-  type ParallelOptions,
-  ParallelSearch,
-} from "../../../../model-check/engine/threads/parallel-search.ts"
+import { type ParallelOptions, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { Model } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { inFull, isSlice, replay } from "../../../support/replay.ts"
-import { everyKind, load, options } from "./random-source.ts"
+import { everyKind, isDivisible, load, options } from "./random-source.ts"
 import { outcome, runToEnd, verdicts } from "./report-summary.ts"
 
 /** Pools of one and two workers, reused by all searches. */
@@ -49,7 +45,7 @@ it.each(
         (described, options, more, maxStates, again) => {
           const given = { kind, described }
           const model: Model<any> = load(given)
-          fc.pre(parallelismObstacle(model, options) === undefined)
+          fc.pre(isDivisible(model))
           const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)
           fc.pre(alone.stopped !== "max-states")
@@ -103,7 +99,7 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
         const options = { ...given, keepGoing: false, symmetry: false }
         const source = { kind, described }
         const model: Model<any> = load(source)
-        fc.pre(parallelismObstacle(model, options) === undefined)
+        fc.pre(isDivisible(model))
         const single = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
         const one = outcome(single)
         fc.pre(single.stopped !== "max-states")

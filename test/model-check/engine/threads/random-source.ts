@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import * as fc from "fast-check"
+import { plan } from "../../../../model-check/check/plan.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { add, bag, implies, type Model, variables } from "../../../../src/index.ts"
 import { constrained } from "../../../support/random-constraint.ts"
@@ -136,6 +137,10 @@ export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
 /** Makes the model of a description. */
 export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>
   kinds[kind](described) as Model<any>
+
+/** Whether threads, checkpoints and clusters can divide the search of a model. */
+export const isDivisible = (model: Model<any>): boolean =>
+  plan(model, { threads: { count: 2, module: "" } }).full.on.has("threads")
 
 /** Whether a variable's domain lists class instances. These have no Schema, so they cannot be checkpointed. */
 export const listsInstances = (described: any): boolean =>

@@ -115,10 +115,6 @@ describe("a search by walks", () => {
       distinct: 0,
       depth: 8,
     })
-    expect(walked(TwoPhase({ rms: 3 }), { maxSeconds: 0 })).toMatchObject({
-      verdict: "incomplete",
-      stopped: "max-seconds",
-    })
     expect(walked(paxosRegister({ clients: 5 }), { memory: 100_000 })).toMatchObject({
       verdict: "incomplete",
       stopped: "memory",
@@ -162,7 +158,7 @@ describe("a search by walks rejects", () => {
 
   it("an invalid seed, a negative limit, and invalid replay numbers", () => {
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { seed: Number.NaN })).toThrow("the seed of walks is NaN")
-    expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { maxSeconds: -1 })).toThrow("the limit maxSeconds is -1")
+    expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { memory: -1 })).toThrow("memory must be a non-negative")
     expect(() => new WalkSearch(TwoPhase({ rms: 1 }), { replay: [0, -1] })).toThrow(
       "a number of the walk to replay is -1",
     )

@@ -1,0 +1,246 @@
+/**
+ * The options of a check, and their validation.
+ *
+ * @module
+ */
+import { Struct } from "effect"
+import { InvalidDefinition } from "../../src/model/errors.ts"
+import { withKnownKeys } from "../../src/model/validation/definition.ts"
+import { show } from "../../src/model/values/show.ts"
+import type { Runners } from "../engine/cluster/runners.ts"
+import { type SearchOptions as EngineOptions, validateLimit } from "../engine/explore/search-options.ts"
+import type { Progress, Report } from "../engine/report.ts"
+import { MAX_THREADS } from "../engine/threads/shared-memory.ts"
+import type { WalkOptions } from "../engine/walk/walk-search.ts"
+
+/**
+ * The strategy and limits of a search.
+ *
+ * @category Checking
+ */
+export interface SearchOptions extends EngineOptions {
+  /** The time limit in seconds. A call of a model function that is in progress is allowed to return first. */
+  readonly maxSeconds?: number
+}
+
+/**
+ * Options for a multi-threaded search.
+ *
+ * @category Checking
+ */
+export interface ThreadOptions {
+  /** The number of threads, including the calling thread. */
+  readonly count: number
+  /**
+   * The URL of the module from which worker threads load the model, because functions cannot be sent between threads.
+   * It must export the model, or a function `load` that builds the model from `given`, and must have no other side
+   * effects.
+   */
+  readonly module: string | URL
+  /** The argument of `load`. It must be plain data. */
+  readonly given?: unknown
+  /**
+   * How many of the threads may run now. A large search asks repeatedly, and starts more threads as the number grows.
+   *
+   * @internal
+   */
+  readonly available?: () => number
+  /**
+   * The first module of each worker thread, in place of the engine's own.
+   *
+   * @internal
+   */
+  readonly entry?: URL
+  /**
+   * Whether `count` is the command's default. The report then does not explain why a search uses one thread.
+   *
+   * @internal
+   */
+  readonly isDefault?: boolean
+}
+
+/**
+ * Options for checkpointing a search.
+ *
+ * @category Checking
+ */
+export interface CheckpointOptions {
+  /** A folder used only for this search. It is created, with its parents, if necessary. */
+  readonly folder: string
+  /**
+   * Further inputs on which the search depends, such as `{ "the region": "eu" }`. If one changes, the checkpoint is
+   * rejected with its name.
+   */
+  readonly given?: { readonly [name: string]: string }
+}
+
+/**
+ * The options of a check.
+ *
+ * @category Checking
+ */
+export interface CheckOptions
+  extends Omit<SearchOptions, "memory" | "search">, Pick<WalkOptions, "walks" | "depth" | "replay" | "scheduler">
+{
+  /**
+   * The search strategy:
+   * - `bfs` (default): breadth-first, which finds shortest counterexamples;
+   * - `dfs`: depth-first;
+   * - `dfid`: depth-first iterative deepening, which finds shortest counterexamples with a small frontier;
+   * - `symbolic`: explores sets of states as decision diagrams, which reaches far larger state spaces if actions read
+   *   few variables. Counterexamples are shortest, but liveness properties stay `incomplete`;
+   * - `walk`: guided random walks, limited by `walks` and `depth`. The verdict is never `holds`. A counterexample is
+   *   shrunk, but may not be the shortest.
+   */
+  readonly search?: "bfs" | "dfs" | "dfid" | "symbolic" | "walk"
+  /**
+   * Searches a large state space on several threads, with the same verdicts, counts and trace lengths as one thread.
+   * The first 500,000 states are explored on one thread. A counterexample found later is the same in every run, but
+   * may differ from that of a single thread; with symmetry reduction, a view, `keepGoing` or checkpoints, one thread
+   * searches for it again, unless there are more than 50 million states. The search stays single-threaded if
+   * `search` is not `bfs`, with `exact`, and for properties of the whole state graph. If the model has liveness
+   * properties and a large state space, the threads check its safety properties first, and one thread checks liveness.
+   */
+  readonly threads?: ThreadOptions
+  /**
+   * Whether states count as one if they differ only in messages that their receivers declare `obsolete`. Default: true.
+   * It applies to `bfs` and `dfs` without checkpoints or a cluster, and the search then uses one thread. The report says
+   * why if it does not apply.
+   */
+  readonly obsolete?: boolean
+  /**
+   * Removes the messages of a system that can no longer have an effect, with nothing to declare. Verdicts stay the same,
+   * but counts do not. The report says why if it does not apply. Default: false.
+   */
+  readonly reduce?: boolean
+  /**
+   * Writes checkpoints at the end of a level, and when the search hits a limit or is cancelled. If the folder already
+   * has a checkpoint, the search resumes from it, and ends with the same verdicts, counts and trace lengths as an
+   * uninterrupted search. A checkpoint of a different model or different options is rejected with an error that names
+   * the difference; limits, threads and the version of Touchstone may differ. `maxStates` may be exceeded, because no
+   * state is dropped.
+   *
+   * The search must be breadth-first and not `exact`, the model may have no `GraphProperty`, and any class instances in
+   * states must be described by the Schemas of the variables. An interrupted search for fair cycles starts again.
+   */
+  readonly checkpoint?: CheckpointOptions
+  /**
+   * Distributes the search over several processes, joined with `joinCluster` from `touchstone/cluster`. Each runs the
+   * same check, stores a part of the states, and returns the full report. The check is then asynchronous, and has the
+   * same restrictions as `checkpoint`; nor can it check liveness. With checkpoints, each runner needs its own folder.
+   */
+  readonly cluster?: Runners
+  /**
+   * The memory limit of the whole process, in bytes. Default: 90% of the memory that is free on the machine or in its
+   * container.
+   */
+  readonly memory?: number
+  /**
+   * Cancels the check, which then returns a partial report: its verdict is `incomplete` unless a property is already
+   * violated. Interrupting the fiber also ends the check, but returns no report.
+   */
+  readonly signal?: AbortSignal
+  /**
+   * Called after each time slice, about ten times a second.
+   *
+   * @param progress - the current counts.
+   * @param report - returns the partial report.
+   */
+  readonly onProgress?: (progress: Progress, report: () => Report) => void
+  /**
+   * The length of a time slice in milliseconds. Between slices, the check reports progress, handles cancellation and
+   * yields to other fibers. Use a lower value to keep a server responsive while it checks a model. Default: 100.
+   */
+  readonly slice?: number
+  /**
+   * Counts and times the calls of each model function, and samples what they read; see the report's `profile`. It works
+   * with every search strategy. The search then uses one thread, and on a cluster each runner profiles its own calls.
+   */
+  readonly profile?: boolean
+}
+
+/** The options that every exhaustive search takes. */
+const ENGINE_OPTIONS = [
+  "maxDepth",
+  "maxStates",
+  "memory",
+  "expectedStates",
+  "exact",
+  "symmetry",
+  "seed",
+  "keepGoing",
+  "onCall",
+] as const
+
+/** The options that only random walks accept, and those that random walks reject. */
+const WALK_OPTIONS = ["walks", "depth", "replay", "scheduler"] as const
+const NON_WALK_OPTIONS = ["maxDepth", "maxStates", "exact"] as const
+
+/** All option names. Unknown options are rejected, because a misspelt limit would silently have no effect. */
+const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
+  "search",
+  "maxSeconds",
+  ...ENGINE_OPTIONS,
+  "obsolete",
+  "reduce",
+  ...WALK_OPTIONS,
+  "signal",
+  "slice",
+  "profile",
+  "onProgress",
+  "threads",
+  "checkpoint",
+  "cluster",
+]
+
+/** The options that are passed on to an exhaustive search. */
+export const engineOptions = (options: CheckOptions): Omit<EngineOptions, "search"> =>
+  Struct.pick(options, ENGINE_OPTIONS)
+
+/** Validates the `threads` option: its type, for JavaScript callers, and the range of `count`. */
+const validateThreads = (threads: unknown): void => {
+  if (typeof threads !== "object" || threads === null) {
+    const count = Number.isInteger(threads) ? threads : 2
+    const reason = `the threads option is ${show(threads)}, but worker threads must load the model from a module; ` +
+      `pass { count: ${count}, module: new URL("./model.ts", import.meta.url) }`
+    throw new InvalidDefinition({ reason })
+  }
+  const { count, module } = threads as { readonly count?: unknown; readonly module?: unknown }
+  if (!Number.isInteger(count) || Number(count) < 1 || Number(count) > MAX_THREADS) {
+    const reason = `threads.count must be an integer from 1 to ${MAX_THREADS}, but is ${show(count)}`
+    throw new InvalidDefinition({ reason })
+  }
+  if (typeof module !== "string" && !(module instanceof URL)) {
+    const reason =
+      "threads.module must be the URL of a module that exports the model, such as new URL(\"./model.ts\", import.meta.url)"
+    throw new InvalidDefinition({ reason })
+  }
+}
+
+/**
+ * Validates the options on their own. The plan rejects those that do not suit the model.
+ *
+ * @throws InvalidDefinition
+ */
+export const validateOptions = (options: CheckOptions): void => {
+  withKnownKeys("the options of check", options, OPTIONS)
+  const { checkpoint, maxSeconds, search, threads } = options
+  validateLimit("maxSeconds", maxSeconds)
+  for (const name of ["obsolete", "reduce", "profile"] as const) {
+    if (options[name] === undefined || typeof options[name] === "boolean") continue
+    throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(options[name])}` })
+  }
+  const rejected = (search === "walk" ? NON_WALK_OPTIONS : WALK_OPTIONS).find((option) =>
+    options[option] !== undefined && options[option] !== false
+  )
+  if (rejected !== undefined) {
+    const reason = search === "walk"
+      ? `${rejected} does not apply to search: "walk"; ${rejected === "maxDepth" ? "use depth instead" : "remove it"}`
+      : `${rejected} requires search: "walk"`
+    throw new InvalidDefinition({ reason })
+  }
+  if (threads !== undefined) validateThreads(threads)
+  if (checkpoint !== undefined && (typeof checkpoint.folder !== "string" || checkpoint.folder === "")) {
+    throw new InvalidDefinition({ reason: `checkpoint.folder must be a path, but is ${show(checkpoint.folder)}` })
+  }
+}

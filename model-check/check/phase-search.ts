@@ -1,0 +1,56 @@
+/**
+ * Builds the search that a phase of a plan describes.
+ *
+ * @module
+ */
+import { LIVENESS_FORMAT, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
+import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
+import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
+import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
+import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
+import { ObsoleteSearch } from "../engine/explore/obsolete-search.ts"
+import { hasLiveness } from "../engine/explore/safety-model.ts"
+import type { SearchOptions } from "../engine/explore/search-options.ts"
+import type { Search } from "../engine/explore/search.ts"
+import { SymbolicSearch } from "../engine/symbolic/symbolic-search.ts"
+import { ParallelSearch } from "../engine/threads/parallel-search.ts"
+import { Threads } from "../engine/threads/threads.ts"
+import { storedIdentityOf } from "../engine/transfer/identity.ts"
+import { WalkSearch } from "../engine/walk/walk-search.ts"
+import { type CheckOptions, engineOptions, type ThreadOptions } from "./options.ts"
+import type { Phase } from "./plan.ts"
+
+const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
+
+/**
+ * Creates the search of a phase.
+ *
+ * @throws a ModelError; CheckpointFailed.
+ */
+export const searchOf = ({ model, name, off, on, strategy }: Phase, requested: CheckOptions): Search => {
+  const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
+  if (strategy === "walk") return new WalkSearch(model, requested)
+  if (strategy === "symbolic") return new SymbolicSearch(model, resolved)
+  if (strategy === "dfid") return new DeepeningSearch(model, resolved)
+
+  const options: SearchOptions = { ...resolved, search: strategy }
+  if (on.has("obsolete")) return new ObsoleteSearch(model, options)
+
+  const checkpoint = requested.checkpoint && {
+    folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
+    // `touchstone resume` plans again from the stored options, so these are the requested ones.
+    identity: storedIdentityOf(model, engineOptions(requested), requested.checkpoint.given),
+  }
+  if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
+  if (checkpoint === undefined && !on.has("threads")) return new ExplicitSearch(model, options)
+  if (checkpoint !== undefined && hasLiveness(model)) {
+    return new ResumableSearch(model, options, openFolder(checkpoint.folder, checkpoint.identity, LIVENESS_FORMAT))
+  }
+  const { available, count, entry, given, module } = on.has("threads") ? requested.threads! : SINGLE_THREAD
+  return new ParallelSearch(model, options, {
+    threads: new Threads(count - 1, undefined, entry),
+    available,
+    source: { module: String(module), model: model.name, given },
+    ...(checkpoint && { folder: openFolder(checkpoint.folder, checkpoint.identity) }),
+  })
+}

@@ -1,0 +1,119 @@
+/**
+ * The plan of a check: the one place that decides which features its searches use.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../src/model/errors.ts"
+import type { Model, Property } from "../../src/model/model.ts"
+import { isLiveness } from "../../src/model/properties/liveness.ts"
+import type { Obstacle } from "../engine/explore/fallback.ts"
+import { safetyModel } from "../engine/explore/safety-model.ts"
+import { symmetricGroups } from "../engine/reduce/symmetry.ts"
+import { type Feature, FEATURES, type Reason, RULES, type Trait } from "./features.ts"
+import type { CheckOptions } from "./options.ts"
+
+/** One search. Each feature that the options or the model ask for is either `on` or `off`. */
+export interface Phase {
+  readonly name: "safety" | "full"
+  /** The model, with the properties that this phase checks. */
+  readonly model: Model<any>
+  readonly strategy: NonNullable<CheckOptions["search"]>
+  readonly on: ReadonlySet<Feature>
+  readonly off: ReadonlyMap<Feature, Reason>
+}
+
+/** The phases of a check. */
+export interface Plan {
+  /** Checks all properties. */
+  readonly full: Phase
+  /** Present if some properties rule out a feature that the others can use. It decides those others sooner. */
+  readonly safety?: Phase
+}
+
+/** The traits of a check, each with the clause that explains a conflict with it. */
+const traitsOf = (model: Model<any>, options: CheckOptions): Map<Trait, string> => {
+  const { checkpoint, cluster, exact, maxDepth, profile, reduce, search = "bfs", symmetry, threads } = options
+  const traits = new Map<Trait, string>()
+  const addProperty = (trait: Trait, hasTrait: (property: Property) => boolean): void => {
+    const [name] = Object.entries(model.properties).find(([, property]) => hasTrait(property)) ?? []
+    if (name !== undefined) traits.set(trait, `${name} needs the whole state graph`)
+  }
+  addProperty("liveness", isLiveness)
+  addProperty("graph", ({ about }) => about === "graph")
+  if (model.numbers !== undefined) traits.set("view", "the model has a view")
+  if (search !== "bfs") traits.set(search, `search is "${search}", not "bfs"`)
+  if (search === "dfs" && maxDepth !== undefined) traits.set("bounded dfs", "the depth-first search has a depth limit")
+  if (exact === true) traits.set("exact", "the exact option stores whole states")
+  if (profile === true) traits.set("profile", "worker threads cannot be profiled")
+  if (symmetricGroups(model, symmetry).length > 0) traits.set("symmetry", "symmetry reduction is on")
+  if (reduce === true) traits.set("reduce", "dead messages are removed")
+  if (model.obsolete !== undefined) traits.set("obsolete", "obsolete messages are dropped")
+  if ((threads?.count ?? 1) > 1) traits.set("threads", "a runner is single-threaded; start one runner per core")
+  if (checkpoint !== undefined) traits.set("checkpoint", "a checkpoint does not store which messages were dropped")
+  if (cluster !== undefined) traits.set("cluster", "no runner of a cluster sees all steps of a receiver")
+  return traits
+}
+
+/** Why the definition of a model rules out a feature, if it does. */
+const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: Model<any>) => string | undefined } = {
+  obsolete: ({ obsolete }) => obsolete?.obstacle,
+  reduce: () => "the model does not support it",
+}
+
+const phaseOf = (
+  name: Phase["name"],
+  model: Model<any>,
+  options: CheckOptions,
+  obstacles: ReadonlyArray<Obstacle>,
+): Phase => {
+  const traits = traitsOf(model, options)
+  const applies = ({ properties }: Obstacle) => properties?.some((one) => Object.hasOwn(model.properties, one)) ?? true
+  const reasonAgainst = (feature: Feature): Reason | undefined => {
+    if (options[feature] === false) return { kind: "option", text: "the reduction was turned off" }
+    const found = obstacles.findLast((obstacle) => obstacle.feature === feature && applies(obstacle))
+    if (found !== undefined) return { kind: "fallback", text: found.text }
+    const conflict = RULES[feature].conflicts.find((trait) => traits.has(trait))
+    if (conflict !== undefined) return { kind: conflict, text: traits.get(conflict)! }
+    const text = MODEL_OBSTACLES[feature]?.(model)
+    return text === undefined ? undefined : { kind: "model", text }
+  }
+  const off = new Map<Feature, Reason>()
+  for (const feature of FEATURES) {
+    const reason = traits.has(feature) ? reasonAgainst(feature) : undefined
+    if (reason === undefined) continue
+    if (RULES[feature].isRequired) throw new InvalidDefinition({ reason: `${RULES[feature].off}: ${reason.text}` })
+    traits.delete(feature)
+    off.set(feature, reason)
+  }
+  const on = new Set(FEATURES.filter((feature) => traits.has(feature)))
+  return { name, model, strategy: options.search ?? "bfs", on, off }
+}
+
+/** The phase without the liveness properties, and without those that prevent the removal of dead messages. */
+const safetyPhase = (model: Model<any>, options: CheckOptions, obstacles: ReadonlyArray<Obstacle>): Phase => {
+  const safety = safetyModel(model)
+  const observers = new Set(obstacles.flatMap(({ properties = [] }) => properties))
+  const others = Object.entries(safety.properties).filter(([name]) => !observers.has(name))
+  const reduced = phaseOf("safety", { ...safety, properties: Object.fromEntries(others) }, options, obstacles)
+  return others.length > 0 && reduced.on.has("reduce") ? reduced : phaseOf("safety", safety, options, obstacles)
+}
+
+/**
+ * Plans a check. It is pure, and calls no function of the model.
+ *
+ * @param obstacles - the obstacles that the searches of earlier plans have found.
+ * @throws InvalidDefinition if the options require something that this check cannot use.
+ */
+export const plan = (model: Model<any>, options: CheckOptions, obstacles: ReadonlyArray<Obstacle> = []): Plan => {
+  const full = phaseOf("full", model, options, obstacles)
+  if (full.strategy === "symbolic" && model.numbers !== undefined) {
+    const reason = `symbolic search does not support the view of the model ${model.name}, because renumbering reads ` +
+      "the whole state; use breadth-first search, or replace the view with a constraint"
+    throw new InvalidDefinition({ reason })
+  }
+  // The folder of the safety phase holds the fingerprints of an earlier plan, which another plan would misread.
+  if (full.on.has("checkpoint") && obstacles.length > 0) return { full }
+  const safety = safetyPhase(model, options, obstacles)
+  const isUseful = Object.keys(safety.model.properties).length > 0 && !safety.on.isSubsetOf(full.on)
+  return isUseful ? { full, safety } : { full }
+}

@@ -1,0 +1,212 @@
+/**
+ * Runs the phases of a plan as one search, and plans again if a phase finds an obstacle to one of its features.
+ *
+ * The safety phase runs to its end before the full phase, and its verdicts stand whatever stops the check later. With
+ * liveness properties, the full phase has a head start, so a small model needs only one search. It also gets a turn
+ * whenever the safety phase has doubled, in case that never ends. Both depend only on numbers of states, so the report
+ * does not depend on time slices.
+ *
+ * @module
+ */
+import { NotObsolete, NotSymmetric } from "../../src/model/errors.ts"
+import type { Model } from "../../src/model/model.ts"
+import { Fallback, type Obstacle } from "../engine/explore/fallback.ts"
+import { hasLiveness } from "../engine/explore/safety-model.ts"
+import type { LivenessSearch, Search } from "../engine/explore/search.ts"
+import { withRemarks } from "../engine/remarks.ts"
+import type { Progress, Report, Stopped } from "../engine/report.ts"
+import { LIVENESS_LAG, PHASE_SIZES } from "../engine/thresholds.ts"
+import type { CheckOptions } from "./options.ts"
+import { searchOf } from "./phase-search.ts"
+import { mergedReport, planRemarks } from "./plan-report.ts"
+import { type Phase, plan } from "./plan.ts"
+
+type Results = Pick<Search, "faults" | "report" | "samples">
+
+/** Copies the results of a finished search, so that its memory can be freed. */
+const resultsOf = (search: Search): Results => {
+  const [report, samples] = [search.report(), search.samples()]
+  const faults = new Map<string, ReturnType<Search["faults"]>>()
+  for (const { name } of report.properties) faults.set(name, search.faults(name))
+  return { report: () => report, samples: () => samples, faults: (property) => faults.get(property)! }
+}
+
+/** Whether a phase that stops for this reason ends the check. The limits on states and depth apply to each phase. */
+const endsCheck = (stopped: Stopped | undefined): stopped is Stopped =>
+  stopped !== undefined && stopped !== "max-states" && stopped !== "max-depth"
+
+/** The obstacle that an error reveals. A wrong declaration stays an error if the full phase relies on it. */
+const obstacleIn = (error: unknown, full: Phase): Obstacle | undefined => {
+  if (error instanceof Fallback) return error.obstacle
+  if (!(error instanceof NotSymmetric || error instanceof NotObsolete)) return undefined
+  const feature = error instanceof NotSymmetric ? "symmetry" : "obsolete"
+  return full.off.has(feature) ? { feature, text: error.message } : undefined
+}
+
+/**
+ * Plans a check, and returns the search that runs the plan. Tests pass `create` and `sizes`, so that small models reach
+ * both phases.
+ *
+ * @throws a ModelError; CheckpointFailed.
+ */
+export const runPlan = (model: Model<any>, options: CheckOptions, create = searchOf, sizes = PHASE_SIZES): Search => {
+  const obstacles: Array<Obstacle> = []
+  let phases = plan(model, options)
+  let full = create(phases.full, options)
+  let isFullOver = false
+  /** The full phase, if it searches for fair cycles. It then has no feature that a new plan could take away. */
+  const liveness = hasLiveness(model) && "nextCheck" in full ? full as LivenessSearch : undefined
+  /** The safety phase while it runs, and its results afterwards. */
+  let safety: Search | undefined
+  let finished: Results | undefined
+  /** The cost of the searches that have ended. */
+  const spent = { seconds: 0, userCalls: 0, loading: 0 }
+  let stopped: Stopped | undefined
+  /** The length of the current time slice, in milliseconds. */
+  let slice = 0
+
+  const release = (search: Search): void => {
+    const { seconds, userCalls } = search.progress()
+    spent.seconds += seconds
+    spent.userCalls += userCalls
+    spent.loading += search.loading ?? 0
+    search.end()
+  }
+
+  /** Runs the full phase until it is clear whether the safety phase would help. */
+  function* headStart(search: LivenessSearch, { on }: Phase): Generator<void, boolean> {
+    const isReduced = on.has("symmetry") || on.has("reduce") || on.has("obsolete")
+    for (;;) {
+      if (stopped !== undefined) return false
+      const { nextCheck } = search
+      isFullOver ||= search.run(slice, isReduced ? sizes.headStart : Infinity)
+      // Threads do not get further within a limit on states or depth, and orbits are as deep as states.
+      if (search.safety !== undefined || (isFullOver && !(isReduced && search.stopped === "max-states"))) return false
+      yield
+      const { distinct, queue } = search.progress()
+      const isLarge = search.nextCheck > nextCheck && distinct >= sizes.alone && queue >= sizes.width
+      if (isFullOver || (isReduced ? search.reached >= sizes.headStart : isLarge)) return true
+    }
+  }
+
+  const isLivenessDue = (search: Search): boolean =>
+    liveness !== undefined && !isFullOver && stopped === undefined &&
+    search.progress().distinct >= sizes.firstCheck + LIVENESS_LAG * (liveness.nextCheck - sizes.firstCheck)
+
+  /** Runs the safety phase, with turns for the full phase. It has no results if one of these turns ends the check. */
+  function* alternate(search: Search): Generator<void, Results | undefined> {
+    // A turn that is due is taken even if the safety phase has just ended, since that depends on its slices.
+    for (let isOver = false; !isOver || isLivenessDue(search); yield) {
+      if (isLivenessDue(search)) {
+        isFullOver = liveness!.run(slice)
+        if (isFullOver && [undefined, "violation"].includes(liveness!.stopped)) return undefined
+      } else {
+        if (stopped !== undefined) search.stop(stopped)
+        isOver = search.run(slice) === true
+      }
+    }
+    return resultsOf(search)
+  }
+
+  /** Everything before the full phase runs alone. It yields after each time slice. */
+  function* safetyPhase(): Generator<void, void> {
+    if (phases.safety === undefined || finished !== undefined) return
+    const helps = liveness === undefined || (yield* headStart(liveness, phases.safety))
+    if (!helps || stopped !== undefined) return
+    safety = create(phases.safety, options)
+    finished = yield* alternate(safety)
+    // Without results, the progress of the phase depends on its slices, so its calls are not reported.
+    if (finished === undefined) safety.end()
+    else release(safety)
+    safety = undefined
+    const report = finished?.report()
+    if (report === undefined) return
+    if (report.stopped === undefined) liveness?.store?.(report)
+    else if (endsCheck(report.stopped)) stopped ??= report.stopped
+  }
+  let schedule = safetyPhase()
+
+  /** Abandons the phase that has found an obstacle, and continues with a new plan. */
+  const replan = (obstacle: Obstacle): void => {
+    const isOfFull = phases.full.on.has(obstacle.feature)
+    obstacles.push(obstacle)
+    phases = plan(model, options, obstacles)
+    if (safety !== undefined) release(safety)
+    safety = undefined
+    if (isOfFull) {
+      release(full)
+      full = create(phases.full, options)
+    }
+    schedule = safetyPhase()
+  }
+
+  /** The safety phase, if the report takes its counts from it: it is running, or has ended the check. */
+  const countedSafety = (): Results | undefined => {
+    if (safety !== undefined) return isLivenessDue(safety) ? undefined : safety
+    return endsCheck(finished?.report().stopped) ? finished : undefined
+  }
+
+  const progress = (): Progress => {
+    const [own, other] = [full.progress(), safety?.progress()]
+    return {
+      ...other !== undefined && countedSafety() !== undefined ? { ...other, phase: "safety" } : own,
+      userCalls: spent.userCalls + own.userCalls + (other?.userCalls ?? 0),
+      memoryBytes: own.memoryBytes + (other?.memoryBytes ?? 0),
+      seconds: spent.seconds + own.seconds + (other?.seconds ?? 0),
+    }
+  }
+
+  const report = (): Report => {
+    const [own, other] = [full.report(), (finished ?? safety)?.report()]
+    // A checkpoint may hold the results of a safety phase, even if this plan has none.
+    const results = other ?? liveness?.safety
+    const { memoryBytes, phase, seconds, userCalls } = progress()
+    return withRemarks({
+      ...results === undefined ? own : mergedReport(model, own, results, (countedSafety() && other) ?? own),
+      ...{ memoryBytes, seconds, userCalls },
+      ...(phase !== undefined && { phase }),
+      ...(stopped === "error" && { stopped }),
+    }, ...planRemarks(phases, options, results?.distinct))
+  }
+
+  return {
+    run: (milliseconds) => {
+      slice = milliseconds
+      try {
+        if (schedule.next().done !== true) return false
+        if (isFullOver) return true
+        // Only now, so that the time for the last cycle check does not run out while the safety phase stops.
+        if (stopped !== undefined) full.stop(stopped)
+        return full.run(slice)
+      } catch (error) {
+        const obstacle = obstacleIn(error, phases.full)
+        if (obstacle === undefined) {
+          stopped = "error"
+          throw error
+        }
+        replan(obstacle)
+        return false
+      }
+    },
+    stop: (why) => {
+      stopped = why
+      // No slice follows an error.
+      if (why === "error") (safety ?? full).stop(why)
+    },
+    end: () => {
+      safety?.end()
+      full.end()
+    },
+    get loading() {
+      return spent.loading + (full.loading ?? 0) + (safety?.loading ?? 0)
+    },
+    progress,
+    report,
+    samples: () => (countedSafety() ?? full).samples(),
+    faults: (property) => {
+      const hasTrace = (results: Results) =>
+        results.report().properties.some(({ name, trace }) => name === property && trace !== undefined)
+      return (finished !== undefined && hasTrace(finished) && !hasTrace(full) ? finished : full).faults(property)
+    },
+  }
+}

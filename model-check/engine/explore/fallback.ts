@@ -1,0 +1,25 @@
+/**
+ * Fallbacks. A search that cannot use one of its features does not choose a replacement: it throws, and the check plans
+ * again.
+ *
+ * @module
+ */
+
+/** An obstacle to a feature, found during a search. */
+export interface Obstacle {
+  readonly feature: "symmetry" | "reduce" | "obsolete"
+  /** The reason, for the report. */
+  readonly text: string
+  /** Present if only these properties rule the feature out. */
+  readonly properties?: ReadonlyArray<string>
+}
+
+/** Thrown by `Search.run` to abandon the search and its results. */
+export class Fallback extends Error {
+  readonly obstacle: Obstacle
+
+  constructor(obstacle: Obstacle) {
+    super(obstacle.text)
+    this.obstacle = obstacle
+  }
+}
