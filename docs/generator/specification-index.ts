@@ -73,14 +73,14 @@ const symptomsOf = (subjects: ReadonlyArray<Subject>) => {
     return Object.entries(page?.configurations ?? {})
       .flatMap(([name, { story }]) => story === undefined ? [] : [{ story, kind: kindOf(page, name) }])
       .flatMap(({ kind, story }, index) =>
-        (story.troubles ?? []).map((trouble, at) => ({ trouble, subject, story, kind, place: behind + index + at }))
+        (story.troubles ?? []).map((symptom, at) => ({ symptom, subject, story, kind, place: behind + index + at }))
       )
   }).toSorted((one, other) => one.place - other.place)
-  return Object.entries(SYMPTOMS).map(([trouble, [heading, ...keywords]]) => ({
+  return Object.entries(SYMPTOMS).map(([heading, keywords]) => ({
     id: heading.toLowerCase().replaceAll(/[^a-z]+/g, "-"),
     heading,
     keywords,
-    stories: ranked.filter((story) => story.trouble === trouble),
+    stories: ranked.filter((story) => story.symptom === heading),
   })).filter(({ stories }) => stories.length > 0)
 }
 

@@ -82,7 +82,7 @@ export const rejectedKeysStory = {
   id: "refused",
   title: "An unhealthy server's keys are rejected",
   end: "Two servers are healthy, but the request is rejected.",
-  troubles: ["Requests are refused although servers are up"],
+  troubles: ["Requests are rejected despite healthy backends"],
   telling: {
     state: balancerStyle.state,
     words: { ...hashingStyle({ choose: (state) => ({ state, backend: null }) }).words, fail: balancerStyle.words.fail },

@@ -14,6 +14,6 @@ export const unfairRandomStory: ConfigurationDescription = {
     why: "Only probability gives the other servers a turn. An unfair random source may never pick them.",
     end: "The cycle repeats: b2 receives every request, and b1 none.",
     helps: "Use a fair random source. Every server then receives requests infinitely often, which is also checked.",
-    troubles: ["A server gets no requests any more"],
+    troubles: ["A backend gets no traffic"],
   },
 }

@@ -54,7 +54,7 @@ export const consistentHashingPage: ProtocolPage = {
         why: "A key maps to one server, however often it is requested. The other servers stay idle.",
         end: "b1 has two requests, and the others none.",
         rule: "Bound the load, and skip a server that is full.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
         telling: { state: balancerStyle.state },
       },
     },

@@ -59,7 +59,7 @@ export const envoyHealthCheckPage: ProtocolPage = {
         why: "The error response is counted like a timeout, and two of those are needed.",
         end: "The server has declined requests, and still receives them.",
         rule: "Act on an unexpected response immediately.",
-        troubles: ["Requests go to servers that are down"],
+        troubles: ["Requests reach failed backends"],
       },
     },
     "sabotage-hasty": {
@@ -69,7 +69,7 @@ export const envoyHealthCheckPage: ProtocolPage = {
         why: "A timeout can be transient, but here a single one marks the server unhealthy.",
         end: "The server may be healthy, and receives no requests.",
         rule: "Wait for several consecutive timeouts.",
-        troubles: ["Requests are refused although servers are up"],
+        troubles: ["Requests are rejected despite healthy backends"],
       },
     },
     "sabotage-slow-start": {
@@ -79,7 +79,7 @@ export const envoyHealthCheckPage: ProtocolPage = {
         why: "A new balancer has probed no server, and here each needs three successes before it receives a request.",
         end: "The server has passed its probe, and receives no requests.",
         rule: "Let the first probe decide.",
-        troubles: ["Requests are refused although servers are up"],
+        troubles: ["Requests are rejected despite healthy backends"],
       },
     },
   },

@@ -62,7 +62,7 @@ export const failingFastPage: ProtocolPage = {
         why: "It fails immediately, so it never has active requests. The balancer mistakes that for speed.",
         end: "Six requests have failed, while two healthy servers are idle.",
         helps: "Eject a server after several consecutive failures, or use [round robin](balance/round-robin).",
-        troubles: ["One server gets all the requests", "Requests go to servers that are down"],
+        troubles: ["Hot spot: one backend is overloaded", "Requests reach failed backends"],
       },
     },
     "ejected-late": {

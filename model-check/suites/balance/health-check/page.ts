@@ -70,7 +70,7 @@ export const healthCheckPage: ProtocolPage = {
         why: "The last server alone would be overloaded. And if most servers look unhealthy, the probes may be wrong.",
         end: "b1 is marked unhealthy, and receives a request.",
         helps: "This is intended. To disable it, set the panic threshold to 0.",
-        troubles: ["Requests go to servers that are down"],
+        troubles: ["Requests reach failed backends"],
       },
     },
     "nobody-left": {
@@ -82,7 +82,7 @@ export const healthCheckPage: ProtocolPage = {
           "The cause may be only a slow network between the balancer and the servers. Without panic mode, no server can be selected.",
         end: "The request is rejected, although all servers may be healthy.",
         helps: "Enable panic mode, which sends requests to all servers below a threshold.",
-        troubles: ["Requests are refused although servers are up"],
+        troubles: ["Requests are rejected despite healthy backends"],
       },
     },
     "sabotage-hasty": {
@@ -92,7 +92,7 @@ export const healthCheckPage: ProtocolPage = {
         why: "A probe can fail by chance. If one failure is enough, servers flap.",
         end: "b1 is marked unhealthy after one failure.",
         rule: "Wait for several consecutive failures.",
-        troubles: ["Requests are refused although servers are up"],
+        troubles: ["Requests are rejected despite healthy backends"],
       },
     },
   },

@@ -56,7 +56,7 @@ export const herdPage: ProtocolPage = {
         end: "b1 has six requests, and b2 none.",
         helps:
           "Let each balancer count its own requests, or [compare two random servers](balance/power-of-two-choices).",
-        troubles: ["One server gets all the requests", "Everybody comes at the same moment"],
+        troubles: ["Hot spot: one backend is overloaded", "Thundering herd or retry storm"],
       },
     },
     "own-counts-differ": {
@@ -67,7 +67,7 @@ export const herdPage: ProtocolPage = {
         why: "Neither knows of the other's request, so the same server looks best to both.",
         end: "b1 has two requests, and b2 none.",
         helps: "The imbalance is bounded: the difference never exceeds one request per balancer.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
   },

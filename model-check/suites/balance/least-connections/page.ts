@@ -47,7 +47,7 @@ export const leastConnectionsPage: ProtocolPage = {
           "Its request is lost without the balancer noticing, so the request is still counted after the server recovers.",
         end: "b1 is idle, but the balancer counts one request.",
         rule: "Subtract a connection's requests when it breaks.",
-        troubles: ["A server gets no requests any more"],
+        troubles: ["A backend gets no traffic"],
       },
     },
     "sabotage-uncounted": {
@@ -57,7 +57,7 @@ export const leastConnectionsPage: ProtocolPage = {
         why: "The balancer reads periodic reports, and does not count the requests that it has just sent.",
         end: "b1 has two requests, and b2 none.",
         rule: "Count a request when it is sent.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
     "same-for-ever": { fails: "Ties are always broken in the same way" },

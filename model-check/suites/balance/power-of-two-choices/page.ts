@@ -42,7 +42,7 @@ export const powerOfTwoChoicesPage: ProtocolPage = {
         why: "Both samples are b1. With three servers, that happens once in nine requests.",
         end: "b1 has two requests, and the others none.",
         helps: "With few servers, compare all of them: use [least connections](balance/least-connections).",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
     "same-for-ever": unfairRandomStory,

@@ -55,7 +55,7 @@ export const retryingPage: ProtocolPage = {
         why: "The clients do not cancel their first attempts, so the server works on both.",
         end: "Three clients wait, and the server works on six requests.",
         helps: "Cancel the previous attempt, or share a retry budget among all clients.",
-        troubles: ["Everybody comes at the same moment"],
+        troubles: ["Thundering herd or retry storm"],
       },
     },
     "budget-is-no-sum": {

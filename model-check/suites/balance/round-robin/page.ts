@@ -44,7 +44,7 @@ export const roundRobinPage: ProtocolPage = {
           "The balancer restarts at the first server. With frequent changes, that server receives nearly every request.",
         end: "b1 has received two requests, and b3 none.",
         rule: "After a membership change, continue with the server that was next.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
     "others-rejoin": {
@@ -56,7 +56,7 @@ export const roundRobinPage: ProtocolPage = {
           "A rejoining server is appended, which puts it just before the first. The first server never gets its turn.",
         end: "The cycle repeats, and b1 receives no more requests.",
         helps: "Reinsert servers at their old position, or select the least loaded server.",
-        troubles: ["A server gets no requests any more"],
+        troubles: ["A backend gets no traffic"],
       },
     },
   },

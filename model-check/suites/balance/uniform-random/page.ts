@@ -36,7 +36,7 @@ export const uniformRandomPage: ProtocolPage = {
         why: "The second choice is independent of the first. With two servers, this happens half of the time.",
         end: "b1 has two requests, and b2 none.",
         helps: "Sample two servers, and select [the less loaded one](balance/power-of-two-choices).",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
         telling: { state: { "requests received": requestsReceived } },
       },
     },

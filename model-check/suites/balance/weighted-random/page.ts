@@ -38,7 +38,7 @@ export const weightedRandomPage: ProtocolPage = {
         end: "b2 has received three requests, and b1 none.",
         helps:
           "Use [smooth weighted round robin](balance/smooth-weighted-round-robin), which tracks each server's credit.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
         telling: { state: { "requests received": requestsReceived } },
       },
     },

@@ -119,7 +119,7 @@ export const paxosCommitPage: ProtocolPage = {
           "With one acceptor and one leader, the protocol is two-phase commit. No other process can recover the votes.",
         end: "A participant waits forever for the decision.",
         helps: "Run F + 1 leaders and 2F + 1 acceptors to tolerate F failures.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "two-acceptors-stop-1-F1": {
@@ -130,7 +130,7 @@ export const paxosCommitPage: ProtocolPage = {
         why: "One acceptor of three remains, and it cannot know what the other two have promised.",
         end: "No process can decide.",
         helps: "Run enough acceptors that a majority stays up.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-impatient-abort": {
@@ -140,7 +140,7 @@ export const paxosCommitPage: ProtocolPage = {
         why: "A participant that voted yes times out and aborts, but the leader has already committed.",
         end: "The client received “committed”, and the participant has aborted.",
         rule: "After voting yes, a participant may only request the decision on a timeout.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
   },

@@ -122,7 +122,7 @@ export const threePhaseCommitPage: ProtocolPage = {
         end: "One side has committed, and the other has aborted.",
         helps:
           "Decide only with a majority, as [Paxos Commit](commit/paxos-commit) does. [Two-phase commit](commit/two-phase-commit) blocks instead.",
-        troubles: ["Half of a transaction has happened", "There are two leaders: split brain"],
+        troubles: ["Partially committed transaction", "Split brain: two leaders"],
       },
     },
     "impatient-2": {
@@ -133,7 +133,7 @@ export const threePhaseCommitPage: ProtocolPage = {
         why: "Messages are delayed, so two processes suspect each other. Each decides from its own state.",
         end: "One participant has committed, and the other has aborted.",
         helps: "No timeout is safe, because a timeout cannot distinguish a slow process from a crashed one.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "message-lost-2": {
@@ -144,7 +144,7 @@ export const threePhaseCommitPage: ProtocolPage = {
         why: "The sender is up, so no process takes over, and the message is never retransmitted.",
         end: "One participant waits for the vote request, and the others wait for its vote.",
         helps: "Retransmit until a response arrives.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-no-pre-commit": {

@@ -163,7 +163,7 @@ export const multiPaxosPage: ProtocolPage = {
         why: "Each server starts a higher ballot before the other has proposed anything, so no request is ever chosen.",
         end: "The cycle repeats, and c1 never gets a response.",
         helps: "Randomise the election timeout, and back off while another server leads.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-votes-ignored": {
@@ -173,7 +173,7 @@ export const multiPaxosPage: ProtocolPage = {
         why: "Phase 1 reports an earlier vote, but the new leader ignores it. Another request takes the same slot.",
         end: "Two increments were acknowledged, and the value is 1.",
         rule: "A new leader must first re-propose the votes reported in phase 1.",
-        troubles: ["Acknowledged writes are lost", "Updates are lost"],
+        troubles: ["Acknowledged writes are lost", "Lost updates"],
       },
     },
     "sabotage-answers-forgotten": {
@@ -183,7 +183,7 @@ export const multiPaxosPage: ProtocolPage = {
         why: "The client retries until it gets a response, and the servers do not deduplicate requests.",
         end: "c1 requested one increment, and the value is 2.",
         rule: "Number the requests, and store the last response to each client.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-gaps-skipped": {

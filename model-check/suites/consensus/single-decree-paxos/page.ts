@@ -116,7 +116,7 @@ export const singleDecreePaxosPage: ProtocolPage = {
         why: "Each starts a higher ballot before the other has collected its votes, so no ballot ever succeeds.",
         end: "The cycle repeats, and neither proposer decides.",
         helps: "Elect one proposer as the leader, or retry after a random delay.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-disjoint-quorums": {
@@ -126,7 +126,7 @@ export const singleDecreePaxosPage: ProtocolPage = {
         why: "Each proposer contacts a different acceptor, so no acceptor sees both proposals.",
         end: "One proposer has decided v1, and the other v2.",
         rule: "Use quorums that always intersect, such as majorities.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "sabotage-promise-missing": {

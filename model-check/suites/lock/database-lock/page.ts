@@ -104,7 +104,7 @@ export const databaseLockPage: ProtocolPage = {
         why: "Both clients read the same value, and then both write a result computed from it.",
         end: "Both clients have added 1, and the value is 1.",
         rule: "Use SELECT … FOR UPDATE, which locks the rows that it reads.",
-        troubles: ["Updates are lost"],
+        troubles: ["Lost updates"],
       },
     },
     "unique-row-owner-stops": {
@@ -115,7 +115,7 @@ export const databaseLockPage: ProtocolPage = {
         why: "A committed row is not tied to a connection, so nothing deletes it when its owner crashes.",
         end: "c1 waits forever.",
         helps: "Use SELECT … FOR UPDATE. Otherwise, detect the owner's failure by other means and delete the row.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
   },

@@ -96,7 +96,7 @@ export const fencedLeasePage: ProtocolPage = {
         why: "Its lease expires during the pause, and another client acquires the lock. The resource checks no tokens.",
         end: "Both clients have added 1, and the value is 1.",
         rule: "The resource must reject any token lower than the highest that it has seen.",
-        troubles: ["Updates are lost", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Lost updates", "A paused process acts on stale state"],
       },
     },
     "two-holders-2": {
@@ -119,7 +119,7 @@ export const fencedLeasePage: ProtocolPage = {
           "The old holder writes after the new holder has read. The resource sees no higher token until the new holder writes.",
         end: "Both clients have added 1, and the value is 1.",
         rule: "Check the token on reads as well as writes.",
-        troubles: ["Updates are lost"],
+        troubles: ["Lost updates"],
       },
     },
   },

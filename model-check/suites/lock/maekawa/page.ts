@@ -84,7 +84,7 @@ export const maekawaPage: ProtocolPage = {
         why: "Each has its own vote and needs that of the next node. No node returns a vote.",
         end: "All three wait forever, although the lock is free.",
         rule: "A member that receives an earlier request must ask for its vote back.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "published-form-deadlocks": {
@@ -96,7 +96,7 @@ export const maekawaPage: ProtocolPage = {
           "A node returns a vote only if it knows that another request goes first, and an overtaken node is never told.",
         end: "p1 and p2 have one vote each, and wait for the other.",
         rule: "When an earlier request arrives, also notify the nodes that are already queued.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "leave-forgotten": {

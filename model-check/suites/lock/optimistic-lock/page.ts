@@ -71,7 +71,7 @@ export const optimisticLockPage: ProtocolPage = {
         why: "The second write is computed from the value before the first, and the store does not compare versions.",
         end: "The update of c2 is lost, although it was acknowledged.",
         rule: "Write only if the version is still the one that was read.",
-        troubles: ["Updates are lost"],
+        troubles: ["Lost updates"],
       },
     },
     aba: {
@@ -82,7 +82,7 @@ export const optimisticLockPage: ProtocolPage = {
         why: "A duplicate of a write arrives after another client has restored the value that it expects.",
         end: "One update has been applied twice.",
         rule: "Compare versions instead of values, since a version never repeats.",
-        troubles: ["Updates are lost"],
+        troubles: ["Lost updates"],
       },
     },
     starves: {
@@ -93,7 +93,7 @@ export const optimisticLockPage: ProtocolPage = {
         why: "The other client always writes first, so this one retries forever.",
         end: "One client writes repeatedly, and the other never does.",
         helps: "Retry after a random backoff, or use a [pessimistic lock](lock/pessimistic-lock).",
-        troubles: ["Somebody is never served: starvation"],
+        troubles: ["Starvation"],
       },
     },
   },

@@ -89,7 +89,7 @@ export const pessimisticLockPage: ProtocolPage = {
           "The lease expires during the pause. The client cannot check its clock, and another client acquires the lock.",
         end: "Both clients believe that they hold the lock.",
         helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
-        troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
     "no-margin-2": {

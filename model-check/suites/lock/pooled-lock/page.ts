@@ -77,7 +77,7 @@ export const pooledLockPage: ProtocolPage = {
         why: "The pool runs the unlock in a session that holds no lock. The only sign is a warning.",
         end: "c1 is done, and session s1 holds the lock forever.",
         helps: "Use `pg_advisory_xact_lock` in a transaction. It needs no unlock.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "two-testers": {

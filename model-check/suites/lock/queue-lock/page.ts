@@ -106,7 +106,7 @@ export const queueLockPage: ProtocolPage = {
         why: "The response to its create request is lost. It retries, and is queued behind itself.",
         end: "c1 has number 2, and waits for number 1, which is its own.",
         rule: "Put a unique identifier in the node's name, and look for it before retrying.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "expired-too-early": {
@@ -118,7 +118,7 @@ export const queueLockPage: ProtocolPage = {
         end: "Both clients believe that they hold the lock.",
         helps:
           "Pass the sequence number to the resource as a [fencing token](lock/fenced-lease), so that it rejects the lower one.",
-        troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
     "sabotage-herd": {
@@ -129,7 +129,7 @@ export const queueLockPage: ProtocolPage = {
           "All waiting clients watch the head of the queue. When it leaves, they all query the ensemble concurrently.",
         end: "When c1 releases the lock, both c2 and c3 are notified.",
         rule: "Watch only the immediate predecessor.",
-        troubles: ["Everybody comes at the same moment"],
+        troubles: ["Thundering herd or retry storm"],
       },
     },
   },

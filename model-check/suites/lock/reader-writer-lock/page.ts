@@ -52,7 +52,7 @@ export const readerWriterLockPage: ProtocolPage = {
         why: "A reader may enter whenever only readers hold the lock, so the lock never becomes free for the writer.",
         end: "The cycle repeats, and w1 never writes.",
         rule: "A reader must queue behind a waiting writer.",
-        troubles: ["Somebody is never served: starvation"],
+        troubles: ["Starvation"],
       },
     },
     paused: {
@@ -64,7 +64,7 @@ export const readerWriterLockPage: ProtocolPage = {
           "The writer's lease expires during the pause. It cannot check its clock, and still believes that it may write.",
         end: "r1 reads data that w1 is about to overwrite.",
         helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
-        troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
     "readers-first": { fails: "Readers have priority" },

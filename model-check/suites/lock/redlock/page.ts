@@ -111,7 +111,7 @@ export const redlockPage: ProtocolPage = {
         end: "Both clients believe that they hold the lock.",
         helps:
           "Check a token at the resource, as a [lease with a fencing token](lock/fenced-lease) does. Redlock has none.",
-        troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
     "restarts-at-once-3": {
@@ -133,7 +133,7 @@ export const redlockPage: ProtocolPage = {
         why: "Each client gets one key and releases it. Both then retry at the same time.",
         end: "The cycle repeats, and neither client ever holds the lock.",
         rule: "Retry after a random delay.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
   },

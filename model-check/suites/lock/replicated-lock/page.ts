@@ -81,7 +81,7 @@ export const replicatedLockPage: ProtocolPage = {
         why: "The primary is only slow, but is suspected. The replica does not know which client holds the lock.",
         end: "Both clients believe that they hold the lock.",
         rule: "Respond only after the replica has acknowledged.",
-        troubles: ["Two clients hold the lock", "A server is taken for dead, and is not"],
+        troubles: ["Two clients hold the lock", "A live server is suspected"],
       },
     },
   },

@@ -74,7 +74,7 @@ export const ricartAgrawalaPage: ProtocolPage = {
         end: "p1 waits forever, although the lock is free.",
         helps:
           "Store the lock on servers, as a [queue lock](lock/queue-lock) does. A crashed client's turn then expires.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "reply-repeated": {

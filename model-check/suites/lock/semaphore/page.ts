@@ -45,7 +45,7 @@ export const semaphorePage: ProtocolPage = {
           "The lease expires during the pause, and the next client gets the permit. The paused client does not notice.",
         end: "There is one permit, and both clients rely on it.",
         helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
-        troubles: ["Two clients hold the lock", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
     "lease-too-short": {

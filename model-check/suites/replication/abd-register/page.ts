@@ -96,7 +96,7 @@ export const abdRegisterPage: ProtocolPage = {
         why: "Only one replica has the new value so far. The second read reaches the other two.",
         end: "c2 has read v1, and then v0.",
         rule: "Store a value at a majority before returning it, so that every later read finds it.",
-        troubles: ["A read shows old data"],
+        troubles: ["Stale reads"],
       },
     },
     "sabotage-one-answer": {
@@ -107,7 +107,7 @@ export const abdRegisterPage: ProtocolPage = {
         why: "The write reached one replica, and the read queried another.",
         end: "The write of v1 has completed, but c2 reads v0.",
         rule: "Use majorities, or any read and write quorums that intersect.",
-        troubles: ["A read shows old data", "Acknowledged writes are lost"],
+        troubles: ["Stale reads", "Acknowledged writes are lost"],
       },
     },
     "sabotage-version-not-asked": {
@@ -119,7 +119,7 @@ export const abdRegisterPage: ProtocolPage = {
         end: "c1 wrote v1 after the write of v2 had completed, but c3 reads v2.",
         rule:
           "Query a majority for the latest version before writing. Timestamps from skewed clocks cause the same anomaly.",
-        troubles: ["Acknowledged writes are lost", "Updates are lost"],
+        troubles: ["Acknowledged writes are lost", "Lost updates"],
       },
     },
     "majority-stops": {
@@ -130,7 +130,7 @@ export const abdRegisterPage: ProtocolPage = {
         why: "One replica is not a quorum: it cannot know what the others have stored.",
         end: "c1 waits forever, but no client has received a wrong result.",
         helps: "Restart one of the replicas. Its value is on disk.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-version-forgotten": { fails: "A replica loses its value in a crash" },

@@ -89,7 +89,7 @@ export const chainReplicationPage: ProtocolPage = {
         end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
         helps:
           "Send reads down the chain too, or confirm each read as [primary-backup replication](replication/primary-backup) does.",
-        troubles: ["A read shows old data", "There are two leaders: split brain"],
+        troubles: ["Stale reads", "Split brain: two leaders"],
       },
     },
     "sabotage-head-answers": {
@@ -100,7 +100,7 @@ export const chainReplicationPage: ProtocolPage = {
         why: "The head acknowledged the write to save latency. The write has not reached the tail yet.",
         end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
         rule: "Only the tail acknowledges an update, because then every server has it.",
-        troubles: ["A read shows old data"],
+        troubles: ["Stale reads"],
       },
     },
     "sabotage-dirty-read": {
@@ -111,7 +111,7 @@ export const chainReplicationPage: ProtocolPage = {
         why: "The head returns an update that is still in flight. A later read at the tail does not see it.",
         end: "c3 has read v1, and c2 then reads v0.",
         rule: "While an update is in flight, ask the tail which version is committed.",
-        troubles: ["A read shows old data"],
+        troubles: ["Stale reads"],
       },
     },
     "sabotage-nothing-sent-again": {
@@ -122,7 +122,7 @@ export const chainReplicationPage: ProtocolPage = {
         why: "The updates that it had not forwarded are lost, and its successor accepts nothing after the gap.",
         end: "No step is possible, and c1 has no response.",
         rule: "Keep each forwarded update until the tail acknowledges it, and resend it to a new successor.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-gap-taken": { fails: "A server applies an update out of order" },

@@ -147,7 +147,7 @@ export const failoverPage: ProtocolPage = {
         end: "s1 is the primary again, and everything that s2 did is discarded.",
         rule: "A candidate names the latest view that it knows, and the manager rejects an outdated one.",
         helps: `Patroni has compared timelines since this report: ${report("patroni/patroni", 2787)}.`,
-        troubles: ["Acknowledged writes are lost", "A process was paused, and does harm when it wakes up"],
+        troubles: ["Acknowledged writes are lost", "A paused process acts on stale state"],
       },
     },
     "stale-primary-refused": { fails: "A deposed primary asks to be promoted, and the manager compares views" },
@@ -187,7 +187,7 @@ export const failoverPage: ProtocolPage = {
         end: "The replica has all the data, but there is no primary.",
         rule: "Include the current view in the rejection, so that the replica can ask again.",
         helps: `Valkey has notified the replica since this report: ${report("valkey-io/valkey", 2169)}.`,
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "elected-when-told": {

@@ -65,9 +65,9 @@ export const heartbeatPage: ProtocolPage = {
         helps:
           "No timeout prevents this. Have the resource reject a deposed leader, for example with a [fencing token](lock/fenced-lease).",
         troubles: [
-          "There are two leaders: split brain",
-          "A process was paused, and does harm when it wakes up",
-          "A server is taken for dead, and is not",
+          "Split brain: two leaders",
+          "A paused process acts on stale state",
+          "A live server is suspected",
         ],
       },
     },
@@ -79,7 +79,7 @@ export const heartbeatPage: ProtocolPage = {
         why: "The heartbeat was sent on time, but the timeout does not cover the maximum message delay.",
         end: "s1 is running, but is suspected.",
         rule: "The timeout must exceed the period plus the variation in message delay.",
-        troubles: ["A server is taken for dead, and is not"],
+        troubles: ["A live server is suspected"],
       },
     },
     "too-short-drifting": {

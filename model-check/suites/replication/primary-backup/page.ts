@@ -96,7 +96,7 @@ export const primaryBackupPage: ProtocolPage = {
           "The old primary was only slow. It does not know that it has been replaced, and responds from its own state.",
         end: "Two servers act as primary. c2 reads v0 after the write of v1 has completed.",
         rule: "Confirm reads with the backups too. They reject a primary from an earlier view.",
-        troubles: ["There are two leaders: split brain", "A read shows old data"],
+        troubles: ["Split brain: two leaders", "Stale reads"],
       },
     },
     "sabotage-promoted-without-state": {

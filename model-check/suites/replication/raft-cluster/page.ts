@@ -217,7 +217,7 @@ export const raftClusterPage: ProtocolPage = {
         why: "A server votes, crashes and forgets its vote. After the restart, it votes again in the same term.",
         end: "Two servers lead the same term.",
         rule: "Persist the vote before sending it.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "sabotage-answered-early": {
@@ -238,7 +238,7 @@ export const raftClusterPage: ProtocolPage = {
           "The leader becomes a majority of one. The other servers have not seen either change, and elect a new leader.",
         end: "The new leader lacks an entry that the old one has committed.",
         rule: "Start a membership change only when the previous one is committed.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "sabotage-applied-twice": {
@@ -248,7 +248,7 @@ export const raftClusterPage: ProtocolPage = {
         why: "The client gets no response, and retries with the new leader. Its request is now in the log twice.",
         end: "The counter is incremented twice.",
         rule: "Number the requests, and store each client's latest response in the state machine.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
   },

@@ -45,7 +45,7 @@ export const raftElectionsPage: ProtocolPage = {
           "Whichever server leads, one of the two cannot reach it. That one campaigns, and its higher term spreads to the leader.",
         end: "Leaders are elected and deposed forever.",
         rule: "Pre-vote: start a new term only if a majority would vote for the candidate.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     row: {

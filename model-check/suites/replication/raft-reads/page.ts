@@ -84,7 +84,7 @@ export const raftReadsPage: ProtocolPage = {
           "The followers' timers have expired, and they elect a new leader. On the old leader's clock, its lease is still valid.",
         end: "The old leader returns the value from before the latest write.",
         rule: "The lease must end before the election timeout, even on the slowest clock.",
-        troubles: ["A read shows old data"],
+        troubles: ["Stale reads"],
       },
     },
     "sabotage-reads-alone": {
@@ -94,7 +94,7 @@ export const raftReadsPage: ProtocolPage = {
         why: "The leader may not know yet which entries are committed, or may have been deposed without knowing it.",
         end: "A client reads a value that was overwritten before its read started.",
         rule: "Have a majority confirm the leader before it answers a read.",
-        troubles: ["A read shows old data"],
+        troubles: ["Stale reads"],
       },
     },
   },

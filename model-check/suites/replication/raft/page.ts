@@ -90,7 +90,7 @@ export const raftPage: ProtocolPage = {
         why: "A server that forgets its vote in a crash has the same effect.",
         end: "s1 and s2 lead the same term: split brain.",
         rule: "Vote once per term, and persist the vote before sending it.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "any-log-wins": {
@@ -114,7 +114,7 @@ export const raftPage: ProtocolPage = {
         why: "Two leaders remove each other. One has a majority with s3, and the other with s4.",
         end: "s2 commits an entry that s1, the leader of a later term, lacks.",
         rule: "Commit an entry of the leader's own term before any membership change. Raft had this bug until 2015.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "two-changes-at-once": {

@@ -83,7 +83,7 @@ export const redundantWorkersPage: ProtocolPage = {
         why: "The worker times out and retries, but the service has already performed the task.",
         end: "The card is charged twice.",
         rule: "Give each request a key that identifies the task, and ignore keys that are already known.",
-        troubles: ["Something happens twice, such as a payment", "A server is taken for dead, and is not"],
+        troubles: ["Duplicate side effects", "A live server is suspected"],
       },
     },
     "key-of-attempt": {
@@ -94,7 +94,7 @@ export const redundantWorkersPage: ProtocolPage = {
         why: "The worker generates a new key when it retries, so the service sees a different task.",
         end: "The service holds two keys and has performed the task twice.",
         rule: "Generate the key before the first attempt, and reuse it.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-key-forgotten": {
@@ -105,7 +105,7 @@ export const redundantWorkersPage: ProtocolPage = {
         why: "The keys were only in memory, so the service does not know that it has performed the task.",
         end: "Both requests had the same key, yet the task ran twice.",
         rule: "Store the key in the same transaction as the effect.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-not-restarted": {

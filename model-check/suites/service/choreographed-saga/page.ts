@@ -67,7 +67,7 @@ export const choreographedSagaPage: ProtocolPage = {
         why: "The service crashes after committing the payment and before publishing the event.",
         end: "The payment stands, and no parcel is ever shipped.",
         rule: "Write the event in the same transaction as the data, and publish it from there until it is delivered.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-done-twice": {
@@ -78,7 +78,7 @@ export const choreographedSagaPage: ProtocolPage = {
         why: "A broker with at-least-once delivery resends any event that was not acknowledged.",
         end: "Two items are gone for one order.",
         rule: "Record each processed event in the same transaction as its effect.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-nobody-listens": {
@@ -89,7 +89,7 @@ export const choreographedSagaPage: ProtocolPage = {
         why: "The stock service publishes a failure event, but the payment service does not subscribe to it.",
         end: "The customer has paid and receives nothing.",
         rule: "List the subscribers of every failure event, or let an orchestrator handle failures.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-done-after-all": { fails: "A service does not record its compensations" },

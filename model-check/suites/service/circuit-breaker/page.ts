@@ -115,7 +115,7 @@ export const circuitBreakerPage: ProtocolPage = {
         why: "The breaker learns only from calls. It would admit a probe, but no call arrives.",
         end: "The breaker stays half-open forever, which a dashboard shows as a fault.",
         helps: "This is by design: the next call closes it. If that is too late, let a health check send the probe.",
-        troubles: ["Requests are refused although servers are up"],
+        troubles: ["Requests are rejected despite healthy backends"],
       },
     },
     "only-slow": {
@@ -126,7 +126,7 @@ export const circuitBreakerPage: ProtocolPage = {
         why: "One response exceeded the timeout. The breaker cannot distinguish a slow service from a failed one.",
         end: "The breaker is open, although the service would respond.",
         helps: "Open only after several consecutive failures, and use a generous timeout.",
-        troubles: ["Requests are refused although servers are up", "A server is taken for dead, and is not"],
+        troubles: ["Requests are rejected despite healthy backends", "A live server is suspected"],
       },
     },
     "sabotage-late-answer-counts": {
@@ -137,7 +137,7 @@ export const circuitBreakerPage: ProtocolPage = {
         why: "The response was delayed, and the breaker mistakes it for that of the probe.",
         end: "The breaker is closed, although no probe has tested the service.",
         rule: "Count a call only if the breaker has not changed state since forwarding it.",
-        troubles: ["Requests go to servers that are down"],
+        troubles: ["Requests reach failed backends"],
       },
     },
     "sabotage-many-probes": {
@@ -148,7 +148,7 @@ export const circuitBreakerPage: ProtocolPage = {
         why: "After the cool-down, the breaker admits every call until the first one ends.",
         end: "Both calls reach a service that has only just restarted.",
         rule: "Admit one probe, and reject other calls until it ends.",
-        troubles: ["Everybody comes at the same moment"],
+        troubles: ["Thundering herd or retry storm"],
       },
     },
     "sabotage-passes-while-open": { fails: "An open breaker forwards calls" },

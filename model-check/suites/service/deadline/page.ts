@@ -76,7 +76,7 @@ export const deadlinePage: ProtocolPage = {
         why: "The first service has 2 ticks left, but gives the second the standard timeout of 4.",
         end: "The first service has timed out, and the second is still working.",
         rule: "Give the next service no more time than you have left.",
-        troubles: ["Everybody comes at the same moment"],
+        troubles: ["Thundering herd or retry storm"],
       },
     },
     "way-not-counted": {

@@ -107,7 +107,7 @@ export const idempotencyKeyPage: ProtocolPage = {
           "The key is stored only with the charge. Until then, a second request cannot see that the first is in progress.",
         end: "The card is charged twice under one key.",
         rule: "Claim the key first and atomically, for example by inserting it into a unique column.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "client-down-too-long": {
@@ -119,7 +119,7 @@ export const idempotencyKeyPage: ProtocolPage = {
         end: "The order is executed a second time.",
         rule:
           "Check the clock before retrying. If the key may have expired, first find out whether the request took effect.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-not-compared": {
@@ -140,7 +140,7 @@ export const idempotencyKeyPage: ProtocolPage = {
         why: "The service recorded the order as in progress and crashed. After the restart, nothing resumes the work.",
         end: "The client retries forever, and the order is never executed.",
         rule: "Tie the claim to the life of the process, as a session-level database lock does.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "sabotage-key-forgotten": { fails: "The service loses its keys in a crash" },

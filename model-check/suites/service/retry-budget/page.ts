@@ -96,7 +96,7 @@ export const retryBudgetPage: ProtocolPage = {
           "Neither service knows that the other also retries. Three services with three attempts each make 27 calls.",
         end: "The failing service receives four calls instead of one.",
         rule: "Give each service a retry budget, or retry at only one layer.",
-        troubles: ["Everybody comes at the same moment"],
+        troubles: ["Thundering herd or retry storm"],
       },
     },
     "sabotage-retries-for-free": { fails: "Retries do not consume the budget" },

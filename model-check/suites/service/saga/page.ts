@@ -137,7 +137,7 @@ export const sagaPage: ProtocolPage = {
         end: "The customer pays and receives nothing.",
         rule: "Record a compensation even if its step never ran, and reject the step if it arrives later.",
         helps: "Seata calls this *hanging*.",
-        troubles: ["Half of a transaction has happened", "Something happens twice, such as a payment"],
+        troubles: ["Partially committed transaction", "Duplicate side effects"],
       },
     },
     "sabotage-log-forgotten": {
@@ -148,7 +148,7 @@ export const sagaPage: ProtocolPage = {
         why: "Only the orchestrator knows which steps remain, and it kept that in memory.",
         end: "The customer has paid and never receives anything.",
         rule: "Log each step before requesting it, and resume from the log after a crash.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-undone-twice": {
@@ -159,7 +159,7 @@ export const sagaPage: ProtocolPage = {
         why: "The orchestrator retries until it gets a response, so a compensation can be requested more than once.",
         end: "The customer has more money than before.",
         rule: "Record the compensation in the same transaction as its effect.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "cannot-be-undone": {
@@ -170,7 +170,7 @@ export const sagaPage: ProtocolPage = {
         why: "The orchestrator can only retry. It cannot move forward either, because a later step was rejected.",
         end: "The order stays partly compensated until an operator intervenes.",
         rule: "Put steps that cannot be compensated last, after every step that can fail.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "last-item": { fails: "Two customers order the last item, and one order is compensated" },

@@ -166,7 +166,7 @@ export const shopPage: ProtocolPage = {
         why: "Two services process the same order under different transaction ids, so the stores see two orders.",
         end: "The customer has two books and has paid for both.",
         rule: "Pass the customer's idempotency key on to every store.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "no-version": {
@@ -177,7 +177,7 @@ export const shopPage: ProtocolPage = {
         why: "Both services read the stock before either of them reserves the book.",
         end: "The stock is −1.",
         rule: "Make the reservation conditional on the version that was read.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "one-phase-paid": { fails: "Each store commits without a prepare phase, and the card has funds" },
@@ -189,7 +189,7 @@ export const shopPage: ProtocolPage = {
         why: "The inventory committed before the payment store had voted.",
         end: "The card has no funds, and the sale cannot be rolled back.",
         rule: "Prepare in all stores before committing in any.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-answers-early": {

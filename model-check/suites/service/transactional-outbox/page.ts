@@ -93,7 +93,7 @@ export const transactionalOutboxPage: ProtocolPage = {
           "The service crashes between the commit and the publication. After the restart, it has no record of the pending event.",
         end: "The customer has an order that is never shipped.",
         rule: "Write the event in the order's transaction, and publish it from there.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-event-then-order": {
@@ -105,7 +105,7 @@ export const transactionalOutboxPage: ProtocolPage = {
           "The event is published while the transaction is open. The transaction can still roll back, but the event cannot.",
         end: "The consumer has processed an order that is not in the database.",
         rule: "Publish nothing before the transaction commits.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-above-the-last": {
@@ -117,7 +117,7 @@ export const transactionalOutboxPage: ProtocolPage = {
           "Ids are assigned when transactions start. The relay has already sent event 2 when the transaction of event 1 commits.",
         end: "The event of o1 stays in the outbox, because the relay never looks below id 2 again.",
         rule: "Mark each event when it is acknowledged, and poll for unmarked events.",
-        troubles: ["Half of a transaction has happened"],
+        troubles: ["Partially committed transaction"],
       },
     },
     "sabotage-mark-apart": {
@@ -129,7 +129,7 @@ export const transactionalOutboxPage: ProtocolPage = {
           "The consumer shipped the order but crashed before storing the event's id, so it does not recognise the redelivery.",
         end: "The customer receives two parcels.",
         rule: "Store the event's id in the same transaction as its effect.",
-        troubles: ["Something happens twice, such as a payment"],
+        troubles: ["Duplicate side effects"],
       },
     },
     "sabotage-marked-too-early": { fails: "The relay marks an event when it is sent, not when it is acknowledged" },

@@ -35,7 +35,7 @@ export const incrementPage: ProtocolPage = {
         why: "Both threads read 0 before either writes, so both write 1.",
         end: "The counter is 1 after two increments.",
         rule: "Acquire a lock before reading, or write with compare-and-set.",
-        troubles: ["Updates are lost"],
+        troubles: ["Lost updates"],
       },
     },
   },

@@ -59,7 +59,7 @@ export const diningPhilosophersPage: ProtocolPage = {
         why: "It keeps its forks after eating, because nothing records that its neighbours have priority.",
         end: "Philosopher 2 eats infinitely often, and the others never eat.",
         rule: "After using a resource, yield it to a waiting neighbour.",
-        troubles: ["Somebody is never served: starvation"],
+        troubles: ["Starvation"],
       },
     },
   },

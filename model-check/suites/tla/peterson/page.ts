@@ -67,7 +67,7 @@ export const petersonPage: ProtocolPage = {
         why: "Each sees the other's flag, and waits for it to be cleared.",
         end: "No further step is possible: a deadlock.",
         rule: "Break the tie with the variable `turn`.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
   },

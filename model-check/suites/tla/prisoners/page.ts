@@ -47,7 +47,7 @@ export const prisonersPage: ProtocolPage = {
         why: "The warden leads only the counter into the room, and it cannot count prisoners who never visit.",
         end: "The counter visits forever, and its count stays the same.",
         rule: "Assume fairness: every prisoner visits the room infinitely often.",
-        troubles: ["Somebody is never served: starvation"],
+        troubles: ["Starvation"],
       },
     },
   },

@@ -53,7 +53,7 @@ export const simpleAllocatorPage: ProtocolPage = {
         end: "c1 waits forever, although r1 is free infinitely often.",
         rule:
           "A client that can be served infinitely often is eventually served, for example through a [queue](lock/queue-lock).",
-        troubles: ["Somebody is never served: starvation"],
+        troubles: ["Starvation"],
       },
     },
   },

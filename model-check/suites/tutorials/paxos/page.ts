@@ -69,7 +69,7 @@ export const tutorialConsensusPage: ProtocolPage = {
         why: "All voters must agree, so the proposer waits for the vote of a crashed server.",
         end: "Two voters have voted, and no value is decided.",
         rule: "Require a majority instead of all votes.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "two-proposers": {
@@ -82,7 +82,7 @@ export const tutorialConsensusPage: ProtocolPage = {
         end: "Each value has one vote, forever.",
         helps:
           "[Paxos](consensus/single-decree-paxos) has ballots, and a later ballot learns what an earlier one proposed.",
-        troubles: ["Everybody waits: deadlock, blocking"],
+        troubles: ["Deadlock or blocking"],
       },
     },
     "majority-stops": { fails: "Majority quorums; one voter crashes permanently" },
@@ -96,7 +96,7 @@ export const tutorialConsensusPage: ProtocolPage = {
         why: "Changing votes resolves a split vote, but the first value may already be decided.",
         end: "One proposer has decided v1, and the other v2.",
         rule: "A proposer must collect the votes of a majority before it proposes.",
-        troubles: ["There are two leaders: split brain"],
+        troubles: ["Split brain: two leaders"],
       },
     },
     "votes-in-memory": { fails: "Voters do not persist their votes, and crash" },

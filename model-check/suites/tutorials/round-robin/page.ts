@@ -36,7 +36,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
         why: "There is no rotation. A random choice often picks the same server twice in a row.",
         end: "b1 has received two requests, and b2 none.",
         rule: "Use a counter: `servers[i++ % servers.length]`.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
     "no-health-check": {
@@ -47,7 +47,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
         why: "The counter rotates through the whole list, without checking which servers are healthy.",
         end: "b1 is unhealthy, and has a request.",
         rule: "Skip unhealthy servers.",
-        troubles: ["Requests go to servers that are down"],
+        troubles: ["Requests reach failed backends"],
       },
     },
     "counts-the-living": {
@@ -58,7 +58,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
         why: "The counter indexes a list that has changed, so the same index now selects a different server.",
         end: "b2 has received two requests, and b3 none.",
         rule: "Rotate through all servers, and skip the unhealthy ones.",
-        troubles: ["One server gets all the requests"],
+        troubles: ["Hot spot: one backend is overloaded"],
       },
     },
   },
