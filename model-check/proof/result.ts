@@ -97,6 +97,20 @@ export interface Counterexample {
 }
 
 /**
+ * A reason for the verdict `refused`.
+ *
+ * @category Results
+ */
+export interface ProofRefusal {
+  /** The construct, and what to do. */
+  readonly reason: string
+  /** The handler or the statement that was being translated. */
+  readonly within?: string
+  /** The line with the construct. */
+  readonly source?: SourceLine
+}
+
+/**
  * The verdict on a proof, with its evidence.
  *
  * @category Results
@@ -122,15 +136,11 @@ export type ProofVerdict =
     /** The obligations that remain. */
     readonly open: ReadonlyArray<Pick<Counterexample, "statement" | "handler">>
   }
-  | {
+  | ProofRefusal & {
     /** The code is outside the subset that can be translated, or the proof is vacuous. */
     readonly verdict: "refused"
-    /** The construct, and what to do. */
-    readonly reason: string
-    /** The handler or the statement that was being translated. */
-    readonly within?: string
-    /** The line with the construct. */
-    readonly source?: SourceLine
+    /** The other refusals, if there are several. */
+    readonly more?: ReadonlyArray<ProofRefusal>
   }
 
 /**

@@ -125,10 +125,10 @@ const verdictLines = (result: ProofResult): Lines => {
         "Raise the effort, try another seed, or split the lemma into simpler ones.",
       ]
     case "refused":
-      return [
-        ...paragraph(`refused: ${result.reason}`),
-        ...indented([...result.within === undefined ? [] : [`in "${result.within}"`], ...sourceLines(result.source)]),
-      ]
+      return [result, ...result.more ?? []].flatMap(({ reason, source, within }) => [
+        ...paragraph(`refused: ${reason}`),
+        ...indented([...within === undefined ? [] : [`in "${within}"`], ...sourceLines(source)]),
+      ])
   }
 }
 

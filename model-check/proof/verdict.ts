@@ -15,13 +15,13 @@ import { check } from "../check/check.ts"
 import { compareWithEngine, type Comparison, walkWithAllFaults } from "./checking/engine-walks.ts"
 import { rejectDeadHandlers, rejectTautologies } from "./checking/vacuity.ts"
 import type { ProveOptions } from "./options.ts"
-import type { Counterexample, ProofResult, ProofVerdict, Reachability, SourceLine } from "./result.ts"
+import type { Counterexample, ProofRefusal, ProofResult, ProofVerdict, Reachability, SourceLine } from "./result.ts"
 import { type Refutation, refute } from "./solving/counterexample.ts"
 import { proveInductive, Prover } from "./solving/induction.ts"
 import type { Obligation } from "./solving/obligation.ts"
 import type { Solver } from "./solving/solver.ts"
 import { importSymbolic } from "./symbolic/loader.ts"
-import { type Place, placeIn, Refusal } from "./symbolic/refusal.ts"
+import { type Place, placeIn, Refusal, Refusals } from "./symbolic/refusal.ts"
 import { claimsNeedingMessages } from "./translation/polarity.ts"
 import { translate, type Translation } from "./translation/translation.ts"
 
@@ -35,6 +35,11 @@ const sourceAt = (place: Place | undefined): { readonly source?: SourceLine } =>
   place === undefined
     ? {}
     : { source: { ...place, text: readFileSync(place.file, "utf8").split("\n")[place.line - 1]?.trim() ?? "" } }
+
+const refusalOf = (error: Error): ProofRefusal => {
+  const { place, within } = error instanceof Refusal ? error : { place: placeIn(error), within: undefined }
+  return { reason: error.message, ...(within !== undefined && { within }), ...sourceAt(place) }
+}
 
 /** The proof of this name among the exports of a module. */
 export const proofNamed = (module: object, url: string, name: string): Proof => {
@@ -144,14 +149,10 @@ export const decide = async (proof: Proof, solver: Solver, options: Required<Pro
     const summary = summaryOf(instance, claimsNeedingMessages(translation))
     return { ...about, ...summary, ...await judge(proof, translation, solver, options) }
   } catch (error) {
-    if (!(error instanceof Refusal || (isModelError(error) && error instanceof Error))) throw error
-    const { place, within } = error instanceof Refusal ? error : { place: placeIn(error), within: undefined }
-    return {
-      ...about,
-      verdict: "refused",
-      reason: error.message,
-      ...(within !== undefined && { within }),
-      ...sourceAt(place),
+    if (!(error instanceof Refusals || error instanceof Refusal || (isModelError(error) && error instanceof Error))) {
+      throw error
     }
+    const [first, ...more] = (error instanceof Refusals ? error.all : [error]).map(refusalOf)
+    return { ...about, verdict: "refused", ...first!, ...more.length > 0 && { more } }
   }
 }

@@ -8,24 +8,16 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { candidates, type Environment, evaluate, type Structure } from "../logic/structure.ts"
-import { INT } from "../logic/vocabulary.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
-import { isPlainObject } from "../symbolic/value.ts"
 import { initialStep, PATH, type Step, stepAlong } from "../translation/step.ts"
 import type { Path, Transition } from "../translation/transition.ts"
 import type { Translation } from "../translation/translation.ts"
-import { decodeSnapshot, encodeSnapshot, Mismatch, structureAfter, structureOf, Tables } from "./interpretation.ts"
-import { asSet, judgeOf } from "./snapshot.ts"
+import { decodeSnapshot, encodeSnapshot, Mismatch, structureAfter, structureOf } from "./interpretation.ts"
+import { judgeOf } from "./snapshot.ts"
+import { abstracted, loaderOf, Tables } from "./tables.ts"
 
 /** The largest integer that `any.below` is evaluated for. Short walks through small instances stay below it. */
 const MOST_INTEGERS = 200
-
-/** A value without what the formulas abstract from: the order and the repetitions in its lists. */
-const abstracted = (value: unknown): unknown => {
-  if (Array.isArray(value)) return asSet(value.map(abstracted))
-  if (!isPlainObject(value)) return value === 0 ? 0 : value
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, abstracted(field)]))
-}
 
 const comparable = ({ ghosts, messages, state, timers }: Snapshot) =>
   abstracted({ state, ghosts, messages, timers: timers.map(({ process, timer }) => ({ process, timer })) }) as object
@@ -51,7 +43,12 @@ export class Agreement {
     encodeSnapshot(this.#translation, before, tables, false)
     encodeSnapshot(this.#translation, after, tables, true)
     const numbers = [0, ...tables.numbers()]
-    const between = isDense ? range(0, Math.min(Math.max(...numbers) + 1, MOST_INTEGERS)) : []
+    const limits = [...numbers, ...Object.values(this.#instance.values).filter((value) => typeof value === "number")]
+    const [low, high] = [
+      Math.max(Math.min(...limits), -MOST_INTEGERS),
+      Math.min(Math.max(...limits) + 1, MOST_INTEGERS),
+    ]
+    const between = isDense ? [...range(low, high), ...limits.flatMap((limit) => [limit - 1, limit])] : []
     return structureOf(this.#translation, this.#instance.values, tables, [...new Set([...numbers, ...between])])
   }
 
@@ -70,8 +67,9 @@ export class Agreement {
   /** The axioms hold in the instance, and the formulas give its initial state. */
   checkStart(initial: Snapshot): void {
     // The old values must not matter, so they are not those of the initial state.
-    const integers = this.#structure(initial, initial, false).elements(INT.name)
-    const blank = structureOf(this.#translation, this.#instance.values, new Tables(), integers)
+    const tables = new Tables()
+    encodeSnapshot(this.#translation, initial, tables, true)
+    const blank = structureOf(this.#translation, this.#instance.values, tables, [...new Set([0, ...tables.numbers()])])
     for (const axiom of this.#translation.rigid.flatMap(({ axioms }) => axioms)) {
       if (!evaluate(axiom, blank)) throw new Mismatch(`the axiom ${axiom.text} is false`)
     }
@@ -80,13 +78,25 @@ export class Agreement {
 
   /** A real step is a step of the formulas, with the same result. Returns the transition and the path that it takes. */
   checkStep(before: Snapshot, occurrence: Occurrence, after: Snapshot): readonly [Transition, Path] {
-    const structure = this.#structure(before, after, false)
+    try {
+      return this.#checkStep(before, occurrence, after, false)
+    } catch (error) {
+      // More integers are slower, and only a handler that quantifies over a range of them needs them.
+      if (error instanceof Mismatch) return this.#checkStep(before, occurrence, after, true)
+      throw error
+    }
+  }
+
+  #checkStep(before: Snapshot, occurrence: Occurrence, after: Snapshot, isDense: boolean): readonly [Transition, Path] {
+    const structure = this.#structure(before, after, isDense)
     const when = `after ${JSON.stringify(occurrence)} in the state ${JSON.stringify(before.state[occurrence.process])}`
-    const text = encode(occurrence)
+    const [text, load] = [encode(abstracted(occurrence)), loaderOf(structure)]
     for (const transition of this.#translation.transitions) {
       const { guard, parameters, paths } = transition
       const values = candidates(parameters, guard, structure)
-        .find((values) => encode(transition.occurrence(values)) === text && evaluate(guard, structure, values))
+        .find((values) =>
+          encode(abstracted(transition.occurrence(values, load))) === text && evaluate(guard, structure, values)
+        )
       if (values === undefined) continue
       const [path, ...others] = paths.filter(({ when }) => evaluate(when, structure, values))
       if (path === undefined || others.length > 0) throw new Mismatch(`${when}, the formulas do not select one path`)

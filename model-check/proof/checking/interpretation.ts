@@ -6,6 +6,7 @@
 import type { Envelope } from "../../../src/system/environment/network.ts"
 import {
   assignment,
+  candidates,
   type Environment,
   evaluate,
   product,
@@ -13,9 +14,9 @@ import {
   type Tuple,
   type Value,
 } from "../logic/structure.ts"
-import { BOOL, INT, isNameSort, NONLINEAR, type Values } from "../logic/vocabulary.ts"
+import { BOOL, INT, isNameSort, NONLINEAR, type Signature, type Values, type Witness } from "../logic/vocabulary.ts"
 import type { Snapshot } from "../result.ts"
-import { fill, match } from "../symbolic/template.ts"
+import { fill } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 import type { Cell, Layout, Relation } from "../translation/layout.ts"
 import { primed } from "../translation/local-state.ts"
@@ -23,33 +24,10 @@ import { type Role, roleOfProcess } from "../translation/role.ts"
 import { parametersOf, type Step } from "../translation/step.ts"
 import type { Translation } from "../translation/translation.ts"
 import { asSet } from "./snapshot.ts"
+import { loaderOf, Tables } from "./tables.ts"
 
 /** The real system does something that the formulas do not allow, or the reverse. */
 export class Mismatch extends Error {}
-
-/** The cells of a snapshot. A relation lists the tuples that it holds. */
-export class Tables {
-  readonly #rows = new Map<string, Map<string, readonly [Tuple, Value]>>()
-
-  put(symbol: string, args: Tuple, value: Value): void {
-    this.#rows.set(symbol, (this.#rows.get(symbol) ?? new Map()).set(args.join(), [args, value]))
-  }
-
-  get(symbol: string, args: Tuple): Value | undefined {
-    return this.#rows.get(symbol)?.get(args.join())?.[1]
-  }
-
-  tuples(symbol: string): ReadonlyArray<Tuple> {
-    return [...this.#rows.get(symbol)?.values() ?? []].filter(([, value]) => value === true).map(([args]) => args)
-  }
-
-  /** The integers that occur. */
-  numbers(): ReadonlyArray<number> {
-    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].flat(2)).filter((value) =>
-      typeof value === "number"
-    )
-  }
-}
 
 const fits = (layout: Layout, value: unknown): boolean => {
   switch (layout.kind) {
@@ -58,7 +36,9 @@ const fits = (layout: Layout, value: unknown): boolean => {
     case "boolean":
       return typeof value === "boolean"
     case "scalar":
-      return match({ kind: "hole", sort: layout.cell.result }, value) !== undefined
+      return new Tables().match({ kind: "hole", sort: layout.cell.result }, value) !== undefined
+    case "record":
+      return isPlainObject(value)
     case "list":
       return Array.isArray(value)
     case "struct":
@@ -69,26 +49,37 @@ const fits = (layout: Layout, value: unknown): boolean => {
   }
 }
 
+const unrepresentable = (value: unknown): never => {
+  throw new Mismatch(`no cell can hold ${JSON.stringify(value)}`)
+}
+
 const keyOf = (role: Role, process: string): Tuple => role.sort === undefined ? [] : [process]
 
 /** Encodes a snapshot into `tables`, under the symbols before or after a step. */
 export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, tables: Tables, isAfter: boolean): void => {
   const put = (cell: Cell, args: Tuple, value: Value): void =>
     tables.put(isAfter ? primed(cell) : cell.name, args, value)
-  const add = <R extends Relation>(relations: Iterable<R>, key: Tuple, element: unknown): readonly [R, Tuple] => {
-    for (const relation of relations) {
-      const holes = match(relation.template, element)
-      if (holes === undefined) continue
-      put(relation.cell, [...key, ...holes], true)
-      return [relation, [...key, ...holes]]
-    }
-    throw new Mismatch(`no relation can hold ${JSON.stringify(element)}`)
+  const add = <R extends Relation>(relations: ReadonlyArray<R>, key: Tuple, element: unknown): readonly [R, Tuple] => {
+    const [relation, holes] = tables.select(relations, element) ?? unrepresentable(element)
+    put(relation.cell, [...key, ...holes], true)
+    return [relation, [...key, ...holes]]
   }
   const store = (layout: Layout, key: Tuple, value: unknown): void => {
-    if (!fits(layout, value)) throw new Mismatch(`no cell can hold ${JSON.stringify(value)}`)
+    if (!fits(layout, value)) unrepresentable(value)
     if (layout.kind === "boolean" || layout.kind === "scalar") put(layout.cell, key, value as Value)
     if (layout.kind === "list") {
-      for (const element of value as ReadonlyArray<unknown>) add(layout.members, key, element)
+      // Backwards, so that the rank is that of the first occurrence.
+      for (const [index, element] of [...(value as ReadonlyArray<unknown>).entries()].toReversed()) {
+        const [{ cell }, tuple] = add(layout.members, key, element)
+        if (space.ranks.has(cell)) put(space.ranks.get(cell)!, tuple, index)
+      }
+    }
+    if (layout.kind === "record") {
+      put(
+        layout.cell,
+        key,
+        tables.match({ kind: "hole", sort: INT, heap: layout.heap }, value)?.[0] ?? unrepresentable(value),
+      )
     }
     if (layout.kind === "struct") {
       for (const [name, field] of layout.fields) store(field, key, Reflect.get(value as object, name))
@@ -114,24 +105,36 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
 }
 
 /** A cell of a variant that is not the current one has no value, and any will do. */
-const anyValue = ({ result }: Cell): Value => isNameSort(result) ? `${result.prefix}1` : result === INT && 0
+const anyValue = ({ result }: Signature): Value => isNameSort(result) ? `${result.prefix}1` : result !== BOOL && 0
 
 /** The structure of a finite instance whose cells are in `tables`. Quantifiers over integers range over `integers`. */
 export const structureOf = ({ space }: Translation, values: Values, tables: Tables, integers: Tuple): Structure => {
   const { rigid, sorts } = space.vocabulary
   const elements = new Map([[INT.name, integers], ...sorts.map((sort) => [sort.name, sort.elements(values)] as const)])
   const cells = new Map(space.cells.flatMap((cell) => [[cell.name, cell], [primed(cell), cell]]))
-  return {
+  const witnesses = new Map(space.vocabulary.witnesses.values().map((witness) => [witness.name, witness]))
+  const found = new Tables()
+  const search = (witness: Witness, args: Tuple): Value => {
+    const { free, name, property, variable, variables } = witness
+    const value = found.get(name, args) ?? candidates(variables, property, structure)
+      .find((own) => evaluate(property, structure, { ...assignment(free, args), ...own }))?.[variable.name] ??
+      anyValue(witness)
+    found.put(name, args, value)
+    return value
+  }
+  const structure: Structure = {
     elements: (sort) => elements.get(sort)!,
     tuples: (symbol) => cells.get(symbol)?.result === BOOL ? tables.tuples(symbol) : undefined,
     value: (symbol, args) => {
       if (symbol === "remainder" || symbol === "roundUp") {
         return NONLINEAR[symbol].meaning(args[0] as number, args[1] as number)
       }
+      if (witnesses.has(symbol)) return search(witnesses.get(symbol)!, args)
       const cell = cells.get(symbol)
       return cell === undefined ? rigid.get(symbol)!.meaning(values, args) : tables.get(symbol, args) ?? anyValue(cell)
     },
   }
+  return structure
 }
 
 /** The structure whose cells are those after a step, as the formulas define them. */
@@ -156,15 +159,16 @@ export const structureAfter = (
   }
 }
 
-/** Decodes a structure through the layouts of the Schemas. Lists come out as sorted sets. */
+/** Decodes a structure through the layouts of the Schemas. Lists come out as sets, sorted by rank. */
 export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Structure): Snapshot => {
   const { elements, value } = structure
+  const instance = loaderOf(structure)
   const tuplesOf = (cell: Cell, key: Tuple): ReadonlyArray<Tuple> =>
     structure.tuples(cell.name)?.filter((tuple) => key.every((name, index) => tuple[index] === name)) ??
       product([...key.map((name) => [name]), ...cell.parameters.slice(key.length).map(({ name }) => elements(name))])
         .filter((tuple) => value(cell.name, tuple))
   const membersOf = ({ cell, template }: Relation, key: Tuple): ReadonlyArray<unknown> =>
-    tuplesOf(cell, key).map((tuple) => fill(template, (_, index) => tuple[key.length + index]))
+    tuplesOf(cell, key).map((tuple) => instance(template, tuple.slice(key.length)))
   const load = (layout: Layout, key: Tuple): unknown => {
     switch (layout.kind) {
       case "constant":
@@ -174,8 +178,16 @@ export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Stru
         return value(layout.cell.name, key)
       case "struct":
         return Object.fromEntries(layout.fields.map(([name, field]) => [name, load(field, key)]))
-      case "list":
-        return asSet(layout.members.flatMap((members) => membersOf(members, key)))
+      case "record":
+        return instance({ kind: "hole", sort: INT, heap: layout.heap }, [value(layout.cell.name, key)])
+      case "list": {
+        const elements = layout.members.flatMap((members) => membersOf(members, key))
+        const ranks = layout.members.flatMap(({ cell }) =>
+          space.ranks.has(cell) ? tuplesOf(cell, key).map((tuple) => value(space.ranks.get(cell)!.name, tuple)) : []
+        )
+        const rankOf = (element: unknown): number => Number(ranks[elements.indexOf(element)] ?? 0)
+        return asSet(elements).toSorted((one, other) => rankOf(one) - rankOf(other))
+      }
       case "union":
         // Without a flag that is true, the index -1 selects the last variant.
         return load(layout.variants.at(layout.flags.findIndex((flag) => value(flag.name, key)))!, key)

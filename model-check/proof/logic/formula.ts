@@ -151,7 +151,7 @@ export const substitute = (formula: Formula, variable: string, term: Formula): F
 }
 
 /** The other side of an equation that determines a variable. */
-const solvedFor = (variable: string, { operands: [left, right], operator }: Formula): Formula | undefined => {
+export const solvedFor = (variable: string, { operands: [left, right], operator }: Formula): Formula | undefined => {
   if (operator !== "=") return undefined
   const other = left!.text === variable ? right : right!.text === variable ? left : undefined
   return other !== undefined && occurrences(other, variable) === 0 ? other : undefined

@@ -5,7 +5,21 @@
  * @module
  */
 import { range, subsets } from "../../../src/model/variables/domain.ts"
-import { and, apply, equal, exists, forall, type Formula, implies, less, not, numeral, or, within } from "./formula.ts"
+import {
+  and,
+  apply,
+  equal,
+  exists,
+  forall,
+  type Formula,
+  implies,
+  less,
+  not,
+  numeral,
+  or,
+  type Variable,
+  within,
+} from "./formula.ts"
 import type { Tuple, Value } from "./structure.ts"
 
 /** The values of a proof's unknowns in a finite instance. */
@@ -43,6 +57,9 @@ export const isNameSort = (sort: Sort): sort is NameSort => "prefix" in sort
 export const mayBeMember = ({ prefix }: NameSort, name: string): boolean =>
   name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length))
 
+/** Whether a term is the `count` of a sort of names. */
+export const isNameCount = (formula: Formula): boolean => "counts" in formula
+
 /** A function symbol. */
 export interface Signature {
   readonly name: string
@@ -55,6 +72,15 @@ export interface Rigid extends Signature {
   readonly axioms: ReadonlyArray<Formula>
   /** Whether the sizes alone determine the meaning. Otherwise the solver chooses it in a counterexample. */
   readonly isStructural: boolean
+}
+
+/** A Skolem function: one of `variables`, in a tuple that satisfies `property` if any does. */
+export interface Witness extends Signature {
+  /** The free variables of the property, which are the function's parameters. */
+  readonly free: ReadonlyArray<Variable>
+  readonly variables: ReadonlyArray<Variable>
+  readonly variable: Variable
+  readonly property: Formula
 }
 
 export type Application = (...args: ReadonlyArray<Formula>) => Formula
@@ -77,6 +103,7 @@ export const NONLINEAR = {
 export class Vocabulary {
   readonly sorts: Array<FiniteSort> = []
   readonly rigid = new Map<string, Rigid>()
+  readonly witnesses = new Map<string, Witness>()
   #symbols = 0
 
   /** A new symbol. The number makes it unique, whatever the user has named the thing that it stands for. */
@@ -122,7 +149,7 @@ export class Vocabulary {
     const [i, j, k] = [apply("i"), apply("j"), apply("k")]
     const over = (...names: ReadonlyArray<string>) => names.map((name) => ({ name, sort: sort.name }))
 
-    const count = structural("count", [], INT, size, (count) => [less(numeral(0), count())])()
+    const count = { ...structural("count", [], INT, size, (count) => [less(numeral(0), count())])(), counts: sort }
     const index = structural("index", [sort], INT, (values, [name]) => elements(values).indexOf(name!), (index) => [
       forall(over("i"), within(index(i), numeral(0), count)),
       forall(over("i", "j"), implies(equal(index(i), index(j)), equal(i, j))),

@@ -11,10 +11,12 @@ import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { Agreement } from "../checking/agreement.ts"
 import { decodeSnapshot } from "../checking/interpretation.ts"
 import { advance, initialSnapshot, judgeOf } from "../checking/snapshot.ts"
+import { loaderOf } from "../checking/tables.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
-import type { Failure } from "../symbolic/paths.ts"
+import { Failure } from "../symbolic/paths.ts"
+import type { Path } from "../translation/transition.ts"
 import type { Bounds } from "./finite-query.ts"
-import type { Prover } from "./induction.ts"
+import { Prover } from "./induction.ts"
 import type { Obligation } from "./obligation.ts"
 
 export interface Refutation {
@@ -53,11 +55,11 @@ const confirm = (
   const after = orNothing(() => advance(instance, before, occurrence))
   if (goal !== undefined && after === undefined) return undefined
   // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
-  const [, taken] = new Agreement(translation, instance).checkStep(
-    before,
-    occurrence,
-    goal === undefined ? before : after!,
-  )
+  const pathTo = (result: Snapshot): Path =>
+    new Agreement(translation, instance).checkStep(before, occurrence, result)[1]
+  // The result of a failing path may have no encoding.
+  const taken = goal === undefined ? orNothing(() => pathTo(after!)) ?? orNothing(() => pathTo(before)) : pathTo(after!)
+  if (taken === undefined) return undefined
   if (goal === undefined) return taken === path ? { ...found, occurrence, failure: path.failure! } : undefined
   const holds = taken.failure !== undefined || judge(goal.name, goal.kind === "step" ? before : after!, after)
   return holds ? undefined : { ...found, occurrence, after: after! }
@@ -115,7 +117,13 @@ const refuteWithin = (
     return judgeOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
   }
   const before = decodeSnapshot(translation, model.structure)
-  return confirm(prover, obligation, instance, before, transition?.occurrence(model.constants))
+  return confirm(
+    prover,
+    obligation,
+    instance,
+    before,
+    transition?.occurrence(model.constants, loaderOf(model.structure)),
+  )
 }
 
 /** The integers to try: natural numbers read best. */

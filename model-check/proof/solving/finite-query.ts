@@ -91,7 +91,7 @@ export class FiniteQuery {
   #declare(cell: Cell): string {
     const parameters = parametersOf(cell)
     const integers = parameters.filter(({ sort }) => sort === INT.name)
-    if (!this.#bounds.isExact || integers.length === 0) return declaration(cell)
+    if (!this.#bounds.isExact || integers.length === 0 || cell.result !== BOOL) return declaration(cell)
     const raw = `${cell.name}.raw`
     const body = call("and", [
       call(raw, parameters.map(({ name }) => name)),
@@ -143,7 +143,7 @@ export class FiniteQuery {
           `(define-fun ${name} ((x Int) (n Int)) Int ${definition})`
         )
         : [UNINTERPRETED_ARITHMETIC],
-      ...rigid.map(declaration),
+      ...[...rigid, ...this.#translation.witnesses].map(declaration),
       ...space.cells.map((cell) => this.#declare(cell)),
       ...constantsOf(step),
       ...nextState(this.#translation, step, () => true, (formula) => this.#ground(formula)),

@@ -43,7 +43,7 @@ export const unboundedQuery = (
   { assumptions, conclusion, step }: Condition,
   projects: boolean,
 ): string => {
-  const { mayDuplicate, rigid, space } = translation
+  const { mayDuplicate, rigid, space, witnesses } = translation
   const projections = new Projections(
     projects && mayDuplicate ? Array.from(space.routes.values(), ({ cell }) => cell) : [],
   )
@@ -53,7 +53,7 @@ export const unboundedQuery = (
   return [
     ...space.vocabulary.sorts.map(({ name }) => `(declare-sort ${name} 0)`),
     UNINTERPRETED_ARITHMETIC,
-    ...[...rigid, ...space.cells].map(declaration),
+    ...[...rigid, ...witnesses, ...space.cells].map(declaration),
     ...constantsOf(step),
     ...nextState(translation, step, (symbol) => used.has(symbol), ({ text }) => text),
     ...projections.declarations(step),

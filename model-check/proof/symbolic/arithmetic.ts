@@ -16,10 +16,10 @@ import {
   or,
   within,
 } from "../logic/formula.ts"
-import { INT } from "../logic/vocabulary.ts"
+import { INT, isNameCount } from "../logic/vocabulary.ts"
 import { noteFact } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { integerOf, opaque, symbolicOf, term, termOf } from "./value.ts"
+import { integer, integerOf, lengthsIn, opaque, operandOf, symbolicOf, term, termOf } from "./value.ts"
 
 const ZERO = numeral(0)
 
@@ -33,39 +33,38 @@ const leastOf = (value: unknown): number | undefined => typeof value === "number
 /** A divisor of 0 would give NaN, which no integer can stand for. */
 const divisorOf = (value: unknown): Formula => {
   const least = leastOf(value)
-  return least !== undefined && least > 0 ? integerOf(value) : refuse("dividing by a number that may not be positive")
+  return least !== undefined && least > 0
+    ? integerOf(value)
+    : refuse("dividing by a number that may not be positive", "divide by a constant, or by any.integer(name, 1)")
 }
 
 const add = (one: unknown, other: unknown): object => {
-  const [left, right] = [integerOf(one), integerOf(other)]
+  const [left, right] = [operandOf(one), operandOf(other)]
   const sum = apply("+", left, right)
   for (const [offset, multiple] of [[left, right], [right, left]] as const) {
-    if (multiple.operator !== "roundUp") continue
+    if (multiple.operator !== "roundUp" || lengthsIn(offset).length > 0) continue
     const divisor = multiple.operands[1]!
     const isResidue = and(within(offset, ZERO, divisor), not(less(sum, ZERO)))
     noteFact(implies(isResidue, equal(apply("remainder", sum, divisor), offset)))
   }
   const [first, second] = [leastOf(one), leastOf(other)]
-  return term(INT, sum, first === undefined || second === undefined ? undefined : first + second)
+  return integer(sum, first === undefined || second === undefined ? undefined : first + second)
 }
 
 const multiply = (one: unknown, other: unknown): object => {
   for (const [value, factor] of [[one, other], [other, one]]) {
     const symbolic = symbolicOf(value)
-    if (symbolic?.kind === "count" && !symbolic.isDoubled && factor === 2) {
-      return opaque({ ...symbolic, isDoubled: true })
-    }
-    if (symbolic?.kind === "term" && typeof factor === "number") {
-      return term(INT, apply("*", integerOf(factor), integerOf(value)))
+    if ((symbolic?.kind === "term" || symbolic?.kind === "count") && typeof factor === "number") {
+      return integer(apply("*", integerOf(factor), operandOf(value)))
     }
     if (symbolic?.kind === "quotient" && symbolic.isRoundedUp && integerOf(factor).text === symbolic.divisor.text) {
-      const { dividend, divisor } = symbolic
+      const [dividend, { divisor }] = [integerOf(integer(symbolic.dividend)), symbolic]
       const multiple = apply("roundUp", dividend, divisor)
       noteFact(within(multiple, dividend, apply("+", dividend, divisor)))
       return term(INT, multiple)
     }
   }
-  return refuse("a product of unknown numbers")
+  return refuse("a product of unknown numbers", "multiply by a constant, or keep the factors in separate fields")
 }
 
 /** The remainder by an unknown divisor, with the linear facts that a step around a ring needs. */
@@ -88,32 +87,41 @@ const remainder = (one: unknown, other: unknown): object => {
 
 /** An arithmetic operator, of whose operands at least one is symbolic. */
 export const calculate = (operator: string, one: unknown, other: unknown): object => {
+  const left = symbolicOf(one)
+  // Halves are exact in floating point, unlike thirds.
+  if (left?.kind === "quotient" && left.divisor.text === "2" && (operator === "+" || operator === "-")) {
+    return opaque({ ...left, dividend: apply(operator, left.dividend, apply("*", left.divisor, operandOf(other))) })
+  }
+  // A shift truncates to 32 bits, which only the number of names is known to fit.
+  if (operator === ">>" && other === 1 && left?.kind === "term" && isNameCount(left.formula)) {
+    return round("floor", calculate("/", one, 2))
+  }
   switch (operator) {
     case "+":
       return add(one, other)
     case "-":
-      return term(INT, apply("-", integerOf(one), integerOf(other)))
+      return integer(apply("-", operandOf(one), operandOf(other)))
     case "*":
       return multiply(one, other)
     case "%":
       return remainder(one, other)
     case "/":
-      return opaque({ kind: "quotient", dividend: integerOf(one), divisor: divisorOf(other), isRoundedUp: false })
+      return opaque({ kind: "quotient", dividend: operandOf(one), divisor: divisorOf(other), isRoundedUp: false })
     default:
-      return refuse(`the operator ${operator} on an unknown value`)
+      return refuse(`the operator ${operator} on an unknown value`, "use ===, <, +, -, *, / or %")
   }
 }
 
 /** `Math.floor` or `Math.ceil` of a symbolic value. */
 export const round = (direction: "floor" | "ceil", value: unknown): object => {
   const quotient = symbolicOf(value)
-  if (quotient?.kind !== "quotient" || quotient.isRoundedUp) return term(INT, integerOf(value))
+  if (quotient?.kind !== "quotient" || quotient.isRoundedUp) return integer(operandOf(value))
   const { dividend, divisor } = quotient
   if (isNumeral(divisor)) {
     const down = (value: Formula): Formula => apply("div", value, divisor)
-    return term(INT, direction === "floor" ? down(dividend) : negated(down(negated(dividend))))
+    return integer(direction === "floor" ? down(dividend) : negated(down(negated(dividend))))
   }
   return direction === "ceil"
     ? opaque({ ...quotient, isRoundedUp: true })
-    : refuse("Math.floor with an unknown divisor")
+    : refuse("Math.floor with an unknown divisor", "divide by a constant")
 }

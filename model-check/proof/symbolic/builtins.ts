@@ -6,23 +6,38 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../../src/model/validation/options.ts"
+import { groupBy } from "../../../src/model/validation/runtime-support.ts"
+import { maximum, minimum } from "../../../src/model/values/extremes.ts"
 import { names, range } from "../../../src/model/variables/domain.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost } from "../../../src/system/process/ghost.ts"
 import { round } from "./arithmetic.ts"
 import { isEqual, isTruthy } from "./comparison.ts"
-import { type Callback, callOnList, flatten, isList, partsOf } from "./list.ts"
-import { dictionary } from "./object.ts"
-import { isPrimitive, operate } from "./operators.ts"
+import { callOnList } from "./list-methods.ts"
+import { type Callback, concatenate, flatten, includes, interval, isList, list, map, partsOf } from "./list.ts"
+import { entriesOf, fromEntries, hasKey, keyText, normalKey } from "./object.ts"
+import { operate } from "./operators.ts"
+import { extreme } from "./order.ts"
+import { fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { integerOf, isInteger, isPlainObject, symbolicOf, termOf } from "./value.ts"
+import {
+  integer,
+  isArbitrary,
+  isInteger,
+  isPlainObject,
+  isPrimitive,
+  operandOf,
+  orArbitrary,
+  symbolicOf,
+  termOf,
+} from "./value.ts"
 
 /** The translation of a function. Callbacks among the arguments are already checked when they are called. */
 export type Builtin = (self: any, args: ReadonlyArray<any>) => unknown
 
 /** The array methods whose first argument is a callback. */
 export const TAKES_CALLBACK: ReadonlySet<unknown> = new Set(
-  ["some", "every", "filter", "find", "findIndex", "findLast", "map", "flatMap", "reduce", "toSorted"],
+  ["some", "every", "filter", "find", "findIndex", "findLast", "map", "flatMap", "reduce", "sort", "toSorted"],
 )
 
 const isConcrete = (value: unknown): boolean => {
@@ -37,16 +52,14 @@ const pure = (native: Function, isAllowed: (value: unknown) => boolean): readonl
   (self, args) =>
     args.every(isAllowed)
       ? Reflect.apply(native, self, args)
-      : refuse(`${native.name} with an unknown value or an object`),
+      : refuse(`${native.name} with an unknown value or an object`, "call it on constants only"),
 ]
-
-const isLoose = (value: unknown): boolean => !isPrimitive(value)
 
 const withTest = (name: string): Builtin => (array, [test, ...rest]) =>
   array[name]((...args: ReadonlyArray<unknown>) => isTruthy((test as Callback)(...args)), ...noMore(name, rest))
 
 const noMore = (name: string, rest: ReadonlyArray<unknown>): [] =>
-  rest.length === 0 ? [] : refuse(`${name} with this many arguments`)
+  rest.length === 0 ? [] : refuse(`${name} with this many arguments`, "pass only the first")
 
 /** Methods of ordinary arrays, whose elements may be symbolic. Native code traps on a symbolic position. */
 const ARRAY_METHODS: { readonly [method: string]: Builtin } = {
@@ -58,47 +71,43 @@ const ARRAY_METHODS: { readonly [method: string]: Builtin } = {
   flat: (array, args) => flatten([...array, ...noMore("flat", args)]),
   concat: (array, others) => flatten([array, ...others]),
   reduce: (array, args) => array.reduce(...args),
-  at: (array, args) => array.at(...args),
-  slice: (array, args) => array.slice(...args),
+  at: (array, args) => args.every(isPrimitive) ? array.at(...args) : callOnList(partsOf(array), "at", args),
+  slice: (array, args) => args.every(isPrimitive) ? array.slice(...args) : callOnList(partsOf(array), "slice", args),
   toReversed: (array) => array.toReversed(),
   includes: (array, [sought, ...rest]) =>
     Number.isNaN(sought)
-      ? refuse("NaN")
+      ? fail("it searches for NaN")
       : array.some((element: unknown) => isEqual(element, sought), ...noMore("includes", rest)),
   indexOf: (array, [sought, ...rest]) =>
     array.findIndex((element: unknown) => isEqual(element, sought), ...noMore("indexOf", rest)),
   toSorted: (array, args) =>
-    array.some(isLoose) && args.length === 0 ? callOnList(partsOf(array), "toSorted", []) : array.toSorted(...args),
+    array.every(isConcrete) ? array.toSorted(...args) : callOnList(partsOf(array), "toSorted", args),
 }
-
-const extreme = (native: Function, operator: "<" | ">"): readonly [Function, Builtin] => [
-  native,
-  (_, args) => {
-    if (args.every(isPrimitive)) return Reflect.apply(native, Math, args)
-    args.forEach(integerOf)
-    return args.reduce((best, value) => operate(operator, value, best) ? value : best)
-  },
-]
 
 const numeric = (native: Function, symbolic: (value: unknown) => unknown): readonly [Function, Builtin] => [
   native,
-  (_, [value]) => isPrimitive(value) ? native(value) : symbolic(value),
+  (_, [value]) => isPrimitive(value) ? native(value) : orArbitrary(() => symbolic(value)),
 ]
 
-/** The order of the keys of a state or a message is not modelled, so only tables of handlers and Schemas are listed. */
-const listing = (native: (object: object) => unknown): readonly [Function, Builtin] => [
+const isCode = (value: unknown): boolean =>
+  typeof value === "function" ||
+  (isPlainObject(value) ? typeof value["on"] === "function" : symbolicOf(value) === undefined && Schema.isSchema(value))
+
+/** The order of the keys of a state or a message is not modelled, so only tables of handlers and Schemas keep theirs. */
+const listing = (
+  native: (object: object) => unknown,
+  select: (key: unknown, value: unknown) => unknown,
+): readonly [Function, Builtin] => [
   native,
-  (_, [object]) => {
-    const isCode = (value: unknown): boolean =>
-      typeof value === "function" ||
-      (isPlainObject(value)
-        ? typeof value["on"] === "function"
-        : symbolicOf(value) === undefined && Schema.isSchema(value))
-    return Object.values(object).every(isCode)
+  (_, [object]) =>
+    symbolicOf(object) === undefined && Object.values(object).every(isCode)
       ? native(object)
-      : refuse(`Object.${native.name} of data`, "name the fields")
-  },
+      : list(map(entriesOf(object), (entry: any) => select(keyText(entry[0]), entry[1]))),
 ]
+
+/** `Number(value)`. */
+const toNumber = (value: unknown): unknown =>
+  integer(operandOf(symbolicOf(value)?.kind === "digits" ? normalKey(value) : value))
 
 const STRING_METHODS = [
   "at",
@@ -117,27 +126,46 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
     (self, args) => Array.isArray(self) ? method(self, args) : refuse(`${name} on something other than an array`),
   ]),
   ...STRING_METHODS.map((name) => pure(String.prototype[name], isPrimitive)),
-  ...[Math.round, Math.sign, Math.sqrt, Math.trunc, Number, String, range, names].map((native) =>
-    pure(native, isPrimitive)
-  ),
-  extreme(Math.max, ">"),
-  extreme(Math.min, "<"),
+  pure(names, isPrimitive),
+  ...[Math.round, Math.sign, Math.sqrt, Math.pow, Math.log2, Math.imul].map((native): readonly [Function, Builtin] => [
+    native,
+    (self, args) => orArbitrary(() => pure(native, isPrimitive)[1](self, args)),
+  ]),
+  [maximum, (_, [numbers]) => extreme(">", numbers)],
+  [minimum, (_, [numbers]) => extreme("<", numbers)],
+  [
+    range,
+    (_, [from, to]) => isPrimitive(from) && isPrimitive(to) ? range(from, to) : interval(from, operate("+", to, 1)),
+  ],
+  numeric(Number, toNumber),
+  numeric(String, keyText),
+  numeric(Math.trunc, (value) => round(operate("<", value, 0) ? "ceil" : "floor", value)),
   numeric(Math.abs, (value) => operate("<", value, 0) ? operate("-", 0, value) : value),
   numeric(Math.floor, (value) => round("floor", value)),
   numeric(Math.ceil, (value) => round("ceil", value)),
   ...[Number.isInteger, Number.isSafeInteger].map((native) =>
-    numeric(native, (value) => termOf(value) === undefined ? refuse(`${native.name} of this value`) : isInteger(value))
+    numeric(
+      native,
+      (value) => termOf(value) === undefined ? refuse(`${native.name} of this value`, "use %") : isInteger(value),
+    )
   ),
   [Boolean, (_, [value]) => isTruthy(value)],
-  [Array.isArray, (_, [value]) => isList(value)],
-  listing(Object.keys),
-  listing(Object.values),
-  listing(Object.entries),
-  [Object.hasOwn, (_, [object, key]) => Object.hasOwn(object, key)],
+  [Array.isArray, (_, [value]) => isList(isArbitrary(value) ? partsOf(value) : value)],
+  [Array.from, (_, [elements, ...rest]) => concatenate([elements, ...noMore("Array.from", rest)])],
+  [Set.prototype.has, (set, [sought]) => includes(partsOf([...set]), sought)],
+  listing(Object.keys, (key) => key),
+  listing(Object.values, (_, value) => value),
+  listing(Object.entries, (key, value) => [key, value]),
+  [Object.hasOwn, (_, [object, key]) => hasKey(object, key)],
   [
     Object.fromEntries,
-    (_, [entries]) => Array.isArray(entries) ? Object.fromEntries(entries) : dictionary(partsOf(entries)),
+    (_, [entries]) =>
+      Array.isArray(entries) && entries.every((entry) => isPrimitive(entry[0]))
+        ? Object.fromEntries(entries)
+        : fromEntries(partsOf(entries)),
   ],
+  // `roles` only iterates over the groups.
+  [groupBy, (_, [items, keyOf]) => [...groupBy(items, (item) => keyOf(item))]],
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],
   [ghost, (_, [definition]) => definition],
@@ -149,6 +177,7 @@ const SCHEMA_CONSTRUCTORS: ReadonlySet<unknown> = new Set([
   Schema.Literal,
   Schema.Literals,
   Schema.NullOr,
+  Schema.Record,
   Schema.Struct,
   Schema.TaggedStruct,
   Schema.TaggedUnion,

@@ -7,7 +7,7 @@ import { equal, less } from "../logic/formula.ts"
 import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
 import { branch } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { describe, integerOf, symbolicOf, type Term, termOf } from "./value.ts"
+import { describe, integerOf, isArbitrary, isLength, symbolicOf, type Term, termOf } from "./value.ts"
 
 const isObject = (value: unknown): boolean =>
   typeof value === "function" || (typeof value === "object" && value !== null)
@@ -19,16 +19,19 @@ const termEquals = (one: Term, other: unknown): boolean => {
     const isMember = typeof other === "string" && mayBeMember(one.sort, other)
     return isMember && refuse(`comparing an unknown name with ${other}`, "treat all names of a list alike")
   }
-  if (typeof other !== "number" || Math.abs(other) === Infinity || other < (one.least ?? -Infinity)) return false
+  if (typeof other !== "number" || !Number.isFinite(other) || other < (one.least ?? -Infinity)) return false
   return branch(equal(one.formula, integerOf(other)))
 }
 
 /** `one === other`. */
 export const isEqual = (one: unknown, other: unknown): boolean => {
-  // No symbolic value is null or undefined.
-  if ([one, other].some((value) => value === null || value === undefined)) return one === other
+  // Only an arbitrary value may be null or undefined without our knowing.
+  const isNullish = [one, other].some((value) => value === null || value === undefined)
+  if (isNullish && ![one, other].some(isArbitrary)) return one === other
   for (const symbolic of [symbolicOf(one), symbolicOf(other)]) {
-    if (symbolic !== undefined && symbolic.kind !== "term") refuse(`comparing ${describe(symbolic)}`)
+    if (symbolic !== undefined && symbolic.kind !== "term") {
+      refuse(`comparing ${describe(symbolic)}`, "compare names, numbers or fields")
+    }
   }
   const [first, second] = [termOf(one), termOf(other)]
   if (first !== undefined) return termEquals(first, other)
@@ -45,7 +48,7 @@ export const isLess = (one: unknown, other: unknown): boolean => {
   if ([first, second].some((operand) => operand !== undefined && operand.sort !== INT)) {
     return first !== undefined && first.sort === second?.sort && isNameSort(first.sort)
       ? branch(first.sort.precedes(first.formula, second.formula))
-      : refuse("ordering an unknown name and a value from another list")
+      : refuse("ordering an unknown name and a value from another list", "order only the names of one list")
   }
   if (first !== undefined && typeof other === "number") {
     if (other === Infinity || other <= (first.least ?? -Infinity)) return other === Infinity
@@ -61,6 +64,6 @@ export const isTruthy = (value: unknown): boolean => {
   const symbolic = symbolicOf(value)
   if (symbolic === undefined) return Boolean(value)
   if (symbolic.kind === "term") return !isEqual(value, 0)
-  return symbolic.kind === "list" || symbolic.kind === "dictionary" ||
-    refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
+  if (symbolic.kind === "count" && isLength(symbolic.formula)) return !symbolic.formula.isZero()
+  return "parts" in symbolic || refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
 }

@@ -1,28 +1,40 @@
 /**
- * Counting. First-order logic cannot count, but it can express the three comparisons that protocols make: whether a list
- * is empty, has all names, or has a majority of them. A majority is a member of a sort whose only axiom is that any two
+ * Counting. First-order logic cannot count, but it can express the comparisons that protocols make: of a length with
+ * a small constant, or with a number near that of all names or of a majority of them.
+ *
+ * A majority is a member of a sort whose only axiom is that any two
  * intersect. The list must have no duplicates, which becomes part of the proof.
  *
  * @module
  */
-import { and, type Formula, not } from "../logic/formula.ts"
-import { isNameSort, type NameSort } from "../logic/vocabulary.ts"
-import { isEmpty } from "./list.ts"
+import { range } from "../../../src/model/variables/domain.ts"
+import { and, apply, FALSE, type Formula, less, not, numeral, or, TRUE, truth } from "../logic/formula.ts"
+import { isNameCount, isNameSort, type NameSort } from "../logic/vocabulary.ts"
+import { isNumeral } from "./arithmetic.ts"
+import { allEqual, someIn, subset } from "./list.ts"
 import { type Contains, membersOfAll } from "./membership.ts"
 import { bind, branch } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { type Count, symbolicOf } from "./value.ts"
+import { ABSENT, isLength, lengthsIn, mapLengths, type Part, term } from "./value.ts"
 
 export type Relation = "===" | "<" | ">"
 
-const unsupported = (): never =>
-  refuse(
-    "this comparison of a list's length",
-    "compare it with 0, with the number n of all names, or with a majority: 2 * length > n, length > n / 2 or " +
-      "length >= Math.floor(n / 2) + 1",
-  )
+/** Each unit of distance from 0, from a majority or from all names costs a quantifier. */
+const MAX_DISTANCE = 5
 
-const hasAll = (sort: NameSort, contains: Contains): Formula => not(bind([sort], (name) => not(contains(name))))
+/** The formula "the parts have at least `count` elements", if each value of their variables occurs once. */
+const hasAtLeast = ([part, ...others]: ReadonlyArray<Part>, count: number): Formula => {
+  if (count <= 0 || part === undefined) return truth(count <= 0)
+  const distinct = (wanted: number, taken: ReadonlyArray<ReadonlyArray<Formula>>): Formula =>
+    taken.length === wanted ?
+      TRUE :
+      someIn(part, (_, variables) =>
+        and(
+          ...taken.map((other) => not(allEqual(other, variables))),
+          distinct(wanted, [...taken, variables]),
+        ))
+  return or(...range(0, count).toReversed().map((own) => and(distinct(own, []), hasAtLeast(others, count - own))))
+}
 
 const hasMajority = (sort: NameSort, contains: Contains): Formula =>
   bind(
@@ -30,43 +42,93 @@ const hasMajority = (sort: NameSort, contains: Contains): Formula =>
     ([majority]) => not(bind([sort], ([name]) => and(sort.isInMajority(majority!, name!), not(contains([name!]))))),
   )
 
-/** The text of the other operand, if it is a term or an exact quotient. */
-const textOf = (value: unknown): string | undefined => {
-  const symbolic = symbolicOf(value)
-  if (symbolic?.kind === "term") return symbolic.formula.text
-  const isExact = symbolic?.kind === "quotient" && !symbolic.isRoundedUp
-  return isExact ? `(/ ${symbolic.dividend.text} ${symbolic.divisor.text})` : undefined
+/** The formula "the set has at least `surplus` more names than the smallest majority". */
+const exceedsMajority = (sort: NameSort, contains: Contains, surplus: number): Formula => {
+  if (surplus === 0) return hasMajority(sort, contains)
+  // The universal form lets the solver add the name that the protocol means: usually the process itself.
+  return surplus < 0
+    ? not(
+      bind([sort], (added) =>
+        and(
+          not(contains(added)),
+          not(exceedsMajority(sort, (name) => or(contains(name), allEqual(name, added)), surplus + 1)),
+        )),
+    )
+    : bind(
+      [sort],
+      (removed) =>
+        and(
+          contains(removed),
+          exceedsMajority(sort, (name) => and(contains(name), not(allEqual(name, removed))), surplus - 1),
+        ),
+    )
 }
 
-/**
- * Compares a length with another value.
- *
- * @returns nothing if the list is empty on every path: its length is then an ordinary 0.
- */
-export const compareCount = ({ isDoubled, parts }: Count, relation: Relation, other: unknown): boolean | undefined => {
-  if (other === 0) return relation !== "<" && isEmpty(parts) === (relation === "===")
-  if (other === 1 && relation === "<") return isEmpty(parts)
-  if (typeof other === "number") return unsupported()
-  const [members, ...others] = membersOfAll(parts, true).values()
-  if (members === undefined) return undefined
+/** The coefficients of the length, of ⌊n / 2⌋ and of 1. They are NaN if a term is not linear in these. */
+type Linear = readonly [length: number, half: number, constant: number]
+
+const linear = (formula: Formula, parity: number): Linear => {
+  if (isLength(formula)) return [1, 0, 0]
+  if (isNameCount(formula)) return [0, 2, parity]
+  if (isNumeral(formula)) return [0, 0, Number(formula.text)]
+  const operands = formula.operands.map((operand) => linear(operand, parity))
+  const [[a, b, c], [d, e, f]] = [operands.at(-2) ?? [0, 0, 0], operands.at(-1) ?? [0, 0, 0]]
+  const { operator } = formula
+  if (operator === "+") return [a + d, b + e, c + f]
+  if (operator === "-") return [a - d, b - e, c - f]
+  if (operator === "*" && a === 0 && b === 0) return [c * d, c * e, c * f]
+  if (operator === "*" && d === 0 && e === 0) return [a * f, b * f, c * f]
+  if (operator === "div" && a % f === 0 && b % f === 0) return [a / f, b / f, Math.floor(c / f)]
+  return [NaN, NaN, NaN]
+}
+
+const nameCountsIn = (formula: Formula): ReadonlyArray<Formula> =>
+  isNameCount(formula) ? [formula] : formula.operands.flatMap(nameCountsIn)
+
+/** The formula `value > 0`, for a term with one length; nothing if it is not a comparison that can be expressed. */
+const isPositive = (value: Formula): Formula | undefined => {
+  const { parts } = lengthsIn(value)[0]!
+  const [[factor, half, whenEven], [, , whenOdd]] = [linear(value, 0), linear(value, 1)]
+  if (factor < 0) {
+    const opposite = isPositive(apply("-", numeral(1), value))
+    return opposite && not(opposite)
+  }
+  // The comparison is: length ≥ slope · ⌊n / 2⌋ + (n is even ? even : odd).
+  const [slope, even, odd] = [-half / factor, Math.floor(-whenEven / factor) + 1, Math.floor(-whenOdd / factor) + 1]
+  if (!(Math.abs(even) <= MAX_DISTANCE)) return undefined
+  const sizes = nameCountsIn(value)
+  if (sizes.length === 0) {
+    if (even > 1) parts.forEach(({ requireDistinct }) => requireDistinct?.())
+    return hasAtLeast(parts, even)
+  }
+  const byName = parts.length === 1 && parts[0]!.sorts.length === 1 && isNameSort(parts[0]!.sorts[0]!)
+  // If the variable is a name, the elements need not be: they may be the values of a record, say.
+  const names = !byName ? parts : parts.map((part): Part => ({
+    ...part,
+    pick: (variables) => part.pick(variables) === ABSENT ? ABSENT : term(part.sorts[0]!, variables[0]!),
+  }))
+  const [members, ...others] = membersOfAll(names, true).values()
+  if (members === undefined) return less(numeral(0), mapLengths(value, () => numeral(0)))
   const { contains, template } = members
   if (others.length > 0 || template.kind !== "hole" || !isNameSort(template.sort)) {
-    return refuse("counting a list that holds anything but the names of one list")
+    return refuse(
+      "counting a list that holds anything but the names of one list",
+      "count the names: names.filter((name) => list.some(…)).length",
+    )
   }
   const { sort } = template
-  const n = sort.count.text
-  switch (`${isDoubled ? "2k" : "k"} ${relation} ${textOf(other)}`) {
-    case `k === ${n}`:
-      return branch(hasAll(sort, contains))
-    case `k < ${n}`:
-      return !branch(hasAll(sort, contains))
-    case `2k > ${n}`:
-    case `k > (/ ${n} 2)`:
-    case `k > (div ${n} 2)`:
-      return branch(hasMajority(sort, contains))
-    case `k < (+ (div ${n} 2) 1)`:
-      return !branch(hasMajority(sort, contains))
-    default:
-      return unsupported()
-  }
+  if (sizes.some(({ text }) => text !== sort.count.text)) return undefined
+  const lacks: Contains = (name) => not(contains(name))
+  if (slope === 2 && odd === even + 1) return not(hasAtLeast([subset(sort, (name) => lacks([name]))], 1 - even))
+  if (slope === 1 && odd === even) return exceedsMajority(sort, contains, even - 1)
+  return slope === 1 && odd === even + 1 ? not(exceedsMajority(sort, lacks, -even)) : undefined
+}
+
+/** Compares two terms that contain lengths; nothing if that cannot be expressed by counting. */
+export const compareCounts = (one: Formula, relation: Relation, other: Formula): boolean | undefined => {
+  const given = relation === "<" ? apply("-", other, one) : apply("-", one, other)
+  const difference = lengthsIn(given).length === 1 ? given : mapLengths(given, (length) => length.exact() ?? length)
+  if (lengthsIn(difference).length !== 1) return undefined
+  const [above, below] = [isPositive(difference), relation === "===" ? isPositive(apply("-", difference)) : FALSE]
+  return above && below && (branch(above) || branch(below)) !== (relation === "===")
 }

@@ -1,15 +1,38 @@
 /**
- * Lists of unknown length. A list is a sequence of parts, and a callback over a part becomes a quantifier. Only
- * operations that are blind to order and repetition exist, except on lists whose positions are known.
+ * Lists of unknown length. A list is a sequence of parts, and a callback over a part becomes a quantifier. The
+ * operations here are blind to order and repetition, except on lists whose positions are known.
  *
  * @module
  */
-import { and, apply, equal, FALSE, type Formula, less, numeral, or, truth, within } from "../logic/formula.ts"
-import { INT, type NameSort, type Sort } from "../logic/vocabulary.ts"
+import {
+  and,
+  apply,
+  equal,
+  FALSE,
+  type Formula,
+  less,
+  numeral,
+  or,
+  solvedFor,
+  truth,
+  within,
+} from "../logic/formula.ts"
+import { INT, isNameSort, type NameSort, type Sort } from "../logic/vocabulary.ts"
 import { isEqual, isLess, isTruthy } from "./comparison.ts"
-import { branch, fail, noteFact, quantify } from "./paths.ts"
+import { branch, deferred, fail, merge, noteFact, quantify } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { ABSENT, integerOf, opaque, type Part, symbolicOf, term, termOf } from "./value.ts"
+import {
+  ABSENT,
+  integer,
+  integerOf,
+  isArbitrary,
+  type Length,
+  opaque,
+  type Part,
+  symbolicOf,
+  term,
+  termOf,
+} from "./value.ts"
 
 type Parts = ReadonlyArray<Part>
 
@@ -20,44 +43,91 @@ const plus = (one: Formula, other: Formula): Formula => one.text === "0" ? other
 const sizeOf = (extent: 1 | NameSort): Formula => extent === 1 ? numeral(1) : extent.count
 
 /** The number of elements, if the positions of all parts are known. */
-const extentOf = (parts: Parts): Formula | undefined =>
+export const extentOf = (parts: Parts): Formula | undefined =>
   parts.reduce<Formula | undefined>((sum, { extent }) => sum && extent && plus(sum, sizeOf(extent)), numeral(0))
 
-/** A list; an ordinary array, if each part is one element. */
-export const list = (parts: Parts): object => {
-  if (parts.every(({ extent }) => extent === 1)) return parts.map(({ pick }) => pick([]))
-  return opaque({ kind: "list", parts }, () => {
-    const length = extentOf(parts)
-    return length === undefined ? opaque({ kind: "count", parts, isDoubled: false }) : term(INT, length, parts.length)
-  })
+/** The length of a list that has all names but one, such as the peers of a process. */
+const lengthOfPeers = ([part, ...others]: Parts): Formula | undefined => {
+  const [sort, ...more] = part?.sorts ?? []
+  if (others.length + more.length > 0 || sort === undefined || !isNameSort(sort) || part!.requireDistinct) {
+    return undefined
+  }
+  const [[name], isMissing] = merge([sort], (variables) => truth(part!.pick(variables) === ABSENT))
+  return solvedFor(name!.name, isMissing) && apply("-", sort.count, numeral(1))
 }
+
+/** The `length` of a list. */
+export const lengthOf = (parts: Parts): object => {
+  const extent = extentOf(parts)
+  if (extent !== undefined) return term(INT, extent, parts.length)
+  const length: Length = { ...apply("#length"), parts, isZero: () => isEmpty(parts), exact: () => lengthOfPeers(parts) }
+  return integer(length)
+}
+
+/** A list; an ordinary array, if each part is one element. */
+export const list = (parts: Parts): object =>
+  parts.every(({ extent }) => extent === 1)
+    ? parts.map(({ pick }) => pick([]))
+    : opaque({ kind: "list", parts }, (key) => key === "length" ? lengthOf(parts) : ABSENT)
+
+/** The same elements in an unknown order. */
+export const shuffled = (parts: Parts): Parts =>
+  parts.map((part) => ({ ...part, extent: undefined, isInterleaved: true, rank: undefined }))
+
+/** The sort key of an element. */
+export const rankOf = ({ rank }: Part, variables: ReadonlyArray<Formula>): ReadonlyArray<unknown> =>
+  rank?.(variables) ?? [undefined]
 
 export const isList = (value: unknown): boolean => symbolicOf(value)?.kind === "list" || Array.isArray(value)
 
-const single = (element: unknown): Part => ({ sorts: [], pick: () => element, extent: 1 })
+const single = (element: unknown, index: number): Part => ({
+  sorts: [],
+  pick: () => element,
+  extent: 1,
+  rank: () => [index],
+})
 
-/** The parts of a list or an array. */
+/** The parts of a list, a set or an array. */
 export const partsOf = (value: unknown): Parts => {
   const symbolic = symbolicOf(value)
-  if (symbolic?.kind === "list") return symbolic.parts
-  return Array.isArray(value) ? Array.from(value, single) : refuse("iterating over something other than an array")
+  if (symbolic?.kind === "list" || symbolic?.kind === "set") return symbolic.parts
+  if (symbolic?.kind === "arbitrary") throw symbolic.refusal()
+  return Array.isArray(value)
+    ? Array.from(value, single)
+    : refuse("iterating over something other than an array", "use an array")
 }
 
 /** Concatenates lists and arrays. */
-export const concatenate = (lists: ReadonlyArray<unknown>): object => list(lists.flatMap(partsOf))
+export const concatenate = (lists: ReadonlyArray<unknown>): object =>
+  list(
+    lists.flatMap((one, index) =>
+      partsOf(one).map((part): Part => ({ ...part, rank: (variables) => [index, ...rankOf(part, variables)] }))
+    ),
+  )
 
 /** Concatenates, as `flat` does: whatever is not a list is one element. */
 export const flatten = (elements: ReadonlyArray<unknown>): object =>
-  concatenate(elements.map((element) => isList(element) ? element : [element]))
+  concatenate(elements.map((element) => isList(element) || isArbitrary(element) ? element : [element]))
 
 /** The part with every name of a sort. */
-export const allNames = (sort: NameSort): Part => ({ sorts: [sort], pick: ([name]) => term(sort, name!), extent: sort })
+export const allNames = (sort: NameSort): Part => ({
+  sorts: [sort],
+  pick: ([name]) => term(sort, name!),
+  extent: sort,
+  rank: ([name]) => [term(INT, sort.index(name!))],
+})
 
 /** The part with the values of a sort that satisfy a condition. */
 export const subset = (sort: Sort, has: (value: Formula) => Formula): Part => ({
   sorts: [sort],
   pick: ([value]) => branch(has(value!)) ? term(sort, value!) : ABSENT,
 })
+
+/** The integers from `start` up to, but not including, `end`. */
+export const interval = (start: unknown, end: unknown): object => {
+  const [low, high] = [integerOf(start), integerOf(end)]
+  return list([{ ...subset(INT, (number) => within(number, low, high)), rank: ([number]) => [term(INT, number!)] }])
+}
 
 /** The formula "some element of the part satisfies `test`". */
 export const someIn = (
@@ -82,7 +152,7 @@ const visitor =
   (parts: Parts, number: number, callback: Callback) => (element: unknown, variables: ReadonlyArray<Formula>) =>
     callback(element, positionOf(parts, number, variables), list(parts))
 
-const some = (parts: Parts, test: Callback): boolean =>
+export const some = (parts: Parts, test: Callback): boolean =>
   branch(or(...parts.map((part, number) => {
     const visit = visitor(parts, number, test)
     return someIn(part, (element, variables) => truth(isTruthy(visit(element, variables))))
@@ -93,7 +163,7 @@ export const isEmpty = (parts: Parts): boolean => !some(parts, () => true)
 /** Applies `change` to the elements lazily: each use calls it again, with the variables of that use. */
 const transform = (parts: Parts, callback: Callback, change: (element: unknown, result: unknown) => unknown): Parts =>
   parts.map((part, number) => {
-    const visit = visitor(parts, number, callback)
+    const visit = deferred(visitor(parts, number, callback))
     const changed: Part = {
       ...part,
       pick: (variables) => {
@@ -106,14 +176,63 @@ const transform = (parts: Parts, callback: Callback, change: (element: unknown, 
     return changed
   })
 
-const filter = (parts: Parts, test: Callback): object =>
+export const map = (parts: Parts, change: Callback): Parts => transform(parts, change, (_, result) => result)
+
+/** The parts of an element of `flatMap`, by a key that identifies each across paths. */
+const innerParts = (element: unknown): ReadonlyMap<string, Part> => {
+  const groups = Map.groupBy(partsOf(flatten([element])), ({ sorts }) => sorts.map(({ name }) => name).join())
+  return new Map(
+    groups.entries().flatMap(([sorts, parts]) =>
+      parts.length > 1 && parts.some(({ isFlattened }) => isFlattened)
+        ? refuse("this nesting of flatMap or of loops", "use one flatMap for each kind of element")
+        : parts.map((part, index) => [`${sorts} ${index}`, part] as const)
+    ),
+  )
+}
+
+/** `flat`: each resulting part has the variables of an outer part, and then those of an inner one. */
+export const flat = (parts: Parts): Parts =>
+  parts.flatMap((outer) => {
+    const seen: Array<readonly [string, Part]> = []
+    someIn(outer, (element) => {
+      seen.push(...innerParts(element))
+      return FALSE
+    })
+    const sources = [outer, ...seen.map(([, part]) => part)].flatMap(({ requireDistinct }) => requireDistinct ?? [])
+    const [shapes, { length }] = [new Map(seen), outer.sorts]
+    return Array.from(shapes, ([key, { sorts }]): Part => {
+      const inner = (variables: ReadonlyArray<Formula>): Part | undefined => {
+        const element = outer.pick(variables.slice(0, length))
+        const found = innerParts(element === ABSENT ? [] : element)
+        if (found.keys().some((other) => !shapes.has(other))) {
+          refuse("code that behaves differently when it is run again")
+        }
+        return found.get(key)
+      }
+      return {
+        sorts: [...outer.sorts, ...sorts],
+        pick: (variables) => (inner(variables)?.pick ?? (() => ABSENT))(variables.slice(length)),
+        rank: (all) => [...rankOf(outer, all.slice(0, length)), ...rankOf(inner(all)!, all.slice(length))],
+        isInterleaved: true,
+        isFlattened: true,
+        ...sources.length > 0 && { requireDistinct: () => sources.forEach((require) => require()) },
+      }
+    })
+  })
+
+export const filter = (parts: Parts, test: Callback): object =>
   list(
     transform(parts, test, (element, isKept) => isTruthy(isKept) ? element : ABSENT)
       .map((part) => ({ ...part, extent: undefined })),
   )
 
 const requirePositions = (parts: Parts, operation: string): void => {
-  if (extentOf(parts) === undefined) refuse(`${operation} on a list whose order is unknown`)
+  if (extentOf(parts) === undefined) {
+    refuse(
+      `${operation} on a list whose order is unknown`,
+      "use find, some or filter, or store the position in the element",
+    )
+  }
 }
 
 /** `list[index]`. */
@@ -136,10 +255,12 @@ export const elementAt = (parts: Parts, index: unknown): unknown => {
   return undefined
 }
 
-const indexOf = (parts: Parts, sought: unknown): unknown => {
+export const indexOf = (parts: Parts, sought: unknown): unknown => {
   requirePositions(parts, "indexOf")
   for (const [number, part] of parts.entries()) {
-    if (part.extent !== 1 && sortOfNames(part) === undefined) refuse("indexOf on a list that map has changed")
+    if (part.extent !== 1 && sortOfNames(part) === undefined) {
+      refuse("indexOf on a list that map has changed", "call it on the list of names")
+    }
     const name = termOf(sought)
     if (part.extent === 1 ? isEqual(part.pick([]), sought) : some([part], (element) => isEqual(element, sought))) {
       return positionOf(parts, number, part.extent === 1 ? [] : [name!.formula])
@@ -149,12 +270,21 @@ const indexOf = (parts: Parts, sought: unknown): unknown => {
 }
 
 /** The sort of a part's variable, if each element is that variable itself. */
-export const sortOfNames = (part: Part): Sort | undefined => {
+const sortOfNames = (part: Part): Sort | undefined => {
   const differs = someIn(part, (element, [variable]) => truth(termOf(element)?.formula.text !== variable?.text))
   return part.sorts.length === 1 && differs.text === FALSE.text ? part.sorts[0] : undefined
 }
 
-const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object => {
+/** The sort of a list that `names` has returned. */
+export const nameSortOf = (names: unknown, of: string): NameSort => {
+  const [part, ...others] = partsOf(names)
+  const sort = part?.extent === undefined || others.length > 0 ? undefined : sortOfNames(part)
+  return sort !== undefined && isNameSort(sort)
+    ? sort
+    : refuse(`${of} over a list that does not come from any.names`, "pass the whole list")
+}
+
+export const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object => {
   requirePositions(parts, "slice")
   const [start = 0, end = Infinity] = bounds
   const isBelow = (one: unknown, other: unknown): boolean =>
@@ -164,34 +294,8 @@ const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object => {
   return filter(parts, (_, position) => !isBelow(position, start) && isBelow(position, end))
 }
 
-/** Throws if a method has arguments that its translation would ignore. */
-const atMost = (count: number, method: string, args: ReadonlyArray<unknown>): void => {
-  if (args.length > count) refuse(`${method} with ${args.length} argument${args.length === 1 ? "" : "s"}`)
-}
-
-const METHODS: {
-  readonly [method: string]: readonly [arity: number, (parts: Parts, ...args: ReadonlyArray<any>) => unknown]
-} = {
-  some: [1, some],
-  every: [1, (parts, test: Callback) => !some(parts, (...args) => !isTruthy(test(...args)))],
-  includes: [1, (parts, sought) => some(parts, (element) => isEqual(element, sought))],
-  filter: [1, filter],
-  map: [1, (parts, change: Callback) => list(transform(parts, change, (_, result) => result))],
-  concat: [Infinity, (parts, ...others) => flatten([list(parts), ...others])],
-  toSorted: [0, (parts) => list(parts.map((part) => ({ ...part, extent: undefined, isInterleaved: true })))],
-  indexOf: [1, indexOf],
-  slice: [2, slice],
-}
-
-/** Calls an array method on a list. */
-export const callOnList = (parts: Parts, method: string, args: ReadonlyArray<unknown>): unknown => {
-  if (!Object.hasOwn(METHODS, method)) {
-    refuse(`${method} on a list of unknown length`, `use one of: ${Object.keys(METHODS).join(", ")}`)
-  }
-  const [arity, implementation] = METHODS[method]!
-  atMost(arity, method, args)
-  return implementation(parts, ...args)
-}
+export const includes = (parts: Parts, sought: unknown): boolean =>
+  Number.isNaN(sought) ? fail("it searches for NaN") : some(parts, (element) => isEqual(element, sought))
 
 /** The formula "the terms are pairwise equal". */
 export const allEqual = (some: ReadonlyArray<Formula>, others: ReadonlyArray<Formula>): Formula =>

@@ -6,6 +6,7 @@
  */
 import { type LoadHookSync, registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module"
 import { extname } from "node:path"
+import { replaceLibrary } from "./library.ts"
 import { SYMBOLIC } from "./refusal.ts"
 import { rewrite } from "./rewriter.ts"
 
@@ -23,7 +24,9 @@ const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
   own("model-check/touchstone"),
   ...MACHINES,
-  ...["process/process", "faults/budget", "environment/ticks"].map((name) => own(`src/system/${name}`)),
+  ...["process/process", "faults/budget", "environment/ticks", "composition/role"].map((name) =>
+    own(`src/system/${name}`)
+  ),
 ])
 
 const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")
@@ -53,11 +56,16 @@ const load: LoadHookSync = (url, context, next) => {
   return { format: "module", source: rewrite(source, own("model-check/proof/symbolic/runtime")), shortCircuit: true }
 }
 
-let isRegistered = false
+const install = async (): Promise<void> => {
+  registerHooks({ resolve, load })
+  const paths = ["src/consensus/quorum-system", "model-check/proof/symbolic/machine"]
+  replaceLibrary(Object.assign({}, ...await Promise.all(paths.map((path) => import(`${own(path)}${SYMBOLIC}`)))))
+}
+
+let installed: Promise<void> | undefined
 
 /** Imports the rewritten copy of a module. */
-export const importSymbolic = (url: string): Promise<object> => {
-  if (!isRegistered) registerHooks({ resolve, load })
-  isRegistered = true
+export const importSymbolic = async (url: string): Promise<object> => {
+  await (installed ??= install())
   return import(`${withoutQuery(url)}${SYMBOLIC}`)
 }

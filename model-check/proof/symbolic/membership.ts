@@ -7,8 +7,7 @@ import { and, FALSE, type Formula, not, or } from "../logic/formula.ts"
 import type { Sort } from "../logic/vocabulary.ts"
 import { allEqual, someIn } from "./list.ts"
 import { bind, branch, fail } from "./paths.ts"
-import { refuse } from "./refusal.ts"
-import { holesOf, keyOf, split, type Template } from "./template.ts"
+import { type Heaps, holesOf, keyOf, split, type Template } from "./template.ts"
 import { ABSENT, type Part } from "./value.ts"
 
 /** A set of tuples, as the formula that says whether it contains one. */
@@ -23,10 +22,10 @@ export interface Members {
 export const NOTHING: Contains = () => FALSE
 
 /** The formula "different values of the variables select equal elements". */
-const hasCollision = (part: Part): Formula =>
+const hasCollision = (part: Part, heaps?: Heaps): Formula =>
   someIn(part, (first, some) =>
     someIn(part, (second, others) => {
-      const [one, other] = [split(first), split(second)]
+      const [one, other] = [split(first, heaps), split(second, heaps)]
       return keyOf(one.template) === keyOf(other.template)
         ? and(allEqual(one.holes, other.holes), not(allEqual(some, others)))
         : FALSE
@@ -37,35 +36,35 @@ const hasCollision = (part: Part): Formula =>
  *
  * @param isCounted - whether the caller relies on no element occurring twice.
  */
-export const membersOf = (part: Part, isCounted: boolean): ReadonlyArray<Members> => {
+export const membersOf = (part: Part, isCounted: boolean, heaps?: Heaps): ReadonlyArray<Members> => {
   if (isCounted) part.requireDistinct?.()
   if (part.sorts.length === 0) {
     // Forking the path gives simpler formulas than merging does.
     const element = part.pick([])
     if (element === ABSENT) return []
-    const { holes, template } = split(element)
+    const { holes, template } = split(element, heaps)
     return [{ template, contains: (tuple) => allEqual(holes, tuple) }]
   }
   const templates = new Map<string, Template>()
   /** The templates, each with the holes that have the variables on some path. */
   const placements = new Set<string>()
   someIn(part, (element, variables) => {
-    const { holes, template } = split(element)
+    const { holes, template } = split(element, heaps)
     const positions = variables.map((variable) => holes.findIndex(({ text }) => text === variable.text))
-    if (isCounted && positions.includes(-1)) refuse("counting elements that map may have made equal")
+    if (positions.includes(-1)) placements.add("lossy")
     placements.add(`${keyOf(template)} ${positions.join()}`)
     templates.set(keyOf(template), template)
     return FALSE
   })
   // An element determines its variables only if all paths put them into the same holes.
-  if (isCounted && placements.size > templates.size && branch(hasCollision(part))) {
+  if (isCounted && placements.size > templates.size && branch(hasCollision(part, heaps))) {
     fail("it maps two elements of a list to the same value, which is then counted or sent twice")
   }
   return Array.from(templates, ([key, template]) => ({
     template,
     contains: (tuple) =>
       someIn(part, (element) => {
-        const { holes, template } = split(element)
+        const { holes, template } = split(element, heaps)
         return keyOf(template) === key ? allEqual(holes, tuple) : FALSE
       }),
   }))
@@ -77,9 +76,13 @@ export const requireDisjoint = (sorts: ReadonlyArray<Sort>, one: Contains, other
 }
 
 /** The elements of a whole list by template. */
-export const membersOfAll = (parts: ReadonlyArray<Part>, isCounted: boolean): ReadonlyMap<string, Members> => {
+export const membersOfAll = (
+  parts: ReadonlyArray<Part>,
+  isCounted: boolean,
+  heaps?: Heaps,
+): ReadonlyMap<string, Members> => {
   const all = new Map<string, Members>()
-  for (const { contains, template } of parts.flatMap((part) => membersOf(part, isCounted))) {
+  for (const { contains, template } of parts.flatMap((part) => membersOf(part, isCounted, heaps))) {
     const earlier = all.get(keyOf(template))?.contains ?? NOTHING
     if (isCounted) requireDisjoint(holesOf(template), earlier, contains, "a list that is counted gets a duplicate")
     all.set(keyOf(template), { template, contains: (tuple) => or(earlier(tuple), contains(tuple)) })

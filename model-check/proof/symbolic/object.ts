@@ -4,11 +4,23 @@
  * @module
  */
 import { FALSE, truth } from "../logic/formula.ts"
-import { isNameSort } from "../logic/vocabulary.ts"
+import { INT } from "../logic/vocabulary.ts"
 import { isEqual } from "./comparison.ts"
-import { someIn } from "./list.ts"
+import { map, partsOf, shuffled, some, someIn } from "./list.ts"
+import { fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { ABSENT, type Dictionary, opaque, type Part, symbolicOf, term, termOf } from "./value.ts"
+import {
+  ABSENT,
+  integerOf,
+  isInteger,
+  isPlainObject,
+  isPrimitive,
+  opaque,
+  type Part,
+  symbolicOf,
+  term,
+  termOf,
+} from "./value.ts"
 
 /** The place in the state that each lazy getter reads. */
 const origins = new WeakMap<Function, string>()
@@ -43,14 +55,49 @@ export const copyField = (target: object, source: object, key: string | symbol):
   Object.defineProperty(target, key, { ...copy, enumerable: true, configurable: true })
 }
 
+/** Whether a value is a plain object, with known or unknown keys. */
+export const isRecord = (value: unknown): value is object =>
+  isPlainObject(value) || symbolicOf(value)?.kind === "dictionary"
+
+/** A property key as an integer, a name or another string. JavaScript does not tell `1` from `"1"` here. */
+export const normalKey = (key: unknown): unknown => {
+  const symbolic = symbolicOf(key)
+  if (symbolic?.kind === "digits") return term(INT, symbolic.formula)
+  if (symbolic !== undefined) return symbolic.kind === "term" ? key : term(INT, integerOf(key))
+  if (!isPrimitive(key) || typeof key === "symbol") return refuse("this key", "use a name, a literal or an integer")
+  const text = String(key)
+  return Number.isSafeInteger(Number(text)) && String(Number(text)) === text ? Number(text) : text
+}
+
+/** `String(key)`, for a name or an integer. */
+export const keyText = (key: unknown): unknown => {
+  if (isPrimitive(key)) return String(key)
+  return termOf(key) === undefined || isInteger(key) ? opaque({ kind: "digits", formula: integerOf(key) }) : key
+}
+
+type Entry = readonly [key: unknown, value: unknown]
+
+/** The object with these entries. Their keys must be normal. */
+export const dictionary = (parts: ReadonlyArray<Part>): object => {
+  const made: object = opaque({ kind: "dictionary", parts }, (key) => propertyOf(made, key))
+  return made
+}
+
+const layersOf = (record: object): ReadonlyArray<Part> => {
+  const symbolic = symbolicOf(record)
+  return symbolic?.kind === "dictionary"
+    ? symbolic.parts
+    : Object.keys(record).map((key) => ({ sorts: [], pick: () => [normalKey(key), Reflect.get(record, key)] }))
+}
+
 /** An object literal with spreads. The sources alternate: written properties, a spread value, written properties, …. */
 export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
-  const layers: Array<Dictionary["layers"][number]> = []
+  let layers: ReadonlyArray<Part> | undefined
   let object = {}
   for (const [index, source] of sources.entries()) {
     const symbolic = symbolicOf(source)
     if (symbolic?.kind === "dictionary") {
-      layers.push({ object }, ...symbolic.layers)
+      layers = [...layers ?? [], ...layersOf(object), ...symbolic.parts]
       object = {}
     } else if (index % 2 === 0) {
       Object.defineProperties(object, Object.getOwnPropertyDescriptors(source))
@@ -58,45 +105,94 @@ export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
       for (const key of Reflect.ownKeys(Object(source))) copyField(object, Object(source), key)
     }
   }
-  return layers.length === 0 ? object : opaque({ kind: "dictionary", layers: [...layers, { object }] })
+  return layers === undefined ? object : dictionary([...layers, ...layersOf(object)])
 }
 
-const entryOf = (element: unknown): ReadonlyArray<unknown> =>
-  Array.isArray(element) ? element : refuse("an entry that is not a pair")
+/** `{ [key]: value }`. */
+export const singleton = (key: any, value: unknown): object =>
+  symbolicOf(key) === undefined ? { [key]: value } : dictionary(partsOf([[normalKey(key), value]]))
 
-/** `Object.fromEntries` of a list. Each key must be a string, or the name that selects its entry. */
-export const dictionary = (parts: ReadonlyArray<Part>): object => {
-  for (const part of parts) {
-    const isOther = someIn(part, (element, variables) => {
-      const [key] = entryOf(element)
-      if (variables.length === 0) return truth(typeof key !== "string")
-      const name = termOf(key)
-      return truth(variables.length > 1 || name?.formula.text !== variables[0]!.text || !isNameSort(name.sort))
-    })
-    if (isOther.text !== FALSE.text) refuse("Object.fromEntries with keys other than the names of a list")
-  }
-  return opaque({ kind: "dictionary", layers: parts.map((entries) => ({ entries })) })
-}
-
-/** The own property of an object or a dictionary, by a string or an unknown name; `ABSENT` if there is none. */
-export const lookUp = (container: object, key: unknown): unknown => {
-  const symbolic = symbolicOf(container)
-  const name = termOf(key)
-  if (name === undefined ? typeof key !== "string" : !isNameSort(name.sort)) refuse("a key that is not a string")
-  for (const layer of symbolic?.kind === "dictionary" ? symbolic.layers.toReversed() : [{ object: container }]) {
-    if ("object" in layer) {
-      const found = Object.keys(layer.object).find((own) => isEqual(key, own))
-      if (found !== undefined) return Reflect.get(layer.object, found)
-      continue
+/** `Object.fromEntries` of a list. */
+export const fromEntries = (given: ReadonlyArray<Part>): object => {
+  const parts = map(
+    given,
+    (entry) =>
+      Array.isArray(entry)
+        ? [normalKey(entry[0]), entry[1]]
+        : refuse("an entry that is not a pair", "write [key, value]"),
+  )
+  const keyOf = (entry: unknown): unknown => (entry as Entry)[0]
+  for (const [index, part] of parts.entries()) {
+    const isOther = someIn(
+      part,
+      (entry, [variable, ...more]) =>
+        truth(variable !== undefined && (more.length > 0 || termOf(keyOf(entry))?.formula.text !== variable.text)),
+    )
+    if (isOther.text !== FALSE.text) {
+      refuse("Object.fromEntries with computed keys", "map over the keys: keys.map((key) => [key, …])")
     }
-    const { pick, sorts: [sort] } = layer.entries
+    const earlier = dictionary(parts.slice(0, index).filter(({ isInterleaved }) => isInterleaved))
+    if (part.isInterleaved && some([part], (entry) => hasKey(earlier, keyOf(entry)))) {
+      fail("it gives Object.fromEntries one key twice, in an unknown order")
+    }
+  }
+  return dictionary(parts.map(({ pick, sorts }) => ({ pick, sorts })))
+}
+
+/** The own property of an object or a dictionary; `ABSENT` if there is none. */
+export const lookUp = (container: object, given: unknown): unknown => {
+  const [key, symbolic] = [normalKey(given), symbolicOf(container)]
+  if (symbolic?.kind !== "dictionary") {
+    const found = Object.keys(container).find((own) => isEqual(key, normalKey(own)))
+    return found === undefined ? ABSENT : Reflect.get(container, found)
+  }
+  const name = termOf(typeof key === "number" ? term(INT, integerOf(key)) : key)
+  for (const { pick, sorts: [sort] } of symbolic.parts.toReversed()) {
     if (sort !== undefined && sort !== name?.sort) {
-      // This refuses a string that could be one of the unknown names.
+      // This throws for a string that could be one of the unknown names.
       isEqual(term(sort, FALSE), key)
       continue
     }
-    const element = pick(sort === undefined ? [] : [name!.formula])
-    if (element !== ABSENT && isEqual(entryOf(element)[0], key)) return entryOf(element)[1]
+    const entry = pick(sort === undefined ? [] : [name!.formula]) as Entry | typeof ABSENT
+    if (entry !== ABSENT && isEqual(entry[0], key)) return entry[1]
   }
   return ABSENT
+}
+
+/** `Object.hasOwn(record, key)`. */
+export const hasKey = (record: object, key: any): boolean =>
+  (symbolicOf(record) ?? symbolicOf(key)) === undefined ? Object.hasOwn(record, key) : lookUp(record, key) !== ABSENT
+
+/** `record[key]`. */
+export const propertyOf = (record: object, key: unknown): unknown => {
+  const found = lookUp(record, key)
+  if (found !== ABSENT) return found
+  return typeof key === "string" ? Reflect.get({}, key) : undefined
+}
+
+const excluding = ({ pick, sorts }: Part, isExcluded: (key: unknown) => boolean): Part => ({
+  sorts,
+  pick: (variables) => {
+    const entry = pick(variables)
+    return entry === ABSENT || isExcluded((entry as Entry)[0]) ? ABSENT : entry
+  },
+})
+
+/** The entries of a record, with normal keys, each once. Their order is not modelled. */
+export const entriesOf = (record: object): ReadonlyArray<Part> =>
+  shuffled(
+    layersOf(record).map((part, index, all) =>
+      isPlainObject(record) ? part : excluding(part, (key) => hasKey(dictionary(all.slice(index + 1)), key))
+    ),
+  )
+
+/** A copy of an object without some keys. */
+export const without = (source: object, keys: ReadonlyArray<any>): object => {
+  if ([source, ...keys].some((value) => symbolicOf(value) !== undefined)) {
+    const isRemoved = (key: unknown): boolean => keys.some((other) => isEqual(key, normalKey(other)))
+    return dictionary(layersOf(source).map((part) => excluding(part, isRemoved)))
+  }
+  const copy = objectLiteral([{}, source])
+  for (const key of keys) Reflect.deleteProperty(copy, key)
+  return copy
 }

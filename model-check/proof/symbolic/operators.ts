@@ -7,10 +7,22 @@ import { apply } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { calculate, isNumeral } from "./arithmetic.ts"
 import { isEqual, isLess } from "./comparison.ts"
-import { compareCount, type Relation } from "./count.ts"
+import { compareCounts, type Relation } from "./count.ts"
+import { hasKey, isRecord } from "./object.ts"
 import { isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { integerOf, isPlainObject, type Quotient, resolved, symbolicOf, term } from "./value.ts"
+import {
+  integer,
+  integerOf,
+  isInteger,
+  isPrimitive,
+  operandOf,
+  orArbitrary,
+  type Quotient,
+  resolved,
+  symbolicOf,
+  term,
+} from "./value.ts"
 
 const NATIVE: { readonly [operator: string]: (one: any, other: any) => unknown } = {
   "===": (one, other) => one === other,
@@ -37,28 +49,31 @@ const NATIVE: { readonly [operator: string]: (one: any, other: any) => unknown }
   instanceof: (one, other) => one instanceof other,
 }
 
-export const isPrimitive = (value: unknown): boolean =>
-  value === null || (typeof value !== "object" && typeof value !== "function")
-
 const MIRRORED = { "===": "===", "<": ">", ">": "<" } as const
 
 const compare = (one: unknown, relation: Relation, other: unknown): boolean => {
   const [first, second] = [symbolicOf(one), symbolicOf(other)]
-  if (first?.kind === "count") return compareCount(first, relation, other) ?? compare(0, relation, other)
-  if (second?.kind === "count") return compare(other, MIRRORED[relation], one)
   if (second?.kind === "quotient" && !second.isRoundedUp) return compareWithQuotient(one, relation, second)
   if (first?.kind === "quotient" && !first.isRoundedUp) return compareWithQuotient(other, MIRRORED[relation], first)
+  if (first?.kind === "count" || second?.kind === "count") {
+    const [left, right] = [one, other].map((value) => symbolicOf(value) === undefined ? value : 0)
+    if ([left, right].some((value) => value === Infinity || value === -Infinity)) {
+      return NATIVE[relation]!(left, right) as boolean
+    }
+    return compareCounts(operandOf(one), relation, operandOf(other)) ??
+      compare(term(INT, integerOf(one)), relation, term(INT, integerOf(other)))
+  }
   if (relation === "===") return isEqual(one, other)
   return relation === "<" ? isLess(one, other) : isLess(other, one)
 }
 
 /** Multiplies both sides by the divisor, which is positive. */
 const compareWithQuotient = (one: unknown, relation: Relation, { dividend, divisor }: Quotient): boolean => {
-  const factor = integerOf(one)
+  const factor = operandOf(one)
   if (typeof one !== "number" && !isNumeral(divisor)) {
     refuse("comparing an unknown number with such a quotient", "divide by a constant")
   }
-  return compare(term(INT, apply("*", factor, divisor)), relation, term(INT, dividend))
+  return compare(integer(apply("*", factor, divisor)), relation, integer(dividend))
 }
 
 /** Applies a binary operator. */
@@ -66,10 +81,16 @@ export const operate = (operator: string, left: unknown, right: unknown): unknow
   const [one, other] = [resolved(left), resolved(right)]
   if (!isSymbolic() || (isPrimitive(one) && isPrimitive(other))) return NATIVE[operator]!(one, other)
   const isNullish = [one, other].some((value) => value === null || value === undefined)
-  if (operator === "===" || (operator === "==" && isNullish)) return !isNullish && compare(one, "===", other)
-  if (operator === "!==" || (operator === "!=" && isNullish)) return isNullish || !compare(one, "===", other)
-  if (operator === "in" && typeof one === "string" && isPlainObject(other)) return one in other
-  if (symbolicOf(one) === undefined && symbolicOf(other) === undefined) refuse(`the operator ${operator} on an object`)
+  const equals = (): boolean => isNullish ? isEqual(one, other) : compare(one, "===", other)
+  if (operator === "===" || (operator === "==" && isNullish)) return equals()
+  if (operator === "!==" || (operator === "!=" && isNullish)) return !equals()
+  if (operator === "in" && isRecord(other)) return hasKey(other, one) || (typeof one === "string" && one in {})
+  if ([one, other].some((value) => !isPrimitive(value) && symbolicOf(value) === undefined)) {
+    refuse(`the operator ${operator} on an object`, "compare its fields")
+  }
+  // A missing key gives undefined, and then the result is the same for every number.
+  const isNaN = [one, other].some((value) => value === undefined || Number.isNaN(value))
+  if (isNaN && [one, other].some(isInteger) && /^(?:[<>]=?|[-+*/%])$/.test(operator)) return NATIVE[operator]!(NaN, 0)
   switch (operator) {
     case "<":
     case ">":
@@ -80,6 +101,6 @@ export const operate = (operator: string, left: unknown, right: unknown): unknow
     case ">=":
       return !compare(one, "<", other)
     default:
-      return calculate(operator, one, other)
+      return orArbitrary(() => calculate(operator, one, other))
   }
 }

@@ -4,13 +4,25 @@
  *
  * @module
  */
-import { apply, cases, exists, FALSE, type Formula, symbolsOf, TRUE } from "../logic/formula.ts"
+import {
+  and,
+  cases,
+  exists,
+  FALSE,
+  forall,
+  type Formula,
+  symbolsOf,
+  termsOf,
+  TRUE,
+  type Variable,
+} from "../logic/formula.ts"
 import type { Sort } from "../logic/vocabulary.ts"
 import { type Place, placeIn, refuse } from "./refusal.ts"
 
 /** Limits that end recursion on symbolic values, and explosions of paths. */
 const MOST_DECISIONS = 100
 const MOST_PATHS = 20_000
+const MAX_ITERATIONS = 10_000
 
 interface Decision {
   readonly condition: Formula
@@ -23,11 +35,22 @@ interface Run {
   /** The decisions to repeat. All later ones are answered `true`. */
   readonly script: ReadonlyArray<Decision>
   readonly decisions: Array<Decision>
+  iterations: number
+  /** The defining properties of the witnesses that this run has used. */
+  readonly assumptions: Array<Formula>
+  /** The assignments so far, including those of the enclosing runs. */
+  readonly assignments: Array<{ readonly variable: Local; readonly old: unknown }>
+}
+
+/** Access to a local variable of rewritten code. */
+export interface Local {
+  readonly get: () => any
+  readonly set: (value: unknown) => void
 }
 
 let run: Run | undefined
-/** The number of bound variables in scope. Naming them by it makes a repeated run produce the same texts. */
-let depth = 0
+/** The bound variables in scope. Naming them by their depth makes a repeated run produce the same texts. */
+let bound: ReadonlyArray<Variable> = []
 let facts: Map<string, Formula> | undefined
 
 /** Whether code is being run symbolically. Otherwise rewritten code behaves as it was written. */
@@ -45,12 +68,22 @@ export const branch = (condition: Formula): boolean => {
   const known = decided(condition)
   if (known !== undefined) return known
   if (run === undefined) return refuse("a symbolic value outside of a proof")
-  if (run.decisions.length >= MOST_DECISIONS) return refuse(`a path with more than ${MOST_DECISIONS} decisions`)
+  if (run.decisions.length >= MOST_DECISIONS) {
+    return refuse(
+      `a path with more than ${MOST_DECISIONS} decisions`,
+      "replace a loop or a recursion of unknown depth by for…of, some, every, filter or map",
+    )
+  }
   const { answer, condition: expected } = run.script[run.decisions.length] ?? { condition, answer: true }
   if (expected.text !== condition.text) return refuse("code that behaves differently when it is run again")
   run.decisions.push({ condition, answer })
   run.known.set(condition.text, answer)
   return answer
+}
+
+/** Counts an iteration of a `while` or `for` loop. In a state that is not reachable, even correct code may not end. */
+export const countIteration = (): void => {
+  if (run !== undefined && ++run.iterations > MAX_ITERATIONS) refuse("a loop that may not end", "use for…of")
 }
 
 /** Runs `body` on every path, and folds the decision tree with `join`. */
@@ -61,7 +94,14 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
     if (++paths > MOST_PATHS) refuse(`code with more than ${MOST_PATHS} paths`)
     const decisions: Array<Decision> = []
     let result: A
-    run = { known: new Map(outer?.known), script, decisions }
+    run = {
+      known: new Map(outer?.known),
+      script,
+      decisions,
+      iterations: 0,
+      assumptions: [],
+      assignments: [...outer?.assignments ?? []],
+    }
     try {
       result = body()
     } finally {
@@ -87,6 +127,15 @@ export const fail = (reason: string): never => {
   throw new Failure(reason)
 }
 
+/** The end of a path that contradicts its own assumptions. The solver need not see it. */
+const UNREACHABLE = new Failure("it contradicts an assumption")
+
+/** Ends such a path. */
+export const unreachable = (): never => {
+  assume(FALSE)
+  throw UNREACHABLE
+}
+
 /** Runs `body`, and returns the failure of this path if it has one. Refusals pass through. */
 export const attempt = <A>(body: () => A): A | Failure => {
   try {
@@ -98,32 +147,81 @@ export const attempt = <A>(body: () => A): A | Failure => {
   }
 }
 
-/** Quantifies existentially over new variables of these sorts. */
-export const bind = (sorts: ReadonlyArray<Sort>, body: (variables: ReadonlyArray<Formula>) => Formula): Formula => {
-  const variables = sorts.map((sort, index) => ({ name: `x${depth + index}`, sort: sort.name }))
-  depth += sorts.length
+/** The bound variables in scope. */
+export const boundVariables = (): ReadonlyArray<Variable> => bound
+
+const withVariables = <A>(sorts: ReadonlyArray<Sort>, body: (variables: ReadonlyArray<Variable>) => A): A => {
+  const outer = bound
+  bound = [...outer, ...sorts.map((sort, index) => ({ name: `x${outer.length + index}`, sort: sort.name }))]
   try {
-    return exists(variables, body(variables.map(({ name }) => apply(name))))
+    return body(bound.slice(outer.length))
   } finally {
-    depth -= sorts.length
+    bound = outer
   }
 }
 
+type Predicate = (variables: ReadonlyArray<Formula>) => Formula
+
+/** Quantifies existentially over new variables of these sorts. `body` must not fork on them. */
+export const bind = (sorts: ReadonlyArray<Sort>, body: Predicate): Formula =>
+  withVariables(sorts, (variables) => exists(variables, body(termsOf(variables))))
+
+/** Adds a condition to this path. It must be true whenever the real code takes the path. */
+export const assume = (condition: Formula): void => void run?.assumptions.push(condition)
+
+/** The conjunction of the assumptions of this run. */
+export const assumed = (): Formula => and(...run!.assumptions)
+
 /**
- * The formula "there are values for which `test` holds": the paths of `test` are merged instead of forking the caller.
- * If `test` fails for some values, the caller's path fails.
+ * A predicate as one formula in new variables: its paths are merged instead of forking the caller. If it fails for some
+ * values, the caller's path fails.
  */
-export const quantify = (sorts: ReadonlyArray<Sort>, test: (variables: ReadonlyArray<Formula>) => Formula): Formula => {
-  const failures: Array<Failure> = []
-  const merged = (outcome: (result: Formula | Failure) => Formula): Formula =>
-    bind(sorts, (variables) => explore(() => outcome(attempt(() => test(variables))), cases))
-  const holds = merged((result) => {
-    if (!(result instanceof Failure)) return result
-    failures.push(result)
-    return FALSE
+export const merge = (sorts: ReadonlyArray<Sort>, test: Predicate): readonly [ReadonlyArray<Variable>, Formula] => {
+  let failure: Failure | undefined
+  const [variables, [holds, fails, given]] = withVariables(sorts, (variables) => {
+    const merged = explore(() => {
+      const result = attempt(() => test(termsOf(variables)))
+      if (!(result instanceof Failure)) return [result, FALSE, assumed()]
+      if (result === UNREACHABLE) return [FALSE, FALSE, FALSE]
+      failure ??= result
+      return [FALSE, TRUE, assumed()]
+    }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index]!)))
+    return [variables, merged] as const
   })
-  if (failures.length > 0 && branch(merged((result) => result instanceof Failure ? TRUE : FALSE))) throw failures[0]
-  return holds
+  assume(forall(variables, given!))
+  if (branch(exists(variables, fails!))) throw failure
+  return [variables, holds!]
+}
+
+/** The formula "there are values for which `test` holds". */
+export const quantify = (sorts: ReadonlyArray<Sort>, test: Predicate): Formula => exists(...merge(sorts, test))
+
+/** Assigns to a local variable, and returns the value. */
+export const assign = (variable: Local, value: unknown): unknown => {
+  run?.assignments.push({ variable, old: variable.get() })
+  variable.set(value)
+  return value
+}
+
+/** A callback that is run later, but sees the local variables as they are now. Its own assignments to them are undone. */
+export const deferred = <Args extends ReadonlyArray<unknown>, A>(
+  callback: (...args: Args) => A,
+): (...args: Args) => A => {
+  const assignments = run?.assignments ?? []
+  const values = (): ReadonlyArray<unknown> => assignments.map(({ variable }) => variable.get())
+  const restore = (saved: ReadonlyArray<unknown>): void =>
+    saved.forEach((value, index) => assignments[index]!.variable.set(value))
+  const captured = values()
+  return (...args) => {
+    const current = values()
+    for (const { old, variable } of assignments.slice(captured.length).toReversed()) variable.set(old)
+    restore(captured)
+    try {
+      return callback(...args)
+    } finally {
+      restore(current)
+    }
+  }
 }
 
 /** Tells the solver something that is true in every state. Facts about bound variables are dropped, which is sound. */

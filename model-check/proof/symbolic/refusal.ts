@@ -33,6 +33,24 @@ export class Refusal extends Error {
   within: string | undefined
 }
 
+/** All refusals of a translation, in the order in which they were found. */
+export class Refusals extends Error {
+  readonly all: Array<Refusal> = []
+
+  /** Runs `body`. If it throws a refusal, records that, once for each line and reason, and returns nothing. */
+  collect<A>(within: string, body: () => A): A | undefined {
+    try {
+      return body()
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error
+      const keyOf = ({ message, place, within }: Refusal): string => JSON.stringify([message, place ?? within])
+      error.within ??= within
+      if (!this.all.some((other) => keyOf(other) === keyOf(error))) this.all.push(error)
+      return undefined
+    }
+  }
+}
+
 /** @param construct - a noun phrase: `an assignment`. */
 export const refuse = (construct: string, advice?: string): never => {
   throw new Refusal(`${construct} cannot be translated${advice === undefined ? "" : `; ${advice}`}`)

@@ -5,7 +5,18 @@
  *
  * @module
  */
-import { type AnyNode, type ArrayExpression, type Expression, type ObjectExpression, parse } from "acorn"
+import {
+  type AnyNode,
+  type ArrayExpression,
+  type CallExpression,
+  type ForOfStatement,
+  type NewExpression,
+  type ObjectExpression,
+  parse,
+  type VariableDeclarator,
+} from "acorn"
+import { isFresh, Locals, methodOf, MUTATORS, namesIn, targetOf } from "./locals.ts"
+import { childrenOf, descendantsOf, isFunction, isLoop, unwrapped } from "./syntax.ts"
 
 /** Marks the source text of every rewritten function. */
 export const FUNCTION_MARK = "/*touchstone:symbolic*/"
@@ -20,41 +31,55 @@ const TRANSPARENT: ReadonlySet<string> = new Set([
   ...["ArrowFunctionExpression", "FunctionExpression", "FunctionDeclaration"],
   ...["ObjectPattern", "ArrayPattern", "AssignmentPattern", "RestElement", "VariableDeclaration", "VariableDeclarator"],
   ...["BlockStatement", "ExpressionStatement", "EmptyStatement", "ReturnStatement", "IfStatement", "ThrowStatement"],
-  ...["SwitchStatement", "SwitchCase", "BreakStatement", "ContinueStatement", "ForOfStatement", "CatchClause"],
+  ...["SwitchStatement", "SwitchCase", "BreakStatement", "ContinueStatement", "CatchClause"],
+  ...["ForStatement", "WhileStatement", "DoWhileStatement"],
   ...["ClassDeclaration", "ClassBody", "MethodDefinition", "PropertyDefinition", "PrivateIdentifier", "StaticBlock"],
   ...["ImportDeclaration", "ImportSpecifier", "ImportDefaultSpecifier", "ImportNamespaceSpecifier", "ImportAttribute"],
   ...["ExportNamedDeclaration", "ExportDefaultDeclaration", "ExportAllDeclaration", "ExportSpecifier"],
 ])
 
-const CONSTRUCTS: { readonly [type: string]: string } = {
-  AssignmentExpression: "an assignment",
-  UpdateExpression: "an assignment",
-  NewExpression: "new",
-  ForOfStatement: "this form of for…of",
-  UnaryExpression: "delete",
-  ArrayExpression: "an array with holes",
-  ObjectExpression: "an object literal with __proto__",
-  CallExpression: "this form of call",
-  ChainExpression: "this optional chain",
-  MemberExpression: "super or a private field",
-  BinaryExpression: "a private field",
+const ASSIGNMENT = [
+  "an assignment to something that other code can see",
+  "assign only to a variable of the same function (use for…of, not a callback), or build a copy: { ...object, field }",
+] as const
+
+/** The names of unsupported constructs, each with a rewrite. */
+const CONSTRUCTS: { readonly [type: string]: readonly [construct: string, advice: string] } = {
+  AssignmentExpression: ASSIGNMENT,
+  UpdateExpression: ASSIGNMENT,
+  NewExpression: ["new", "use an array, a Set, or a plain object in the place of a Map"],
+  ForOfStatement: ["this form of for…of", "declare its variable with const, and use no labels"],
+  ForInStatement: ["for…in", "use for…of with Object.keys"],
+  TryStatement: ["a try statement", "test the condition with if"],
+  UnaryExpression: ["delete", "use const { [key]: _, ...rest } = object"],
+  ArrayExpression: ["an array with holes", "write undefined"],
+  ObjectExpression: ["an object literal with __proto__", "use a spread"],
+  CallExpression: ["this form of call", "put the function into a constant first"],
+  ChainExpression: ["this optional chain", "split it into several constants"],
+  MemberExpression: ["super or a private field", "use plain objects"],
+  BinaryExpression: ["a private field", "use plain objects"],
 }
 
-/** `TryStatement` as `a try statement`. */
-const constructOf = ({ type }: AnyNode): string => {
+/** The call of the runtime that reports a node. By default `LabeledStatement` is named `a labeled statement`. */
+const guardOf = ({ type }: AnyNode): string => {
   const words = type.replaceAll(/(?<=.)(?=[A-Z])/g, " ").toLowerCase()
-  return CONSTRUCTS[type] ?? `${/^[aeiou]/.test(words) ? "an" : "a"} ${words}`
+  const texts = CONSTRUCTS[type] ?? [`${/^[aeiou]/.test(words) ? "an" : "a"} ${words}`, "use plain functions"]
+  return `unsupported(...${JSON.stringify(texts)})`
 }
 
-const isNode = (value: unknown): value is AnyNode =>
-  typeof value === "object" && value !== null && "type" in value && "start" in value
+/** The text of a `Local`, or of a `LoopVariable`. */
+const accessor = (name: string, accumulates?: string): string =>
+  `{ get: () => ${name}, set: (${RUNTIME}) => { ${name} = ${RUNTIME} }, accumulates: ${JSON.stringify(accumulates)} }`
 
-/** The children in source order. Of two that overlap, as in a shorthand property, the larger comes first. */
-const childrenOf = (node: AnyNode): ReadonlyArray<AnyNode> =>
-  Object.values(node).flat().filter(isNode).toSorted((one, other) => one.start - other.start || other.end - one.end)
+/** Whether code means the same inside an arrow function, apart from `return`, `break` and `continue`. */
+const isMovable = (code: AnyNode): boolean =>
+  !descendantsOf(code).some((node) =>
+    node.type === "AwaitExpression" || node.type === "YieldExpression" || ("label" in node && node.label !== null) ||
+    (node.type === "ForOfStatement" && node.await) || (node.type === "VariableDeclaration" && !isConstant(node))
+  )
 
-const unwrapped = (node: AnyNode): AnyNode =>
-  node.type === "ParenthesizedExpression" ? unwrapped(node.expression) : node
+const isComputed = (node: AnyNode): boolean =>
+  node.type === "Property" && node.computed && node.kind === "init" && !node.method
 
 /** Whether a chain of accesses and calls has a link that the runtime cannot imitate. */
 const isExoticChain = (node: AnyNode): boolean => {
@@ -99,9 +124,6 @@ const isVerbatim = (node: AnyNode): boolean => {
 const isConstant = (node: AnyNode): boolean =>
   node.type === "VariableDeclaration" && (node.kind === "const" || node.kind === "let")
 
-const isSupported = (node: AnyNode): boolean =>
-  node.type === "ForOfStatement" ? !node.await && isConstant(node.left) : TRANSPARENT.has(node.type)
-
 /** The target of an assignment, or the class after `new`: a call in its place would be a syntax error or change it. */
 const isReference = (parent: AnyNode, child: AnyNode): boolean => {
   if (parent.type === "NewExpression") return child === parent.callee
@@ -124,8 +146,10 @@ const interceptorOf = (parent: AnyNode, child: AnyNode): string | undefined => {
       return child === parent.test ? "label" : undefined
     case "SpreadElement":
       return "elements"
-    case "ForOfStatement":
-      return child === parent.right ? "elements" : undefined
+    case "ForStatement":
+    case "WhileStatement":
+    case "DoWhileStatement":
+      return child === parent.test ? "repeats" : undefined
     default:
       return undefined
   }
@@ -140,12 +164,19 @@ class Rewriter {
   /** The source is consumed up to here. */
   #cursor = 0
 
+  readonly #program: AnyNode
+  readonly #locals: Locals
+  /** The loops whose bodies have become functions. */
+  readonly #loops = new Set<AnyNode | undefined>()
+
   constructor(source: string) {
     this.#source = source
+    this.#program = parse(source, { ecmaVersion: "latest", sourceType: "module", preserveParens: true })
+    this.#locals = new Locals(this.#program)
   }
 
   run(): string {
-    this.#node(parse(this.#source, { ecmaVersion: "latest", sourceType: "module", preserveParens: true }))
+    this.#node(this.#program)
     return this.#output.join("")
   }
 
@@ -187,11 +218,19 @@ class Rewriter {
   }
 
   #node(node: AnyNode, isLabelled = false): void {
-    const unsupported = `unsupported(${JSON.stringify(constructOf(node))})`
-    if (isVerbatim(node)) return this.#guarded(node, unsupported, () => this.#copyTo(node.end))
+    if (this.#changed(node) || this.#jumped(node)) return
+    if (node.type === "ForOfStatement" && !isLabelled && this.#looped(node)) return
+    if (node.type === "VariableDeclarator" && this.#destructured(node)) return
+    if (this.#locals.reassigned.has(node)) {
+      this.#skipTo(node.start + "const".length)
+      this.#write("let")
+    }
+    if (isVerbatim(node)) return this.#guarded(node, guardOf(node), () => this.#copyTo(node.end))
     if (this.#intercepted(node)) return
-    // A label must stay next to its loop, and is refused itself.
-    if (isSupported(node) || isLabelled) return this.#children(node)
+    // A label must stay next to its loop, and has a guard itself. A loop without a test could not be interrupted.
+    const isEndless = node.type === "ForStatement" && !node.test
+    if ((TRANSPARENT.has(node.type) && !isEndless) || isLabelled) return this.#children(node)
+    const unsupported = guardOf(node)
     if (!node.type.endsWith("Statement")) return this.#guarded(node, unsupported, () => this.#children(node))
     this.#write(`{${RUNTIME}.${unsupported};`)
     this.#children(node)
@@ -215,12 +254,126 @@ class Rewriter {
     this.#copyTo(node.end)
   }
 
+  /** Writes a change of a local variable, and returns whether the node is one. */
+  #changed(node: AnyNode): boolean {
+    const name = this.#locals.changes.get(node)
+    if (name === undefined) return false
+    const [local, target] = [accessor(name), targetOf(node)!]
+    if (target.type === "MemberExpression" && isExoticChain(target)) return false
+    const key = target.type !== "MemberExpression"
+      ? []
+      : target.computed
+      ? ["(", target.property, ")"]
+      : [this.#quoted(target.property)]
+    const place = key.length === 0 ? [local] : [`${RUNTIME}.field(${local}, `, ...key, ")"]
+    if (node.type === "CallExpression") {
+      this.#replace(node, "pass", `${RUNTIME}.mutator(${local}, `, ...key, ")", () => this.#arguments(node))
+    } else if (node.type === "UpdateExpression") {
+      this.#replace(node, "increment", ...place, `, "${node.operator[0]}", ${node.prefix}`)
+    } else if (node.type === "AssignmentExpression") {
+      if (!isMovable(node.right)) return false
+      this.#replace(node, "assign", ...place, `, "${node.operator.slice(0, -1)}", () => (`, node.right, ")")
+    } else {
+      this.#replace(node, "remove", `${local}, `, ...key)
+    }
+    return true
+  }
+
+  /** The text of a key that is not computed, as an expression. */
+  #quoted(key: AnyNode): string {
+    return key.type === "Identifier" ? JSON.stringify(key.name) : this.#source.slice(key.start, key.end)
+  }
+
+  /** The text that returns from the function of the source. In the body of a loop, that takes an `Exit`. */
+  #returning(node: AnyNode): readonly [open: string, close: string] {
+    const outer = this.#locals.ancestors(node).find((outer) => isFunction(outer) || this.#loops.has(outer))
+    return this.#loops.has(outer) ? ["return { returned: [(", ")] };"] : ["return (", ");"]
+  }
+
+  /** Writes `for…of` with its body as a function, and returns whether that is possible. */
+  #looped(node: ForOfStatement): boolean {
+    const { body, left, right } = node
+    if (left.type !== "VariableDeclaration" || !isMovable(node)) return false
+    const outer = this.#locals.ancestors(node).find((outer) => isFunction(outer) || outer.type === "StaticBlock")
+    if (outer === undefined || !isFunction(outer)) return false
+    const variables = this.#locals.variablesOf(node).map((variable) => accessor(...variable))
+    const { id } = left.declarations[0]!
+    this.#write(`{ const ${RUNTIME}Exit = ${RUNTIME}.loop((`)
+    this.#operand(right)
+    this.#write(`), [${variables.join()}], (`)
+    // The pattern precedes the list in the source, and its line breaks are already written.
+    const [resume, written] = [this.#cursor, this.#output.length]
+    this.#cursor = id.start
+    this.#node(id)
+    const pattern = this.#output.splice(written).join("")
+    this.#write(`${pattern.includes("//") ? pattern : pattern.replaceAll("\n", " ")}) => {`)
+    this.#cursor = resume
+    this.#loops.add(node)
+    this.#operand(body)
+    this.#write(`}); if (${RUNTIME}Exit?.returned) ${this.#returning(node).join(`${RUNTIME}Exit.returned[0]`)} }`)
+    return true
+  }
+
+  /** Writes a statement that leaves the body of such a loop, and returns whether the node is one. */
+  #jumped(node: AnyNode): boolean {
+    if (node.type !== "ReturnStatement" && node.type !== "BreakStatement" && node.type !== "ContinueStatement") {
+      return false
+    }
+    const target = this.#locals.ancestors(node).find((outer) =>
+      node.type === "ReturnStatement"
+        ? isFunction(outer) || this.#loops.has(outer)
+        : isLoop(outer) || (node.type === "BreakStatement" && outer.type === "SwitchStatement")
+    )
+    if (!this.#loops.has(target)) return false
+    if (node.type === "ReturnStatement") {
+      const [open, close] = this.#returning(node)
+      this.#write(open)
+      if (node.argument) this.#operand(node.argument)
+      this.#write(node.argument ? close : `undefined${close}`)
+    } else {
+      this.#write(node.type === "BreakStatement" ? "return {};" : "return;")
+    }
+    this.#skipTo(node.end)
+    return true
+  }
+
+  /**
+   * Writes a declarator whose pattern a proxy cannot serve, and returns whether the node is one. The runtime takes the
+   * value apart, and an array pattern without a rest binds the pieces.
+   */
+  #destructured({ id, init }: VariableDeclarator): boolean {
+    if (!init || (id.type !== "ArrayPattern" && id.type !== "ObjectPattern")) return false
+    const pieces = id.type === "ArrayPattern" ? id.elements : id.properties
+    const hasRest = pieces.at(-1)?.type === "RestElement"
+    const properties = pieces.filter((piece) => piece?.type === "Property")
+    const keys = properties.map(({ computed, key }) =>
+      computed ? this.#source.slice(key.start, key.end) : this.#quoted(key)
+    )
+    // The keys move behind the value, so they must be simple, and must not use the variables of the pattern.
+    const isStuck = properties.some(({ computed }, index) =>
+      computed && (!/^[\w$.\s]+$/.test(keys[index]!) || namesIn(id).includes(keys[index]!.split(".")[0]!.trim()))
+    )
+    if (isStuck || (id.type === "ObjectPattern" && !hasRest && !properties.some(isComputed))) return false
+    this.#write("[")
+    for (const piece of pieces) {
+      if (piece !== null) {
+        this.#operand(piece.type === "RestElement" ? piece.argument : piece.type === "Property" ? piece.value : piece)
+      }
+      this.#write(", ")
+    }
+    this.#write("] =")
+    if (id.type === "ArrayPattern") {
+      this.#replace(init, "leading", init, `, ${pieces.length - Number(hasRest)}, ${hasRest}`)
+    } else this.#replace(init, "properties", init, `, [${keys.join()}], ${hasRest}`)
+    return true
+  }
+
   /** A declarator of `var`, which can assign to an existing variable, or of `using`. */
   #variable(declarator: AnyNode, kind: string): void {
     const init = declarator.type === "VariableDeclarator" ? declarator.init : undefined
     if (init === null || init === undefined) return this.#copyTo(declarator.end)
     this.#copyTo(init.start)
-    this.#guarded(init, `unsupported("a ${kind} declaration")`, () => this.#node(init))
+    this.#guarded(init, `unsupported("a ${kind} declaration", "use const or let")`, () => this.#node(init))
   }
 
   /** Writes a node that the runtime evaluates, and returns whether it is one. */
@@ -240,8 +393,13 @@ class Rewriter {
       this.#replace(node, "typeOf", guard, node.argument)
     } else if (node.type === "ArrayExpression" && node.elements.some((element) => element?.type === "SpreadElement")) {
       this.#array(node)
-    } else if (node.type === "ObjectExpression" && node.properties.some(({ type }) => type === "SpreadElement")) {
+    } else if (
+      node.type === "ObjectExpression" &&
+      node.properties.some((part) => part.type === "SpreadElement" || isComputed(part))
+    ) {
       this.#object(node)
+    } else if (node.type === "NewExpression" && node.callee.type === "Identifier" && node.callee.name === "Set") {
+      this.#replace(node, "pass", `${RUNTIME}.set(Set)`, () => this.#arguments(node))
     } else if (["ChainExpression", "CallExpression", "MemberExpression"].includes(node.type)) {
       const { head, links } = this.#linksOf(node.type === "ChainExpression" ? node.expression : node)
       this.#replace(node, "pass", () => this.#chain(() => this.#operand(head), links))
@@ -260,7 +418,11 @@ class Rewriter {
 
   #object(node: ObjectExpression): void {
     const pieces = node.properties.flatMap((property): ReadonlyArray<string | AnyNode> =>
-      property.type === "SpreadElement" ? ["}, ", property.argument, ", {"] : [property, ", "]
+      property.type === "SpreadElement"
+        ? ["}, ", property.argument, ", {"]
+        : isComputed(property)
+        ? [`}, ${RUNTIME}.singleton(`, property.key, ", ", property.value, "), {"]
+        : [property, ", "]
     )
     this.#replace(node, "object", "{", ...pieces, "}")
   }
@@ -270,7 +432,7 @@ class Rewriter {
       const { head, links } = this.#linksOf(before)
       return { head, links: [...links, ...more.filter((link) => link !== false)] }
     }
-    const access = (name: "member" | "method", property: AnyNode, isComputed: boolean): Link => ({
+    const access = (name: "member" | "method" | "freshMethod", property: AnyNode, isComputed: boolean): Link => ({
       open: `${RUNTIME}.${name}(`,
       close: () => {
         this.#write(", ")
@@ -300,21 +462,29 @@ class Rewriter {
     }
     if (node.type !== "CallExpression") return { head: node, links: [] }
     const callee = unwrapped(node.callee)
-    const calling = [node.optional && "optional", { open: "", close: () => this.#arguments(node.arguments) }] as const
+    const calling = [node.optional && "optional", { open: "", close: () => this.#arguments(node) }] as const
     return callee.type === "MemberExpression"
       ? extended(
         callee.object,
         callee.optional && "optional",
-        access("method", callee.property, callee.computed),
+        access(
+          MUTATORS.has(methodOf(node) ?? "") && isFresh(callee.object) ? "freshMethod" : "method",
+          callee.property,
+          callee.computed,
+        ),
         ...calling,
       )
       : extended(node.callee, { open: `${RUNTIME}.callee(`, close: () => this.#write(")") }, ...calling)
   }
 
-  #arguments(args: ReadonlyArray<Expression | AnyNode>): void {
+  #arguments(node: CallExpression | NewExpression): void {
+    const isTimer = (node.callee.type === "Identifier" ? node.callee.name : methodOf(node)) === "setTimer"
     this.#write("(")
-    for (const argument of args) {
-      this.#operand(argument)
+    for (const [index, argument] of node.arguments.entries()) {
+      const isDelay = isTimer && index === 1 && argument.type !== "SpreadElement" && isMovable(argument) &&
+        !descendantsOf(argument).some(targetOf)
+      if (isDelay) this.#replace(argument, "delay", "() => (", argument, ")")
+      else this.#operand(argument)
       this.#write(", ")
     }
     this.#write(")")

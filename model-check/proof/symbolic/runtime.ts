@@ -5,50 +5,20 @@
  * @module
  */
 import { INT } from "../logic/vocabulary.ts"
-import { builtinFor, TAKES_CALLBACK } from "./builtins.ts"
+import { argumentList, call, guarded, spread, unspread } from "./calls.ts"
 import { isTruthy } from "./comparison.ts"
-import { callOnList, concatenate, elementAt } from "./list.ts"
-import { lookUp, objectLiteral } from "./object.ts"
-import { isPrimitive, operate } from "./operators.ts"
-import { fail, isSymbolic } from "./paths.ts"
+import { effectFunction, effectMethod } from "./effect.ts"
+import { callOnList, indexed, mutated, rewriteOf, setOf } from "./list-methods.ts"
+import { type Callback, concatenate, includes, isList, partsOf } from "./list.ts"
+import { COPY_FIRST, CREATORS } from "./locals.ts"
+import { type Body, type Exit, loopOver, type LoopVariable } from "./loop.ts"
+import { isRecord, objectLiteral, propertyOf, singleton, without } from "./object.ts"
+import { operate } from "./operators.ts"
+import { assign, countIteration, fail, isSymbolic, type Local } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { FUNCTION_MARK } from "./rewriter.ts"
-import { ABSENT, describe, resolved, symbolicOf } from "./value.ts"
+import { describe, isPrimitive, orArbitrary, resolved, symbolicOf } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
-
-/** The prover's own functions that it hands to symbolic code, and the rewritten functions that were already seen. */
-const trusted = new WeakSet<Function>()
-
-/** Lets symbolic code call a function of the prover. */
-export const trust = <F extends Function>(own: F): F => {
-  trusted.add(own)
-  return own
-}
-
-/** Lets symbolic code call the methods of an object of the prover. */
-export const trustAll = <A extends { readonly [K in keyof A]: Function }>(methods: A): A => {
-  for (const method of Object.values<Function>(methods)) trust(method)
-  return methods
-}
-
-const isRewritten = (callee: Function): boolean =>
-  trusted.has(callee) || (Function.prototype.toString.call(callee).includes(FUNCTION_MARK) && Boolean(trust(callee)))
-
-/** Native code must not call a callback directly: it could be `Boolean`, say, which is wrong about symbolic values. */
-const guarded = (method: unknown, args: Args): Args =>
-  TAKES_CALLBACK.has(method) && args.length > 0 ? [(...given: Args) => call(args[0], given), ...args.slice(1)] : args
-
-/** Calls a function in a symbolic run. It must be rewritten, or on the allow-list. */
-export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
-  if (typeof callee !== "function") return fail("it calls something that is not a function")
-  if (isRewritten(callee)) return Reflect.apply(callee, self, args)
-  const builtin = builtinFor(callee) ?? refuse(
-    `the call of ${callee.name || "an anonymous function"}`,
-    "a proof follows only your own ES modules, the shipped protocols, and some pure built-in functions",
-  )
-  return builtin(self, guarded(callee.name, args.map(resolved)))
-}
 
 /** The operand of `&&`, `||` or `?.` that was just tested. Rewritten code reads it back before anything else runs. */
 let held: unknown
@@ -56,13 +26,60 @@ let held: unknown
 const isNullish = (value: unknown): value is null | undefined => value === null || value === undefined
 
 const memberOf = (object: any, key: any): unknown => {
-  const symbolic = symbolicOf(object)
-  if (symbolic?.kind === "list" && key !== "length") return elementAt(symbolic.parts, key)
-  if (symbolic?.kind !== "dictionary") return object[key]
-  const found = lookUp(object, key)
-  if (found !== ABSENT) return found
-  return typeof key === "string" ? Reflect.get({}, key) : undefined
+  if ((symbolicOf(object) ?? symbolicOf(key)) === undefined) return object[key]
+  if (isList(object) && key !== "length") return indexed(partsOf(object), key)
+  return isRecord(object) ? propertyOf(object, key) : object[key]
 }
+
+/** The results of users' methods that have the name of a built-in one, and so were wrongly taken for new collections. */
+const shared = new WeakSet<object>()
+
+const owned = ({ get }: Local): any =>
+  shared.has(get()) ? refuse("changing the result of this method", COPY_FIRST) : get()
+
+const boundMethod = (self: any, key: any): unknown => {
+  const symbolic = symbolicOf(self)
+  if (symbolic?.kind === "list" && typeof key === "string") {
+    return (...args: Args) => callOnList(symbolic.parts, key, guarded(key, args))
+  }
+  if (symbolic?.kind === "set") {
+    if (key !== "has") refuse(`${key} on this Set`, rewriteOf(key) ?? "spread it into an array")
+    return (...args: Args) => includes(symbolic.parts, unspread(args)[0])
+  }
+  const method = effectMethod(self, key) ?? memberOf(self, key)
+  if (isNullish(method)) return method
+  return (...args: Args) => {
+    const result = call(effectFunction(method) ?? method, args, self)
+    if (CREATORS.has(key) && !isPrimitive(result) && isUserDefined(self)) shared.add(result as object)
+    return result
+  }
+}
+
+const isUserDefined = (self: unknown): boolean => !Array.isArray(self) && self !== Object && self !== Array
+
+/** A mutating method of the collection in a variable. A symbolic run assigns a changed copy instead. */
+const mutator = (variable: Local, method: string) => (...args: Args): unknown => {
+  const collection = isSymbolic() ? owned(variable) : variable.get()
+  const invoke = (name: string): unknown => (boundMethod(collection, name) as Callback)(...args)
+  if (!isSymbolic()) return invoke(method)
+  if (isRecord(collection)) return refuse(`the method ${method} of a local object`, "rename it")
+  if (method === "sort") return assign(variable, invoke("toSorted"))
+  const [changed, result] = mutated(collection, method, argumentList(args))
+  assign(variable, changed)
+  return result
+}
+
+/** A local variable, or a field of the object in one. */
+type Target = Local & { readonly isField?: true }
+
+const store = (place: Target, value: unknown): unknown => {
+  if (!place.isField) return assign(place, value)
+  place.set(value)
+  return value
+}
+
+const recordIn = (variable: Local): object =>
+  isRecord(owned(variable)) ? variable.get() : refuse("changing an element of an array", "use map or filter")
 
 export const runtime = {
   /** Wraps an expression without starting a line with a parenthesis. */
@@ -79,8 +96,9 @@ export const runtime = {
   typeOf: (operand: unknown): string => {
     const value = resolved(operand)
     const symbolic = symbolicOf(value)
-    if (symbolic === undefined || symbolic.kind === "list" || symbolic.kind === "dictionary") return typeof value
-    return symbolic.kind === "term" && symbolic.sort !== INT ? "string" : "number"
+    if (symbolic === undefined || "parts" in symbolic) return typeof value
+    if (symbolic.kind === "arbitrary") throw symbolic.refusal()
+    return symbolic.kind === "digits" || (symbolic.kind === "term" && symbolic.sort !== INT) ? "string" : "number"
   },
   /** An operand of `switch`, which compares by identity. */
   label: (value: unknown): unknown => {
@@ -88,31 +106,85 @@ export const runtime = {
     const symbolic = symbolicOf(value)
     return refuse(`a switch on ${symbolic === undefined ? "an object" : describe(symbolic)}`, "use if")
   },
-  /** What `for…of` or a spread of arguments iterates over. Other iterators may have state. */
-  elements: (value: unknown): unknown =>
-    !isSymbolic() || Array.isArray(value) || symbolicOf(value) !== undefined
-      ? value
-      : refuse("iterating over something other than an array"),
+  /** A spread of arguments. Iterators other than those of arrays may have state. */
+  elements: (value: unknown): unknown => {
+    const elements = isSymbolic() ? concatenate([value]) : value
+    return symbolicOf(elements) === undefined ? elements : [spread(elements)]
+  },
+  loop: (given: any, variables: ReadonlyArray<LoopVariable>, body: Body): Exit | undefined => {
+    const elements = isSymbolic() ? concatenate([given]) : given
+    if (symbolicOf(elements) !== undefined) return loopOver(partsOf(elements), body, variables)
+    for (const element of elements) {
+      const exit = body(element)
+      if (exit !== undefined) return exit
+    }
+    return undefined
+  },
+  /** The test of any other loop. */
+  repeats: (value: unknown): boolean => {
+    countIteration()
+    return isTruthy(value)
+  },
+  /** `place = value`, or with an operator `place += value` and the like. */
+  assign: (place: Target, operator: string, value: () => unknown): unknown => {
+    if (operator === "") return store(place, value())
+    const old = place.get()
+    if (!["&&", "||", "??"].includes(operator)) return store(place, operate(operator, old, value()))
+    const isKept = operator === "??" ? operate("!=", old, null) : isTruthy(old) === (operator === "||")
+    return isKept ? old : store(place, value())
+  },
+  increment: (place: Target, operator: string, isPrefix: boolean): unknown => {
+    const given = place.get()
+    const old = isPrimitive(given) && typeof given !== "bigint" ? Number(given) : given
+    const updated = store(place, operate(operator, old, typeof old === "bigint" ? 1n : 1))
+    return isPrefix ? updated : old
+  },
+  field: (variable: Local, key: any): Target => ({
+    isField: true,
+    get: () => memberOf(variable.get(), key),
+    set: (value) => {
+      if (!isSymbolic()) variable.get()[key] = value
+      else if (key === "__proto__") refuse("an assignment to __proto__", "use a spread")
+      else assign(variable, objectLiteral([{}, recordIn(variable), {}, singleton(key, value)]))
+    },
+  }),
+  remove: (variable: Local, key: any): boolean =>
+    isSymbolic() ? Boolean(assign(variable, without(recordIn(variable), [key]))) : delete variable.get()[key],
+  mutator,
+  /** A mutating method of a collection that no variable holds. */
+  freshMethod: (collection: unknown, method: string): unknown =>
+    mutator({ get: () => collection, set: () => {} }, method),
+  set: (constructor: SetConstructor) => (...args: Args): object => {
+    if (!isSymbolic()) return Reflect.construct(constructor, args)
+    return constructor === Set ? setOf(unspread(args)[0] ?? []) : refuse("new", "use plain objects")
+  },
+  /** The pieces for an array pattern. */
+  leading: (value: any, count: number, hasRest: boolean): unknown => {
+    if (symbolicOf(value) === undefined && !hasRest) return value
+    const elements = runtime.array(value)
+    const first = Array.from({ length: count }, (_, index) => memberOf(elements, index))
+    return hasRest ? [...first, (boundMethod(elements, "slice") as Callback)(count)] : first
+  },
+  /** The pieces for an object pattern. */
+  properties: (value: object, keys: Args, hasRest: boolean): Args => [
+    ...keys.map((key) => memberOf(value, key)),
+    hasRest && without(value, keys),
+  ],
+  /** The delay of a timer. Timers fire in any order, so only a ghost could need its value. */
+  delay: orArbitrary,
+  singleton,
   array: (...lists: ReadonlyArray<Iterable<unknown>>): object =>
     isSymbolic() ? concatenate(lists) : lists.flatMap((list) => [...list]),
   object: (...sources: Args): object => objectLiteral(sources),
   member: memberOf,
   callee: (callee: unknown): unknown =>
-    !isSymbolic() || isNullish(callee) ? callee : (...args: Args) => call(callee, args),
-  method: (self: any, key: any): unknown => {
-    const symbolic = symbolicOf(self)
-    if (symbolic?.kind === "list" && typeof key === "string") {
-      return (...args: Args) => callOnList(symbolic.parts, key, guarded(key, args))
-    }
-    const method = memberOf(self, key)
-    if (isNullish(method)) return method
-    return (...args: Args) => isSymbolic() ? call(method, args, self) : Reflect.apply(method as Function, self, args)
-  },
+    isNullish(callee) ? callee : (...args: Args) => call(effectFunction(callee) ?? callee, args),
+  method: boundMethod,
   /** Precedes the operand of `throw`, which is then never evaluated symbolically. */
   throwing: (): void => {
     if (isSymbolic()) fail("it throws")
   },
-  unsupported: (construct: string): void => {
-    if (isSymbolic()) refuse(construct)
+  unsupported: (construct: string, advice: string): void => {
+    if (isSymbolic()) refuse(construct, advice)
   },
 }

@@ -5,14 +5,30 @@
  * @module
  */
 import type { Formula } from "../logic/formula.ts"
-import type { Tuple } from "../logic/structure.ts"
-import { INT, isNameSort, mayBeMember, type Sort } from "../logic/vocabulary.ts"
+import { INT, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "./refusal.ts"
-import { describe, integerOf, isPlainObject, resolved, symbolicOf } from "./value.ts"
+import { describe, integerOf, isPlainObject, resolved, symbolicOf, term } from "./value.ts"
+
+/** The arrays or the records that occur in one place. Each is represented by an integer, its address. */
+export interface Heap {
+  readonly name: string
+  readonly addressOf: (collection: unknown) => Formula
+  readonly at: (address: Formula) => unknown
+}
+
+/** The heap for an object at a path inside a value; nothing if the object is a struct. */
+export type Heaps = (path: string, object: unknown) => Heap | undefined
+
+/** The place of a number, of a name, or with a `heap` of an address. */
+export interface Hole {
+  readonly kind: "hole"
+  readonly sort: Sort
+  readonly heap?: Heap
+}
 
 export type Template =
   | { readonly kind: "constant"; readonly value: string | boolean | null | undefined }
-  | { readonly kind: "hole"; readonly sort: Sort }
+  | Hole
   | { readonly kind: "struct"; readonly fields: ReadonlyArray<readonly [string, Template]> }
 
 /** A text that identifies a template. */
@@ -21,7 +37,7 @@ export const keyOf = (template: Template): string => {
     case "constant":
       return JSON.stringify(template.value) ?? "undefined"
     case "hole":
-      return `<${template.sort.name}>`
+      return `<${(template.heap ?? template.sort).name}>`
     case "struct":
       return `{${template.fields.map(([name, field]) => `${JSON.stringify(name)}:${keyOf(field)}`).join()}}`
   }
@@ -34,51 +50,53 @@ export const leavesOf = (template: Template): ReadonlyArray<Exclude<Template, { 
 export const holesOf = (template: Template): ReadonlyArray<Sort> =>
   leavesOf(template).flatMap((leaf) => leaf.kind === "hole" ? [leaf.sort] : [])
 
+/** The number of arrays and records in a template. */
+export const addressesIn = (template: Template): number => leavesOf(template).filter((leaf) => "heap" in leaf).length
+
 /** Splits a value into its template and the terms in the holes. */
-export const split = (whole: unknown): { readonly template: Template; readonly holes: ReadonlyArray<Formula> } => {
+export const split = (
+  whole: unknown,
+  heaps?: Heaps,
+): { readonly template: Template; readonly holes: ReadonlyArray<Formula> } => {
   const holes: Array<Formula> = []
-  const hole = (sort: Sort, formula: Formula): Template => {
+  const hole = (sort: Sort, formula: Formula): Hole => {
     holes.push(formula)
     return { kind: "hole", sort }
   }
-  const of = (part: unknown): Template => {
+  const of = (part: unknown, path: string): Template => {
     const value = resolved(part)
     const symbolic = symbolicOf(value)
     if (symbolic?.kind === "term") return hole(symbolic.sort, symbolic.formula)
-    if (typeof value === "number") return hole(INT, integerOf(value))
+    if (typeof value === "number" || symbolic?.kind === "count") return hole(INT, integerOf(value))
     if (value === null || value === undefined || typeof value === "string" || typeof value === "boolean") {
       return { kind: "constant", value }
     }
+    const heap = heaps?.(path, value)
+    if (heap !== undefined) return { ...hole(INT, heap.addressOf(value)), heap }
     if (isPlainObject(value)) {
-      return { kind: "struct", fields: Object.keys(value).toSorted().map((name) => [name, of(value[name])]) }
+      const own = typeof value["_tag"] === "string" ? `${path}.${value["_tag"]}` : path
+      const names = Object.keys(value).toSorted()
+      return { kind: "struct", fields: names.map((name) => [name, of(value[name], `${own}.${name}`)]) }
     }
     const other = Array.isArray(value) ? "an array" : `a ${typeof value === "object" ? "class instance" : typeof value}`
-    return refuse(`${symbolic === undefined ? other : describe(symbolic)} inside a message or a list`)
+    return refuse(
+      `${symbolic === undefined ? other : describe(symbolic)} inside a message or a list`,
+      "use integers, names, literals and plain objects there",
+    )
   }
-  return { template: of(whole), holes }
+  return { template: of(whole, ""), holes }
 }
 
 /** The value of a template whose holes are filled by `fillHole`. */
-export const fill = (whole: Template, fillHole: (sort: Sort, index: number) => unknown): unknown => {
+export const fill = (whole: Template, fillHole: (hole: Hole, index: number) => unknown): unknown => {
   let holes = 0
   const of = (template: Template): unknown => {
     if (template.kind === "struct") return Object.fromEntries(template.fields.map(([name, field]) => [name, of(field)]))
-    return template.kind === "hole" ? fillHole(template.sort, holes++) : template.value
+    return template.kind === "hole" ? fillHole(template, holes++) : template.value
   }
   return of(whole)
 }
 
-/** The contents of the holes, if a concrete value has this template. */
-export const match = (template: Template, value: unknown): Tuple | undefined => {
-  if (template.kind === "constant") return value === template.value ? [] : undefined
-  if (template.kind === "hole") {
-    const { sort } = template
-    if (isNameSort(sort)) return typeof value === "string" && mayBeMember(sort, value) ? [value] : undefined
-    return typeof value === "number" ? [value] : undefined
-  }
-  if (!isPlainObject(value) || Object.keys(value).length !== template.fields.length) return undefined
-  const parts = template.fields.map(([name, field]) =>
-    Object.hasOwn(value, name) ? match(field, value[name]) : undefined
-  )
-  return parts.every((part) => part !== undefined) ? parts.flat() : undefined
-}
+/** The symbolic value of a template with these terms in its holes. */
+export const instanceOf = (template: Template, terms: ReadonlyArray<Formula>): unknown =>
+  fill(template, ({ heap, sort }, index) => heap?.at(terms[index]!) ?? term(sort, terms[index]!))

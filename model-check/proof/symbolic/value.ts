@@ -5,9 +5,10 @@
  *
  * @module
  */
-import { type Formula, numeral } from "../logic/formula.ts"
+import { apply, type Formula, numeral } from "../logic/formula.ts"
 import { INT, type NameSort, type Sort } from "../logic/vocabulary.ts"
-import { refuse } from "./refusal.ts"
+import { fail } from "./paths.ts"
+import { Refusal, refuse } from "./refusal.ts"
 
 /** An integer or a name. */
 export interface Term {
@@ -30,6 +31,13 @@ export interface Part {
   readonly extent?: 1 | NameSort | undefined
   /** Set if its elements may be interleaved with those of neighbouring parts. */
   readonly isInterleaved?: boolean
+  /**
+   * A sort key for the first occurrence of an element: the list is in the lexicographic order of these keys. An
+   * `undefined` in a key, or no key at all, means that the order from there on is unknown.
+   */
+  readonly rank?: ((variables: ReadonlyArray<Formula>) => ReadonlyArray<unknown>) | undefined
+  /** Set on the results of `flatMap`, whose division into parts may depend on the path. */
+  readonly isFlattened?: boolean
   /** To be called before relying on each value of the variables occurring at most once. The proof then shows it. */
   readonly requireDistinct?: () => void
 }
@@ -40,11 +48,37 @@ export interface List {
   readonly parts: ReadonlyArray<Part>
 }
 
-/** The length of a list without known positions, or twice that length. */
+/** A `Set`. No value occurs twice in its parts. */
+export interface SymbolicSet {
+  readonly kind: "set"
+  readonly parts: ReadonlyArray<Part>
+}
+
+/** The length of a list without known positions: a placeholder, which must not reach the solver. */
+export interface Length extends Formula {
+  readonly parts: ReadonlyArray<Part>
+  readonly isZero: () => boolean
+  /** An ordinary term with the same value, if there is one. */
+  readonly exact: () => Formula | undefined
+}
+
+/** An integer whose term contains a {@link Length}. */
 export interface Count {
   readonly kind: "count"
-  readonly parts: ReadonlyArray<Part>
-  readonly isDoubled: boolean
+  readonly formula: Formula
+}
+
+/** An unknown integer as a string, as `Object.keys` returns it. */
+export interface Digits {
+  readonly kind: "digits"
+  readonly formula: Formula
+}
+
+/** A value of which nothing is known. */
+export interface Arbitrary {
+  readonly kind: "arbitrary"
+  /** Thrown where the value is needed. */
+  readonly refusal: () => Refusal
 }
 
 /** A quotient with a positive divisor, possibly after `Math.ceil`. */
@@ -55,10 +89,11 @@ export interface Quotient {
   readonly isRoundedUp: boolean
 }
 
-/** An object with unknown keys: ordinary objects and lists of entries, of which the later ones take precedence. */
+/** An object with unknown keys. */
 export interface Dictionary {
   readonly kind: "dictionary"
-  readonly layers: ReadonlyArray<{ readonly object: object } | { readonly entries: Part }>
+  /** Pairs of key and value. A part has no variable, or its variable is the key. Later parts take precedence. */
+  readonly parts: ReadonlyArray<Part>
 }
 
 /** The position of an element in a list whose order is unknown. */
@@ -72,19 +107,41 @@ export interface UnknownBudget {
   readonly resolve: () => unknown
 }
 
-export type Symbolic = Term | UnknownBudget | List | Count | Quotient | Dictionary | Position
+export type Symbolic =
+  | Term
+  | UnknownBudget
+  | List
+  | Count
+  | Quotient
+  | Dictionary
+  | Position
+  | SymbolicSet
+  | Digits
+  | Arbitrary
 
-const DESCRIPTIONS: { readonly [kind in Exclude<Symbolic["kind"], "term">]: string } = {
+const DESCRIPTIONS: { readonly [kind in Exclude<Symbolic["kind"], "term" | "arbitrary">]: string } = {
   budget: "an unknown budget",
   list: "a list of unknown length",
+  set: "a Set",
+  digits: "an integer key as a string",
   count: "the length of a list",
   quotient: "a quotient",
   dictionary: "an object with unknown keys",
   position: "a position in a list of unknown order",
 }
 
-export const describe = (value: Symbolic): string =>
-  value.kind === "term" ? `an unknown ${value.sort === INT ? "number" : "name"}` : DESCRIPTIONS[value.kind]
+const ARITHMETIC_ADVICE: { readonly [kind in Symbolic["kind"]]?: string } = {
+  term: "use names.indexOf(name) for its number",
+  quotient: "round it with Math.floor or Math.ceil first",
+  position: "store the position in the element",
+  digits: "convert it with Number first",
+}
+
+/** A noun phrase for a refusal. An arbitrary value throws the refusal that explains its origin instead. */
+export const describe = (value: Symbolic): string => {
+  if (value.kind === "arbitrary") throw value.refusal()
+  return value.kind === "term" ? `an unknown ${value.sort === INT ? "number" : "name"}` : DESCRIPTIONS[value.kind]
+}
 
 const contents = new WeakMap<object, Symbolic>()
 
@@ -98,19 +155,28 @@ export const resolved = (value: unknown): unknown => {
   return symbolic?.kind === "budget" ? symbolic.resolve() : value
 }
 
-const inspect = ({ content }: Target): never => refuse(`this use of ${describe(content)}`)
+const inspect = ({ content }: Target): never =>
+  refuse(`this use of ${describe(content)}`, "read it in an expression, or destructure it in a const declaration")
 
 interface Target {
   readonly content: Symbolic
-  readonly length: (() => unknown) | undefined
+  /** The value of a property, or `ABSENT` if it has no translation. */
+  readonly property: (key: string) => unknown
 }
 
 const TRAPS: Required<Omit<ProxyHandler<Target>, "apply" | "construct">> = {
-  get: ({ content, length }, key) => {
-    if (key === "length" && length !== undefined) return length()
-    if (key === Symbol.iterator) return refuse(`iterating over ${describe(content)}`, "use some, every, filter or map")
-    if (key === Symbol.toPrimitive) return refuse(`converting ${describe(content)} to a string, a key or a number`)
-    return refuse(`the property ${String(key)} of ${describe(content)}`)
+  get: ({ content, property }, key) => {
+    const value = typeof key === "string" ? property(key) : ABSENT
+    if (value !== ABSENT) return value
+    if (key === Symbol.iterator) {
+      return refuse(`iterating over ${describe(content)} here`, "use for…of, or const [first, ...rest] = list")
+    }
+    return refuse(
+      key === Symbol.toPrimitive
+        ? `converting ${describe(content)} to a string or a number`
+        : `the property ${String(key)} of ${describe(content)}`,
+      "keep names and numbers in separate fields, and compare them with === or <",
+    )
   },
   defineProperty: inspect,
   deleteProperty: inspect,
@@ -125,8 +191,8 @@ const TRAPS: Required<Omit<ProxyHandler<Target>, "apply" | "construct">> = {
 }
 
 /** The proxy that user code holds. */
-export const opaque = (content: Symbolic, length?: () => unknown): object => {
-  const proxy = new Proxy<Target>({ content, length }, TRAPS)
+export const opaque = (content: Symbolic, property: Target["property"] = () => ABSENT): object => {
+  const proxy = new Proxy<Target>({ content, property }, TRAPS)
   contents.set(proxy, content)
   return proxy
 }
@@ -141,14 +207,67 @@ export const termOf = (value: unknown): Term | undefined => {
 
 export const isInteger = (value: unknown): boolean => Number.isSafeInteger(value) || termOf(value)?.sort === INT
 
-/** The term of an integer, symbolic or not. */
-export const integerOf = (value: unknown): Formula => {
-  const symbolic = symbolicOf(value)
-  if (symbolic?.kind === "term" && symbolic.sort === INT) return symbolic.formula
-  if (symbolic !== undefined) return refuse(`arithmetic on ${describe(symbolic)}`)
-  if (typeof value === "number" && Number.isSafeInteger(value)) return numeral(value)
-  return refuse(`${typeof value === "number" ? value : `a value of type ${typeof value}`} in the place of an integer`)
+/** The result of a pure operation that has no translation. It is an error only if the proof needs its value. */
+export const arbitrary = (refusal: () => Refusal): object => opaque({ kind: "arbitrary", refusal })
+
+export const isArbitrary = (value: unknown): boolean => symbolicOf(value)?.kind === "arbitrary"
+
+/** The result of `body`, or an arbitrary value if it has no translation. It must have no side effects. */
+export const orArbitrary = (body: () => unknown): unknown => {
+  try {
+    return body()
+  } catch (error) {
+    if (error instanceof Refusal) return arbitrary(() => error)
+    throw error
+  }
 }
+
+export const isLength = (formula: Formula): formula is Length => "parts" in formula
+
+/** The lengths that occur in a term. */
+export const lengthsIn = (formula: Formula): ReadonlyArray<Length> =>
+  isLength(formula) ? [formula] : [...new Set(formula.operands.flatMap(lengthsIn))]
+
+/** Replaces the lengths in a term. */
+export const mapLengths = (formula: Formula, change: (length: Length) => Formula): Formula =>
+  isLength(formula)
+    ? change(formula)
+    : formula.operands.length === 0
+    ? formula
+    : apply(formula.operator, ...formula.operands.map((part) => mapLengths(part, change)))
+
+/** The integer with this term, which may contain lengths. */
+export const integer = (formula: Formula, least?: number): object =>
+  lengthsIn(formula).length === 0 ? term(INT, formula, least) : opaque({ kind: "count", formula })
+
+/** The term of an integer, symbolic or not. It may contain lengths. */
+export const operandOf = (value: unknown): Formula => {
+  const symbolic = symbolicOf(value)
+  if (symbolic?.kind === "count" || (symbolic?.kind === "term" && symbolic.sort === INT)) return symbolic.formula
+  if (symbolic !== undefined) return refuse(`arithmetic on ${describe(symbolic)}`, ARITHMETIC_ADVICE[symbolic.kind])
+  if (typeof value === "number" && Number.isSafeInteger(value)) return numeral(value)
+  // These come from a missing key or an empty list, which a lemma may exclude.
+  if (value === undefined || (typeof value === "number" && !Number.isFinite(value))) {
+    return fail(`it uses ${value} as an integer`)
+  }
+  return refuse(
+    `${typeof value === "number" ? value : `a value of type ${typeof value}`} in the place of an integer`,
+    "compute with integers only",
+  )
+}
+
+/** The term of an integer, for the solver. */
+export const integerOf = (value: unknown): Formula =>
+  symbolicOf(value)?.kind !== "count" ?
+    operandOf(value) :
+    mapLengths(operandOf(value), ({ exact }) =>
+      exact() ?? refuse(
+        "this use of a list's length",
+        "compare it with a constant up to 4, with the number n of all names, with n - 1 or with a majority of them",
+      ))
+
+export const isPrimitive = (value: unknown): boolean =>
+  value === null || (typeof value !== "object" && typeof value !== "function")
 
 /** Whether a value is an object literal, and not a class instance, an array or a symbolic value. */
 export const isPlainObject = (value: unknown): value is { readonly [key: string]: unknown } =>

@@ -85,7 +85,9 @@ export class Effects {
         const names = selecting(part, (command) => command._tag === tag ? timerName(command.timer) : ABSENT)
         for (const { contains, template } of membersOf(names, false)) {
           const { cell } = this.#space.timer(this.#role, template)
-          if ((changed.get(cell) ?? tag) !== tag) refuse("setting and cancelling timers in an unknown order")
+          if ((changed.get(cell) ?? tag) !== tag) {
+            refuse("setting and cancelling timers in an unknown order", "use one list for each kind of command")
+          }
           changed.set(cell, tag)
           if (tag === "SetTimer") this.#add(cell, contains)
           else this.remove(cell, contains)
@@ -100,13 +102,18 @@ export class Effects {
       const { message, to } = command
       if (findRole(this.#space.roles, to) === undefined) fail("it sends to a process that does not exist")
       if (!isPlainObject(message) || typeof message._tag !== "string") {
-        refuse("a message that is not a plain object with a _tag")
+        refuse("a message that is not a plain object with a _tag", "use Schema.TaggedUnion")
       }
       return { message, to }
     })
     // Counting marks the list that the commands come from, so it is only asked for where there are messages.
-    const all = membersOf(envelopes, false)
-    for (const { contains, template } of this.#mayDuplicate || all.length === 0 ? all : membersOf(envelopes, true)) {
+    const heaps = this.#space.heapsAt("sent")
+    const all = membersOf(envelopes, false, heaps)
+    for (
+      const { contains, template } of this.#mayDuplicate || all.length === 0
+        ? all
+        : membersOf(envelopes, true, heaps)
+    ) {
       const { cell } = this.#space.route(this.#role, template)
       const earlier = this.sent.get(cell) ?? NOTHING
       if (!this.#mayDuplicate) {

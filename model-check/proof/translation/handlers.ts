@@ -25,20 +25,23 @@ import {
 import { type Environment, product } from "../logic/structure.ts"
 import { INT, isNameSort, type Sort } from "../logic/vocabulary.ts"
 import type { Occurrence } from "../result.ts"
-import { allEqual, callOnList, partsOf } from "../symbolic/list.ts"
+import { call, trust } from "../symbolic/calls.ts"
+import { atReaction } from "../symbolic/library.ts"
+import { callOnList } from "../symbolic/list-methods.ts"
+import { allEqual, partsOf } from "../symbolic/list.ts"
 import { type Contains, NOTHING } from "../symbolic/membership.ts"
 import { copyField, lazyObject, lookUp } from "../symbolic/object.ts"
 import { branch, fail } from "../symbolic/paths.ts"
-import { Refusal, refuse } from "../symbolic/refusal.ts"
-import { call, trust } from "../symbolic/runtime.ts"
-import { fill, holesOf, split } from "../symbolic/template.ts"
+import { Refusals, refuse } from "../symbolic/refusal.ts"
+import { fill, holesOf, instanceOf, split } from "../symbolic/template.ts"
 import { ABSENT, isPlainObject, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { withWitnesses } from "../symbolic/witness.ts"
 import { Effects } from "./commands.ts"
 import { type Cell, fieldPath } from "./layout.ts"
 import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
 import { findRole, type Role, SELF } from "./role.ts"
-import type { Route, StateSpace, Timer } from "./state-space.ts"
-import { NO_EFFECT, type Outcome, pathsOf, type Transition } from "./transition.ts"
+import { type Route, StateSpace, type Timer } from "./state-space.ts"
+import { type Load, NO_EFFECT, type Outcome, pathsOf, type Transition } from "./transition.ts"
 
 /** One call of a handler. */
 interface Invocation {
@@ -56,7 +59,7 @@ interface Invocation {
 interface Trigger {
   readonly variables?: ReadonlyArray<Variable>
   readonly guard?: Formula
-  readonly occurrence: (parameters: Environment) => Omit<Occurrence, "process">
+  readonly occurrence: (parameters: Environment, load: Load) => Omit<Occurrence, "process">
 }
 
 /** The names of handlers in reports, and in `unreachable`. */
@@ -65,6 +68,9 @@ export const handlerNames = {
   timer: (role: string, timer: string): string => `${role} timer ${timer}`,
   input: (role: string, input: string): string => `${role} input ${input}`,
 }
+
+/** The number of paths with a refusal after which the rest of a handler is skipped. */
+const MAX_REFUSED_PATHS = 30
 
 const RESTART = { _tag: "Restart" } as const
 
@@ -86,8 +92,10 @@ const checkedReaction = (reaction: unknown, event: Event | undefined): Reaction<
 export class Handlers {
   readonly #space: StateSpace
   readonly #system: ProofSystem
+  readonly #refusals: Refusals
 
-  constructor(space: StateSpace, system: ProofSystem) {
+  constructor(space: StateSpace, system: ProofSystem, refusals: Refusals) {
+    this.#refusals = refusals
     this.#space = space
     this.#system = system
   }
@@ -126,25 +134,34 @@ export class Handlers {
   ): Transition {
     this.#space.refresh()
     const { state } = this.#space.layoutOf(role)
-    try {
-      return {
-        handler,
-        role,
-        guard,
-        parameters: [...role.sort === undefined ? [] : [{ name: SELF.text, sort: role.sort.name }], ...variables],
-        ...pathsOf(() => {
-          const process = role.process()
-          const invoked = invoke(process, read(this.#space, state, role) as object)
-          return "reaction" in invoked ? this.#outcome(role, process, invoked) : invoked
-        }),
-        occurrence: (parameters) => ({
-          process: role.sort === undefined ? role.name : parameters[SELF.text] as string,
-          ...occurrence(parameters),
-        }),
-      }
-    } catch (error) {
-      if (error instanceof Refusal) error.within ??= handler
-      throw error
+    const parameters = [...role.sort === undefined ? [] : [{ name: SELF.text, sort: role.sort.name }], ...variables]
+    let refused = 0
+    // A refusal ends only its own path, so that one run reports as many as possible.
+    const run = (): Outcome => {
+      const outcome = this.#refusals.collect(handler, () => {
+        const process = role.process()
+        const invoked = invoke(process, read(this.#space, state, role) as object)
+        return "reaction" in invoked
+          ? atReaction(invoked.reaction, () => this.#outcome(role, process, invoked))
+          : invoked
+      })
+      if (outcome === undefined && ++refused > MAX_REFUSED_PATHS) throw this.#refusals.all[0]
+      return outcome ?? NO_EFFECT
+    }
+    const explored = this.#refusals.collect(
+      handler,
+      () => withWitnesses(this.#space.vocabulary, parameters, () => pathsOf(run)),
+    )
+    return {
+      handler,
+      role,
+      guard,
+      parameters,
+      ...explored ?? { facts: [], paths: [] },
+      occurrence: (values, load) => ({
+        process: role.sort === undefined ? role.name : values[SELF.text] as string,
+        ...occurrence(values, load),
+      }),
     }
   }
 
@@ -193,7 +210,9 @@ export class Handlers {
   #requireWrittenOnce(role: Role, process: AnyProcess, before: object, after: object): void {
     if (this.#system.recovery === false) return
     for (const [field, { ast }] of Object.entries(role.unforced)) {
-      if (ast._tag !== "Boolean") refuse(`the unforced field ${field}, which is not a boolean,`)
+      if (ast._tag !== "Boolean") {
+        refuse(`the unforced field ${field}, which is not a boolean,`, "make it durable or volatile")
+      }
       const initial = process.start.state[field]
       if (Reflect.get(after, field) === initial && Reflect.get(before, field) !== initial) {
         fail(`it resets the unforced field ${field}, which a proof requires to be written only once`)
@@ -279,8 +298,8 @@ export class Handlers {
   #timeout({ cell, role, template }: Timer): Transition {
     const variables = variablesFor(holesOf(template))
     const tuple = termsOf(variables)
-    const timer = fill(template, (sort, index) => term(sort, tuple[index]!)) as string
-    const label = fill(template, (sort) => isNameSort(sort) ? sort.prefix : sort.name)
+    const timer = instanceOf(template, tuple) as string
+    const label = fill(template, ({ sort }) => isNameSort(sort) ? sort.prefix : sort.name)
     const trigger: Trigger = {
       variables,
       guard: cellAt(cell, role, ...tuple),
@@ -297,12 +316,13 @@ export class Handlers {
   }
 
   #delivery({ cell, sender, template }: Route): Transition {
-    const envelopeWith = (tuple: ReadonlyArray<unknown>): Omit<Envelope, "_tag"> => ({
-      from: sender.sort === undefined ? sender.name : tuple[0] as string,
-      ...fill(template, (_, index) => tuple[cell.keyLength + index]) as Pick<Envelope, "message" | "to">,
+    type Addressed = Pick<Envelope, "message" | "to">
+    const symbolic = (variables: ReadonlyArray<Variable>) => ({
+      from: sender.sort === undefined ? sender.name : term(sender.sort, apply(variables[0]!.name)),
+      ...instanceOf(template, termsOf(variables.slice(cell.keyLength))) as Addressed,
     })
-    const symbolic = (variables: ReadonlyArray<Variable>) =>
-      envelopeWith(variables.map(({ name }, index) => term(cell.parameters[index]!, apply(name))))
+    // The message is built from the current columns of the heaps.
+    this.#space.refresh()
     // The hole of the receiver, if it has one, is the process that steps.
     const { to } = symbolic(variablesFor(cell.parameters))
     const all = variablesFor(cell.parameters).map((variable) =>
@@ -314,9 +334,13 @@ export class Handlers {
     const trigger: Trigger = {
       variables: all.filter(({ name }) => name !== SELF.text),
       guard: apply(cell.name, ...tuple),
-      occurrence: (values) => {
-        const { from, message } = envelopeWith(all.map(({ name }) => values[name]))
-        return { event: { _tag: "Message", message }, from }
+      occurrence: (values, load) => {
+        const holes = all.map(({ name }) => values[name]!)
+        const { message } = load(template, holes.slice(cell.keyLength)) as Addressed
+        return {
+          event: { _tag: "Message", message },
+          from: sender.sort === undefined ? sender.name : holes[0] as string,
+        }
       },
     }
     // Only asked where the receiver's role sends on this same route: the message is then its own if it is the sender.

@@ -10,11 +10,12 @@
 import type { SchemaAST } from "effect"
 import { BOOL, INT, type Signature, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"
-import { holesOf, keyOf, type Template } from "../symbolic/template.ts"
+import { type Heap, holesOf, keyOf, type Template } from "../symbolic/template.ts"
 
 /** A state symbol. Its parameters are the process that owns it, if its role has several, and then its own. */
 export interface Cell extends Signature {
-  readonly owner: string
+  /** Its role; nothing for the cells of a heap. */
+  readonly owner: string | undefined
   /** The number of parameters that select the process: 0 or 1. */
   readonly keyLength: number
 }
@@ -29,6 +30,7 @@ export type Layout =
   | { readonly kind: "constant"; readonly value: unknown }
   | { readonly kind: "boolean"; readonly cell: Cell }
   | { readonly kind: "scalar"; readonly cell: Cell }
+  | { readonly kind: "record"; readonly cell: Cell; readonly heap: Heap }
   | { readonly kind: "struct"; readonly path: string; readonly fields: ReadonlyArray<readonly [string, Layout]> }
   | { readonly kind: "list"; readonly path: string; readonly members: ReadonlyArray<Relation> }
   | Union
@@ -47,6 +49,7 @@ export interface Union {
 /** What a layout is built from. */
 export interface LayoutContext {
   readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
+  readonly records: (path: string) => Heap
   /** The templates that were stored in a string or a list so far. */
   readonly stored: (path: string) => ReadonlyArray<Template>
 }
@@ -111,7 +114,8 @@ export const structOf = (
  * Every number is an integer, because the translation refuses to compute or store any other.
  */
 export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Layout => {
-  const unsupported = (what: string): never => refuse(`the Schema of ${showPath(path)}, ${what},`)
+  const unsupported = (what: string): never =>
+    refuse(`the Schema of ${showPath(path)}, ${what},`, "use Schema.Struct, Schema.Array or Schema.Record")
   switch (ast._tag) {
     case "Null":
       return { kind: "constant", value: null }
@@ -136,7 +140,9 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       return { kind: "list", path, members }
     }
     case "Objects":
-      if (ast.indexSignatures.length > 0) return unsupported("a record")
+      if (ast.indexSignatures.length > 0) {
+        return { kind: "record", cell: context.cell(path, [], INT), heap: context.records(path) }
+      }
       return structOf(ast.propertySignatures.map(({ name, type }) => [String(name), type]), path, context)
     default:
       return unsupported(ast._tag === "Declaration" ? "a class, a map or a set" : `of the kind ${ast._tag}`)

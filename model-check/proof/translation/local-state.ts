@@ -8,10 +8,10 @@ import { INT, isNameSort } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"
 import { isList, list, partsOf } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
-import { lazyObject, originOf } from "../symbolic/object.ts"
+import { isRecord, lazyObject, originOf } from "../symbolic/object.ts"
 import { branch, decided, fail } from "../symbolic/paths.ts"
 import { refuse } from "../symbolic/refusal.ts"
-import { fill, holesOf, keyOf, split } from "../symbolic/template.ts"
+import { holesOf, instanceOf, keyOf, split } from "../symbolic/template.ts"
 import {
   ABSENT,
   describe,
@@ -24,7 +24,7 @@ import {
   termOf,
 } from "../symbolic/value.ts"
 import { type Cell, fieldPath, type Layout, type Relation, showPath, type Union } from "./layout.ts"
-import type { StateSpace } from "./state-space.ts"
+import { StateSpace } from "./state-space.ts"
 
 /** Whose cells are meant, and in which state. */
 export interface Location {
@@ -49,8 +49,7 @@ const originAt = (path: string, field: string, { isAfter = false, key }: Locatio
 
 const membersAt = ({ cell, template }: Relation, at: Location): Part => ({
   sorts: holesOf(template),
-  pick: (tuple) =>
-    branch(cellAt(cell, at, ...tuple)) ? fill(template, (sort, index) => term(sort, tuple[index]!)) : ABSENT,
+  pick: (tuple) => branch(cellAt(cell, at, ...tuple)) ? instanceOf(template, tuple) : ABSENT,
 })
 
 /** The symbolic value in some cells. It forks the run on each flag that it needs. */
@@ -62,6 +61,8 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
       return branch(cellAt(layout.cell, at))
     case "scalar":
       return term(layout.cell.result, cellAt(layout.cell, at))
+    case "record":
+      return layout.heap.at(cellAt(layout.cell, at))
     case "struct":
       return lazyObject(
         layout.fields.map(([name, field]) => [name, originAt(layout.path, name, at), () => read(space, field, at)]),
@@ -70,6 +71,7 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
       return list(layout.members.map((members) => ({
         ...membersAt(members, at),
         isInterleaved: layout.members.length > 1,
+        rank: (tuple) => [term(INT, cellAt(space.rank(members.cell), at, ...tuple))],
         requireDistinct: () => space.noteCounted(layout.path),
       })))
     case "union": {
@@ -89,6 +91,8 @@ const fits = (layout: Layout, value: unknown): boolean => {
       return typeof value === "boolean"
     case "scalar":
       return termOf(value)?.sort === layout.cell.result || (layout.cell.result === INT && typeof value === "number")
+    case "record":
+      return isRecord(value)
     case "list":
       return isList(value)
     case "struct":
@@ -126,10 +130,13 @@ export class Writes {
   }
 
   write(layout: Layout, given: unknown, path: string): void {
-    const value = resolved(given)
+    const value = symbolicOf(given)?.kind === "count" ? term(INT, integerOf(given)) : resolved(given)
     const symbolic = symbolicOf(value)
-    if (symbolic !== undefined && symbolic.kind !== "term" && symbolic.kind !== "list") {
-      refuse(`storing ${describe(symbolic)} in ${showPath(path)}`)
+    if (symbolic !== undefined && !["term", "list", "dictionary"].includes(symbolic.kind)) {
+      refuse(`storing ${describe(symbolic)} in ${showPath(path)}`, "store an integer, a name or an array")
+    }
+    if (symbolic?.kind === "dictionary" && layout.kind === "struct") {
+      refuse(`storing an object with unknown keys in ${showPath(path)}`, "declare it with Schema.Record")
     }
     if (!fits(layout, value)) outsideSchema(path)
     switch (layout.kind) {
@@ -139,6 +146,8 @@ export class Writes {
         return this.set(layout.cell, truth(value as boolean))
       case "scalar":
         return this.set(layout.cell, layout.cell.result === INT ? integerOf(value) : termOf(value)!.formula)
+      case "record":
+        return this.set(layout.cell, layout.heap.addressOf(value))
       case "struct":
         for (const [name, field] of layout.fields) {
           if (originOf(value as object, name) === originAt(layout.path, name, this.#at)) continue
@@ -146,7 +155,7 @@ export class Writes {
         }
         return
       case "list": {
-        const all = membersOfAll(partsOf(value), this.#space.isCounted(layout.path))
+        const all = membersOfAll(partsOf(value), this.#space.isCounted(layout.path), this.#space.heapsAt(layout.path))
         for (const { template } of all.values()) this.#space.noteStored(layout.path, template)
         for (const { cell, template } of layout.members) {
           this.set(cell, all.get(keyOf(template))?.contains(tupleOf(cell)) ?? FALSE)

@@ -7,9 +7,13 @@
  * @module
  */
 import { fieldsOf } from "../../../src/system/process/process.ts"
-import { BOOL, INT, mayBeMember, type Sort, type Vocabulary } from "../logic/vocabulary.ts"
+import { BOOL, INT, mayBeMember, type Sort, Vocabulary } from "../logic/vocabulary.ts"
+import { isList } from "../symbolic/list.ts"
+import { isRecord } from "../symbolic/object.ts"
 import { refuse } from "../symbolic/refusal.ts"
-import { holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
+import { type Heap, type Heaps, holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
+import { isPlainObject } from "../symbolic/value.ts"
+import { CollectionHeap } from "./heap.ts"
 import { type Cell, fieldPath, type Layout, type LayoutContext, layoutOf, type Relation, structOf } from "./layout.ts"
 import type { Role } from "./role.ts"
 
@@ -38,10 +42,15 @@ export class StateSpace {
   readonly roles: ReadonlyArray<Role>
   readonly routes = new Map<string, Route>()
   readonly timers = new Map<string, Timer>()
+  readonly heaps = new Map<string, CollectionHeap>()
+  /** For the relations of stored lists whose order is used, the position of each tuple. No formula constrains it. */
+  readonly ranks = new Map<Cell, Cell>()
   version = 0
   readonly #cells = new Map<string, Cell>()
   readonly #stored = new Map<string, Map<string, Template>>()
   readonly #counted = new Set<string>()
+  #knownHeaps: ReadonlySet<string> = new Set()
+  #knownCounted: ReadonlySet<string> = new Set()
   #layouts = new Map<Role, RoleLayout>()
 
   constructor(vocabulary: Vocabulary, roles: ReadonlyArray<Role>) {
@@ -53,10 +62,10 @@ export class StateSpace {
     return [...this.#cells.values()]
   }
 
-  #cell(role: Role, path: string, own: ReadonlyArray<Sort>, result: Sort): Cell {
-    const parameters = role.sort === undefined ? own : [role.sort, ...own]
+  #cell(role: Role | undefined, path: string, own: ReadonlyArray<Sort>, result: Sort): Cell {
+    const parameters = role?.sort === undefined ? own : [role.sort, ...own]
     const cell = this.#cells.get(path) ??
-      { name: this.vocabulary.fresh(path), parameters, result, owner: role.name, keyLength: role.key.length }
+      { name: this.vocabulary.fresh(path), parameters, result, owner: role?.name, keyLength: role?.key.length ?? 0 }
     this.#cells.set(path, cell)
     return cell
   }
@@ -66,6 +75,7 @@ export class StateSpace {
     this.#layouts = new Map(this.roles.map((role) => {
       const context: LayoutContext = {
         cell: (path, parameters, result) => this.#cell(role, path, parameters, result),
+        records: (path) => this.#heap(path, true),
         stored: (path) => [...this.#stored.get(path)?.values() ?? []],
       }
       const fields = Object.entries(fieldsOf(role)).map(([name, { ast }]) => [name, ast] as const)
@@ -75,6 +85,45 @@ export class StateSpace {
       ) => [name, layoutOf(schema.ast, fieldPath(fieldPath("ghost", role.name), name), context)])
       return [role, { state, ghosts: Object.fromEntries(ghosts) }]
     }))
+    this.#knownHeaps = new Set(this.heaps.keys())
+    this.#knownCounted = new Set(this.#counted)
+    for (const [name, heap] of this.heaps) {
+      heap.refresh([...this.#stored.get(name)?.values() ?? []], this.isCounted(name))
+    }
+  }
+
+  #heap(path: string, isRecord: boolean): Heap {
+    const name = `${path}${isRecord ? "{}" : "[]"}`
+    if (!this.heaps.has(name)) {
+      if (this.heaps.size >= MOST_TEMPLATES) refuse("collections of unbounded depth", "keep them in a flat list")
+      const heap = new CollectionHeap(name, isRecord, {
+        cell: (path, parameters, result) => this.#cell(undefined, path, parameters, result),
+        heaps: this.heapsAt(name),
+        noteStored: (template) => this.noteStored(name, template),
+        noteCounted: () => this.noteCounted(name),
+      })
+      this.heaps.set(name, heap)
+      this.version++
+    }
+    return this.heaps.get(name)!
+  }
+
+  /** The heaps for the values of a place. Once a path has had unknown keys, every object there counts as a record. */
+  heapsAt(place: string): Heaps {
+    return (path, value) => {
+      if (isList(value)) return this.#heap(place + path, false)
+      const isBoxed = isPlainObject(value) ? this.#knownHeaps.has(`${place}${path}{}`) : isRecord(value)
+      return isBoxed ? this.#heap(place + path, true) : undefined
+    }
+  }
+
+  rank(relation: Cell): Cell {
+    const role = this.roles.find(({ name }) => name === relation.owner)
+    this.ranks.set(
+      relation,
+      this.#cell(role, `rank.${relation.name}`, relation.parameters.slice(relation.keyLength), INT),
+    )
+    return this.ranks.get(relation)!
   }
 
   layoutOf(role: Role): RoleLayout {
@@ -82,7 +131,7 @@ export class StateSpace {
   }
 
   #discovered(template: Template, siblings: number): void {
-    if (siblings >= MOST_TEMPLATES) refuse("a handler that computes ever new strings")
+    if (siblings >= MOST_TEMPLATES) refuse("a handler that computes ever new strings", "use integers")
     for (const leaf of leavesOf(template)) {
       const name = leaf.kind === "constant" && typeof leaf.value === "string" ? leaf.value : ""
       if (!this.vocabulary.nameSorts.some((sort) => mayBeMember(sort, name))) continue
@@ -106,7 +155,7 @@ export class StateSpace {
   }
 
   isCounted(path: string): boolean {
-    return this.#counted.has(path)
+    return this.#knownCounted.has(path)
   }
 
   route(sender: Role, template: Template): Route {

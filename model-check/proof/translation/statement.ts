@@ -8,16 +8,16 @@ import type { ProofSystem, Statement } from "../../../src/system/proof/language.
 import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from "../../../src/system/proof/view.ts"
 import { cases, type Formula, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
-import { isEqual } from "../symbolic/comparison.ts"
+import { call, trustAll } from "../symbolic/calls.ts"
+import { isEqual, isTruthy } from "../symbolic/comparison.ts"
 import { list } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
-import { call, trustAll } from "../symbolic/runtime.ts"
-import { fill, keyOf, split } from "../symbolic/template.ts"
-import { ABSENT, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { addressesIn, fill, instanceOf, keyOf, split } from "../symbolic/template.ts"
+import { ABSENT, isArbitrary, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
 import { cellAt, type Location, read } from "./local-state.ts"
 import { findRole, type Role } from "./role.ts"
-import type { Route, StateSpace } from "./state-space.ts"
+import { type Route, StateSpace } from "./state-space.ts"
 
 export interface Goal extends Pick<Statement, "kind"> {
   readonly name: string
@@ -34,11 +34,16 @@ const sentOn = ({ cell, sender, template }: Route, isAfter: boolean, ends: Ends)
   sorts: cell.parameters,
   pick: (tuple) => {
     if (!branch(cellAt(cell, { key: [], isAfter }, ...tuple))) return ABSENT
-    const { message, to } = fill(template, (sort, index) => term(sort, tuple[cell.keyLength + index]!)) as Addressed
+    const { message, to } = instanceOf(template, tuple.slice(cell.keyLength)) as Addressed
     const from = sender.sort === undefined ? sender.name : term(sender.sort, tuple[0]!)
     rejectEnvelopeFields(message)
     const isWanted = (!("from" in ends) || isEqual(ends.from, from)) && (!("to" in ends) || isEqual(ends.to, to))
     return isWanted ? { ...message, from, to } : ABSENT
+  },
+  // Messages that differ only in the order of an array are one tuple.
+  ...addressesIn(template) > 0 && {
+    requireDistinct: () =>
+      refuse("counting messages that contain arrays or records", "compare their fields with every"),
   },
 })
 
@@ -104,18 +109,14 @@ export const goalOf = (
     explore(() => {
       const result = attempt(() => call(holds, [first, second]))
       if (typeof result === "boolean") return truth(result)
+      if (isArbitrary(result)) isTruthy(result)
       if (symbolicOf(result) !== undefined || !(result instanceof Failure)) {
         throw new Refusal("a statement must return a boolean")
       }
       const refusal = new Refusal(`a statement must be defined in every state, but ${result.message}`)
       throw Object.assign(refusal, { place: result.place })
     }, cases)
-  try {
-    return kind === "step"
-      ? { name, kind, before: undefined, after: formulaOf(before, after) }
-      : { name, kind, before: formulaOf(before, before), after: formulaOf(after, after) }
-  } catch (error) {
-    if (error instanceof Refusal) error.within ??= name
-    throw error
-  }
+  return kind === "step"
+    ? { name, kind, before: undefined, after: formulaOf(before, after) }
+    : { name, kind, before: formulaOf(before, before), after: formulaOf(after, after) }
 }

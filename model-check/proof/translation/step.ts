@@ -95,9 +95,13 @@ export const initialStep = (starts: ReadonlyArray<Transition>): Step => {
     substitute(or(...pathsOf(cell).map(({ sends, when }) => and(when, sends.get(cell) ?? FALSE))), SELF.text, WHO)
   return {
     constants: [],
-    given: starts.flatMap(({ facts, parameters }) => facts.map((fact) => forall(parameters, fact))),
+    given: starts.flatMap(({ facts, parameters, paths }) =>
+      // The conditions of the paths include the properties of their witnesses.
+      [...facts, or(...paths.map(({ when }) => when))].map((fact) => forall(parameters, fact))
+    ),
     added,
     next: (cell) => {
+      if (cell.owner === undefined) return undefined
       const paths = pathsOf(cell)
       const valueOn = ({ writes }: Path): Formula => writes.get(cell) ?? oldValue(cell)
       // The conditions are exhaustive, so the last path needs none.

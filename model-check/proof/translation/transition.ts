@@ -4,10 +4,11 @@
  *
  * @module
  */
-import { cases, FALSE, type Formula, TRUE, type Variable } from "../logic/formula.ts"
-import type { Environment } from "../logic/structure.ts"
+import { cases, FALSE, type Formula, type Variable } from "../logic/formula.ts"
+import type { Environment, Tuple } from "../logic/structure.ts"
 import type { Occurrence } from "../result.ts"
-import { attempt, explore, Failure, withFacts } from "../symbolic/paths.ts"
+import { assumed, attempt, explore, Failure, withFacts } from "../symbolic/paths.ts"
+import type { Template } from "../symbolic/template.ts"
 import type { Cell } from "./layout.ts"
 import type { Role } from "./role.ts"
 
@@ -28,6 +29,9 @@ export interface Path extends Outcome {
   readonly when: Formula
 }
 
+/** The concrete value of a template with these values in its holes. */
+export type Load = (template: Template, holes: Tuple) => unknown
+
 export interface Transition {
   /** The handler, as reports name it: `coordinator receives Yes`. */
   readonly handler: string
@@ -41,7 +45,7 @@ export interface Transition {
   /** Their conditions are exhaustive and exclude each other. */
   readonly paths: ReadonlyArray<Path>
   /** The step for some values of the parameters. */
-  readonly occurrence: (parameters: Environment) => Occurrence
+  readonly occurrence: (parameters: Environment, load: Load) => Occurrence
 }
 
 export const NO_EFFECT: Outcome = { writes: new Map(), sends: new Map(), isIgnored: true, consumes: false }
@@ -62,7 +66,7 @@ export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths">
       () => {
         const result = attempt(run)
         const outcome = result instanceof Failure ? { ...NO_EFFECT, failure: result } : result
-        return new Map([[signatureOf(outcome), { ...outcome, when: TRUE }]])
+        return new Map([[signatureOf(outcome), { ...outcome, when: assumed() }]])
       },
       (condition, yes, no) =>
         new Map([...yes, ...no].map(([signature, path]) => [
@@ -71,5 +75,5 @@ export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths">
         ])),
     )
   )
-  return { facts, paths: [...paths.values()] }
+  return { facts, paths: [...paths.values()].filter(({ when }) => when.text !== FALSE.text) }
 }

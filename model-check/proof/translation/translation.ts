@@ -6,8 +6,8 @@
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { type Formula, symbolsOf } from "../logic/formula.ts"
-import { type Rigid, Vocabulary } from "../logic/vocabulary.ts"
-import { refuse } from "../symbolic/refusal.ts"
+import { type Rigid, Vocabulary, type Witness } from "../logic/vocabulary.ts"
+import { Refusals, refuse } from "../symbolic/refusal.ts"
 import { Handlers } from "./handlers.ts"
 import { rolesOf } from "./role.ts"
 import { StateSpace } from "./state-space.ts"
@@ -25,6 +25,8 @@ export interface Translation extends Pick<SymbolicDefinition, "valuesIn"> {
   readonly goals: ReadonlyArray<Goal>
   /** The rigid symbols whose axioms the solver gets. The axioms of unused symbols would only slow it down. */
   readonly rigid: ReadonlyArray<Rigid>
+  /** The witnesses that occur in the transitions. */
+  readonly witnesses: ReadonlyArray<Witness>
 }
 
 const formulasOf = ({ facts, guard, paths }: Transition): ReadonlyArray<Formula> => [
@@ -49,14 +51,20 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
   }
   const tags = [...new Set(instance.system.processes.flatMap(({ process }) => Object.keys(process.receive)))]
   const space = new StateSpace(vocabulary, rolesOf(system))
-  const handlers = new Handlers(space, system)
   for (;;) {
+    // Only the last round counts: in earlier ones, lists and strings lack some of their values.
+    const refusals = new Refusals()
+    const handlers = new Handlers(space, system, refusals)
     const { version } = space
     const [starts, transitions] = [handlers.starts(), handlers.steps()]
     if (space.version !== version) continue
-    const goals = Object.entries(statements).map((entry) => goalOf(space, system, tags, entry))
+    const goals = Object.entries(statements).flatMap((entry) =>
+      refusals.collect(entry[0], () => goalOf(space, system, tags, entry)) ?? []
+    )
     if (space.version !== version) continue
+    if (refusals.all.length > 0) throw refusals
     const formulas = [...[...starts, ...transitions].flatMap(formulasOf), ...goals.map(({ after }) => after)]
+    const used = symbolsOf(formulas)
     return {
       space,
       mayDuplicate: system.duplication !== false,
@@ -65,6 +73,7 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
       transitions,
       goals,
       rigid: usedSymbols(vocabulary, formulas),
+      witnesses: [...vocabulary.witnesses.values()].filter(({ name }) => used.has(name)),
       valuesIn,
     }
   }
@@ -75,7 +84,7 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
  *
  * @param define - from the rewritten copy of its module.
  * @param instance - an instance of the original definition, which has checked that it is well formed.
- * @throws Refusal
+ * @throws Refusal, Refusals
  */
 export const translate = (define: ProofDefinition, instance: ProofInstance): Translation => {
   const { stackTraceLimit } = Error

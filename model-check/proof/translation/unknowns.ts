@@ -11,23 +11,14 @@ import {
   type Statement,
   statementConstructors,
 } from "../../../src/system/proof/language.ts"
-import { apply, forall, type Formula, less, not, numeral, termsOf, TRUE, within } from "../logic/formula.ts"
+import { apply, forall, type Formula, less, not, numeral, termsOf, TRUE } from "../logic/formula.ts"
 import type { Structure, Tuple, Value } from "../logic/structure.ts"
-import {
-  BOOL,
-  INT,
-  intersection,
-  isNameSort,
-  type NameSort,
-  type Sort,
-  type Values,
-  type Vocabulary,
-} from "../logic/vocabulary.ts"
-import { allNames, list, partsOf, sortOfNames, subset } from "../symbolic/list.ts"
+import { BOOL, INT, intersection, type NameSort, type Sort, type Values, Vocabulary } from "../logic/vocabulary.ts"
+import { call, trust, trustAll } from "../symbolic/calls.ts"
+import { allNames, interval, list, nameSortOf, subset } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
-import { call, trust, trustAll } from "../symbolic/runtime.ts"
-import { integerOf, opaque, term, termOf } from "../symbolic/value.ts"
+import { opaque, term, termOf } from "../symbolic/value.ts"
 
 /** A definition, evaluated symbolically. Its system and its statements hold symbolic values. */
 export interface SymbolicDefinition {
@@ -45,13 +36,6 @@ export const onEveryPath = <A>(what: string, body: () => A): A => {
   const result = explore(() => runs++ === 0 ? attempt(body) : forked(), forked)
   if (!(result instanceof Failure)) return result
   throw Object.assign(new Refusal(`${what} cannot be translated, since ${result.message}`), { place: result.place })
-}
-
-/** The sort of a list that `names` has returned. */
-const nameSortOf = (names: unknown, of: string): NameSort => {
-  const [part, ...others] = partsOf(names)
-  const sort = part?.extent === undefined || others.length > 0 ? undefined : sortOfNames(part)
-  return sort !== undefined && isNameSort(sort) ? sort : refuse(`${of} over a list that does not come from any.names`)
 }
 
 const keyIn = (keys: NameSort, key: unknown, of: string): Formula => {
@@ -170,10 +154,7 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
     choice: (name: string, keys: unknown, values: unknown) =>
       table(name, nameSortOf(keys, "any.choice"), nameSortOf(values, "any.choice")),
     quorums,
-    below: (limit: unknown) => {
-      const end = integerOf(limit)
-      return list([subset(INT, (number) => within(number, numeral(0), end))])
-    },
+    below: (limit: unknown) => interval(0, limit),
     system: (system: ProofSystem) => {
       systems.push(system)
       return trustAll(statementConstructors)

@@ -40,9 +40,11 @@ export const relocated = (path: string, text: string, beside: ReadonlyArray<stri
 
 /** The imports that a written proof may need, on one line. */
 export const IMPORTS = [
-  `import { Schema } from "${import.meta.resolve("effect")}"`,
+  `import { Match, pipe, Schema } from "${import.meta.resolve("effect")}"`,
   ...Object.entries({ named: "blueprint", machine: "machine", "defer, ignore": "process", proof: "proof" })
     .map(([names, file]) => `import { ${names} } from "${ROOT.href}src/system/${file}.ts"`),
+  `import { hasQuorum, majority } from "${ROOT.href}src/consensus/quorum-system.ts"`,
+  `import { range } from "${ROOT.href}src/model/variables/domain.ts"`,
 ].join("; ")
 
 export const proofsAt = async (url: URL): Promise<ReadonlyArray<Proof>> => proofsIn(await import(url.href))
@@ -54,30 +56,42 @@ export const proofsOf = (text: string): Promise<ReadonlyArray<Proof>> =>
 export const translationOf = async ({ define, module, name }: Proof): Promise<Translation> =>
   translate(proofsIn(await importSymbolic(module)).find((proof) => proof.name === name)!.define, instantiate(define, 2))
 
+/** Whether code for `nodeProof` uses its records or its list of structs. */
+const hasCollections = (code: string): boolean => /\bs\.(?:r|g|es)\b|\b(?:r|g|es):|'N'/.test(code)
+
 /**
  * A proof about nodes `p1`, `p2`, … with a field of every kind. `handler` is the reaction to a message, on the first line
- * of the text; `claim` is about the state `s` of the node `self`, and the view `v`.
+ * of the text; `claim` is about the state `s` of the node `self`, and the view `v`. The fields `r`, `g` and `es` and the
+ * message `N` have values only if one of the two mentions them, since they make a proof slower.
  */
 export const nodeProof = (name: string, handler: string, claim = "s.n !== 77"): string =>
-  `const on${name} = ({ all, broadcast, cancelTimer, k, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
+  `const on${name} = ({ all, broadcast, cancelTimer, k, messages, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
 export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any) => {
   const all = any.names("p"), k = any.integer("k", 1)
+  const Counts = Schema.Record(Schema.String, Schema.Int), Names = Schema.Array(Schema.String)
+  const messages = Schema.TaggedUnion({ M: { a: Schema.Int, c: Schema.Boolean, w: Schema.String }, N: { r: Counts, xs: Names } })
   const made = machine({
     durable: {
       n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
-      o: Schema.NullOr(Schema.String), xs: Schema.Array(Schema.String),
+      o: Schema.NullOr(Schema.String), xs: Names,
+      r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
     },
-    messages: Schema.TaggedUnion({ M: { a: Schema.Int, c: Schema.Boolean, w: Schema.String } }),
+    messages,
     timers: ["t"],
   })
   const { input, next, process, send, setTimer } = made
   const node = (self) => process({
-    initial: { n: 0, b: false, e: "x", o: null, xs: [] },
+    initial: { n: 0, b: false, e: "x", o: null, xs: [], r: {}, g: {}, es: [] },
     inputs: {
       go: input({ c: [true, false], to: all }, (s, { c, to }) =>
         next({ ...s, o: to, xs: [to] }, send(to, { _tag: "M", a: s.n, c, w: self }), setTimer("t"))),
+      ...${hasCollections(handler + claim)} && { fill: input((s) => next(
+        { ...s, r: { [self]: s.n }, g: { [s.n]: [self] }, es: [{ a: s.n, w: self }] },
+        send(self, { _tag: "N", r: s.r, xs: s.xs }),
+      )) },
     },
-    receive: { M: on${name}({ ...made, all, k, self }) },
+    receive: { M: on${name}({ ...made, all, k, messages, self }),
+      ...${hasCollections(handler + claim)} && { N: (s, { r, xs }) => next({ ...s, r: { ...s.r, ...r }, xs }) } },
     timers: { t: (s) => next(s) },
   })
   const { always } = any.system({ processes: all.map((name) => named(name, node(name))) })

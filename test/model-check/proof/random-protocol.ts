@@ -166,3 +166,47 @@ export const random = proof({ name: "random", module: import.meta.url }, (any) =
   }
 })`
 }
+
+/** A server gives each ticket to one waiting node, and announces the holders. The bug is to pick one that it keeps. */
+export const tickets = (pick: Chooser, isCorrect: boolean): string => {
+  const take = pick(
+    isCorrect
+      ? [
+        "const [p, ...queue] = s.queue",
+        "const queue = [...s.queue], p = queue.pop()",
+        "const p = [...s.queue].sort()[0], queue = s.queue.filter((q) => q !== p)",
+        "const p = s.queue.find(Boolean), queue = []; for (const q of s.queue) if (q !== s.queue[0]) queue.push(q)",
+      ]
+      : [
+        "const p = s.queue.at(-1), queue = s.queue.slice(1)",
+        "const p = [...s.queue].sort()[0], queue = s.queue.slice(1)",
+        "let p = s.queue.at(-1); const queue = s.queue.filter((q) => q !== p); p = s.queue[0]",
+      ],
+  )
+  const join = pick(["const queue = [...s.queue, p]", "const queue = s.queue.slice(); queue.unshift(p)"])
+  const record = pick(["const held = { ...s.held, [p]: s.n }", "const held = { ...s.held }; held[p] = s.n"])
+  return `
+const held = Schema.Record(Schema.String, Schema.Int)
+const { input, next, process, send } = machine({
+  durable: { n: Schema.Int, queue: Schema.Array(Schema.String), held },
+  messages: Schema.TaggedUnion({ Held: { held } }),
+})
+export const random = proof({ name: "random", module: import.meta.url }, (any) => {
+  const join = input({ p: any.names("p") }, (s, { p }) => {
+    if (p in s.held || s.queue.includes(p) || s.queue.length >= ${pick([2, 3])}) return ignore
+    ${join}
+    return next({ ...s, queue })
+  })
+  const serve = input((s) => {
+    if (!s.queue.length) return ignore
+    ${take}; ${record}
+    return next({ n: s.n + 1, queue, held }, send("server", { _tag: "Held", held }))
+  })
+  const server = process({ initial: { n: 0, queue: [], held: {} }, inputs: { join, serve }, receive: { Held: () => ignore } })
+  const { always, lemma } = any.system({ processes: [named("server", server)] })
+  return {
+    claim: always("", (s) => s.sent("Held").every((m) => Object.entries(m.held).every(([p, n]) => s.state("server").held[p] === n))),
+    waiting: lemma("", (s) => s.state("server").queue.every((p) => !(p in s.state("server").held))),
+  }
+})`
+}

@@ -11,7 +11,7 @@ import { viewsOf } from "../../../src/system/proof/view.ts"
 import { system } from "../../../src/system/system.ts"
 import { models, replay } from "../../support/replay.ts"
 import { proofsOf } from "./modules.ts"
-import { choices, type Chooser, mappedPairs, requests } from "./random-protocol.ts"
+import { choices, type Chooser, mappedPairs, requests, tickets } from "./random-protocol.ts"
 import { resultOf } from "./solver.ts"
 
 /** The explicit checker's verdict on a claim, with the engine's own faults: those that a scope names. */
@@ -68,6 +68,8 @@ const KINDS: ReadonlyArray<readonly [string, (pick: Chooser) => string | Promise
     /not-inductive.*\(p: [45]\).*size [45]: violated$/s,
   ],
   ["a Schema check", (pick) => requests(pick, "Schema check", pick([true, false])), /refused.*size [45]: .*Schema/s],
+  ["a queue and a record", (pick) => tickets(pick, true), /proved {2}claim.*no failure$/s],
+  ["the wrong end of a queue", (pick) => tickets(pick, false), /not-inductive: waiting.*violated$/s],
   ["an injective map", (pick) => mappedPairs(pick, true), /proved {2}claim.*no failure$/s],
   ["a map with collisions", (pick) => mappedPairs(pick, false), /it maps two elements.*size [45]: violated$/s],
 ]

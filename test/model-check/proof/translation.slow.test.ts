@@ -4,15 +4,17 @@ import { Agreement } from "../../../model-check/proof/checking/agreement.ts"
 import { Mismatch } from "../../../model-check/proof/checking/interpretation.ts"
 import { advance } from "../../../model-check/proof/checking/snapshot.ts"
 import type { Occurrence } from "../../../model-check/proof/result.ts"
-import { Refusal } from "../../../model-check/proof/symbolic/refusal.ts"
+import { type Refusal, Refusals } from "../../../model-check/proof/symbolic/refusal.ts"
 import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { models, replay } from "../../support/replay.ts"
-import { nodeProof, proofsOf, translationOf } from "./modules.ts"
-import { code, snapshot } from "./random-code.ts"
+import { nodeProof, proofsOf, sourceOf, translationOf } from "./modules.ts"
+import { code, expand, handlersOf, snapshots } from "./random-code.ts"
+import { choices } from "./random-protocol.ts"
+import { SUBSET } from "./subset.ts"
 
-const refusalOf = (proof: Proof): Promise<unknown> =>
-  translationOf(proof).then(() => undefined, (error: unknown) => error)
+const refusalsOf = (proof: Proof): Promise<ReadonlyArray<Refusal>> =>
+  translationOf(proof).then(() => [], ({ all }: Refusals) => all)
 
 /** Compares the formulas of `translated` with plain evaluation of `real` on random states. Returns the claim's values. */
 const compare = async (
@@ -22,18 +24,43 @@ const compare = async (
   numRuns: number,
 ): Promise<ReadonlyArray<boolean>> => {
   const translation = await translationOf(translated)
-  const instance = instantiate(real.define, { p: 3, k: 1 + Math.abs(seed) % 3 })
-  const agreement = new Agreement(translation, instance)
-  return fc.sample(snapshot, { seed, numRuns }).flatMap((before) => {
-    const { from, message, to } = before.messages[0]!
+  const hasCollections = translation.transitions.some(({ handler }) => handler === "p receives N")
+  const states = fc.noBias(fc.constantFrom(2, 3, 3, 4, 5)).chain((size) => snapshots(size, hasCollections))
+  return fc.sample(states, { seed, numRuns }).flatMap((before, index) => {
+    const instance = instantiate(real.define, { p: Object.keys(before.state).length, k: 1 + index % 3 })
+    const agreement = new Agreement(translation, instance)
+    const { from, message, to } = before.messages[Number(index % 8 === 7)]!
     const occurrence: Occurrence = { process: to, from, event: { _tag: "Message", message } }
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
-    // These handlers never throw, so only a duplicate in a counted list may end a path.
-    if (failure !== undefined && !failure.message.includes("duplicate")) throw failure
+    // These handlers never throw, so only a duplicate or an unknown order may end a path.
+    if (failure !== undefined && !/duplicate|same value|order/.test(failure.message)) throw failure
     return failure === undefined ? [agreement.checkStatements(before, after).length === 0] : []
   })
 }
+
+describe("the subset table of the guide", () => {
+  it("has the rows for which there are examples", () => {
+    const [table] = /(?<=## The subset)[^#]*/.exec(sourceOf("docs/proofs.md"))!
+    expect(table.match(/(?<=^\| )\w[^|]*(?= \|)/gm)).toEqual(Object.keys(SUBSET))
+  })
+
+  it.each(Object.entries(SUBSET))(
+    "%s: each example is translated, and agrees with plain evaluation",
+    async (_, row) => {
+      const [pick] = fc.sample(choices, { seed: replay.seed, numRuns: 1 })
+      const handlers = handlersOf(row).map((template) => expand(template, 0, pick!))
+      const proofs = await proofsOf(handlers.map((handler, index) => nodeProof(`r${index}`, handler)).join(""))
+      for (const proof of proofs) {
+        const handler = handlers[Number(proof.name.slice(1))]
+        const values = await compare(proof, proof, replay.seed, models(24)).catch((cause: unknown) => {
+          throw new Error(handler, { cause: cause instanceof Refusals ? cause.all[0] : cause })
+        })
+        expect({ handler, values }).not.toEqual({ handler, values: [] })
+      }
+    },
+  )
+})
 
 describe("the translation of random code", () => {
   it("agrees with plain evaluation, in the steps of handlers and in the values of claims", async () => {
@@ -45,7 +72,7 @@ describe("the translation of random code", () => {
     for (const [index, { claim, handler }] of cases.entries()) {
       const proof = proofs.find(({ name }) => name === `r${index}`)!
       await compare(proof, proof, replay.seed + index, 8).then((found) => values.push(...found), (cause: unknown) => {
-        if (!(cause instanceof Refusal)) throw new Error(`${handler}\n${claim}`, { cause })
+        if (!(cause instanceof Refusals)) throw new Error(`${handler}\n${claim}`, { cause })
       })
     }
     expect(values.length).toBeGreaterThan(cases.length * 5)
@@ -67,7 +94,7 @@ describe("code outside the subset", () => {
   const refused = Object.entries({
     "Math.random() < 2": "the call of random",
     "Date.now() > 0": "the call of now",
-    "new Set([from]).has(self)": "new",
+    "new Map().has(self)": "new",
     "Object.is(from, self)": "the call of is",
     "JSON.stringify(m) === ''": "the call of stringify",
     "`${from}` === 'p1'": "converting an unknown name",
@@ -75,26 +102,38 @@ describe("code outside the subset", () => {
     "from + '' === ''": "arithmetic on an unknown name",
     "from.startsWith('p')": "the property startsWith of an unknown name",
     "[...from].length > 0": "iterating over something other than an array",
-    "({ p1: true })[from]": "converting an unknown name",
-    "from in {}": "the operator in",
+    "({ p1: true })[from]": "comparing an unknown name with p1",
+    "from in []": "the operator in",
     "s instanceof Object": "the operator instanceof",
     "m.a == '1'": "the operator ==",
     "(m.a & 1) === 1": "the operator &",
     "m.a * s.n > 0": "a product of unknown numbers",
     "m.a % s.n > 0": "dividing by a number that may not be positive",
-    "m.a / 2 + 1 > 1": "arithmetic on a quotient",
+    "m.a / 3 + 1 > 1": "arithmetic on a quotient",
     "m.a / k > s.n": "comparing an unknown number with such a quotient",
     "m.a + 0.5 > 1": "0.5 in the place of an integer",
     "+m.a > 0": "converting an unknown number",
-    "s.xs[0] === from": "indexing on a list whose order is unknown",
+    "s.xs[s.n] === from": "indexing on a list whose order is unknown",
     "(([first]) => first === from)(s.xs)": "iterating over a list of unknown length",
-    "s.xs.length === 2": "this comparison of a list's length",
-    "s.xs.length": "the truthiness of the length of a list",
-    "s.xs.map(() => from).length * 2 > all.length": "counting elements that map may have made equal",
+    "s.xs.length === 9": "this use of a list's length",
+    "s.xs.length >= k": "this use of a list's length",
+    "3 * s.xs.length > 2 * all.length": "this use of a list's length",
+    "new Set([m]).size > 0": "a Set of objects",
+    "s.xs.sort()": "sort on a list of unknown length",
+    "(() => { const a = [], b = a; a.push(1); return b.length })()": "the call of push",
+    "(() => { const a = [], b = a.sort(); a.push(1); return b.length })()": "the call of sort",
+    "(() => { const a = [], b = f(); a.push(1); return b.length; function f() { return a } })()": "the call of push",
+    "(() => { let b; const a = []; for (const x of [1, 2]) { a.push(x); b ??= a } return b })()": "the call of push",
+    "(() => { const a = { map: () => outside }.map(); a.push(1) })()": "changing the result of this method",
+    "(() => { let n = 0; s.xs.some(() => n++); return n })()": "an assignment",
+    "(() => { let b = true; for (const x of s.xs) b = !b; return b })()": "iterations depend on each other",
+    "(() => { let n = 0; for (const x of s.xs) if (n < 1) n++; else n++; return n })()": "iterations depend",
+    "(() => { let n = 0; for (const x of s.xs) { n++; if (x === from) break } return n })()": "iterations depend",
+    "Match.value(m).pipe(Match.tagStartsWith('M', () => true), Match.exhaustive)": "the call of",
     "s.xs.some((...args) => args[1] > 0)": "arithmetic on a position",
     "s.xs.some((x, i = 0) => i)": "the truthiness of a position",
     "s.xs.includes(from, 1)": "includes with 2 arguments",
-    "s.xs.find((x) => x === from)": "find on a list of unknown length",
+    "s.xs.reduce((x) => x)": "reduce on a list of unknown length",
     "s.xs === all": "comparing a list of unknown length",
     "s === s": "comparing objects by identity",
     "[s.xs.map(() => outside.push(1)), true][1]": "the call of push",
@@ -102,12 +141,10 @@ describe("code outside the subset", () => {
     "(s.n = 1)": "an assignment",
     "delete s.n": "delete",
     "[from].some(isNaN)": "the call of isNaN",
-    "Object.keys(m)[0] === 'a'": "Object.keys of data",
     "(() => { try { return m.a > 0 } catch { return true } })()": "a try statement",
     "(() => { switch (m.a) { case 1: return true } })()": "a switch on an unknown number",
     "(() => { var a = 1; return a })()": "a var declaration",
-    "(() => { while (s.b) return true })()": "a while statement",
-    "(() => { for (const x of s.xs) return true })()": "iterating over a list of unknown length",
+    "(() => { while (s.b); })()": "a loop that may not end",
     "(function down(n) { return n > 0 && down(n - 1) })(m.a)": "a path with more than 100 decisions",
   })
   let proofs: ReadonlyArray<Proof>
@@ -117,10 +154,12 @@ describe("code outside the subset", () => {
   })
 
   it.each(refused.map((entry, index) => [...entry, index] as const))(
-    "%s is refused, with its line",
+    "%s is refused, with its line and a rewrite",
     async (_, construct, index) => {
       const length = nodeProof("c", "").split("\n").length - 1
-      expect(await refusalOf(proofs.find(({ name }) => name === `c${index}`)!)).toMatchObject({
+      const [refusal] = await refusalsOf(proofs.find(({ name }) => name === `c${index}`)!)
+      expect(refusal?.message).toContain("cannot be translated; ")
+      expect(refusal).toMatchObject({
         message: expect.stringContaining(construct),
         within: "p receives M",
         place: { line: 3 + index * length },
@@ -132,6 +171,6 @@ describe("code outside the subset", () => {
     const [proof] = await proofsOf(
       nodeProof("a", "next(s, s.xs.map((x) => x === from ? setTimer('t') : cancelTimer('t')))"),
     )
-    expect(await refusalOf(proof!)).toMatchObject({ message: expect.stringContaining("timers in an unknown order") })
+    expect(await refusalsOf(proof!)).toMatchObject([{ message: expect.stringContaining("timers in an unknown order") }])
   })
 })

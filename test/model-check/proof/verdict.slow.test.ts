@@ -53,7 +53,11 @@ const counting = (up: string): string => `initial: { n: 0 }, inputs: { up: input
 const reasonOf = (result: ProofResult) => result.verdict === "refused" ? result.reason : proofText(result)
 
 describe("counting to a majority", () => {
-  it.each(["votes.length * 2 > voters.length", "votes.length > voters.length / 2"])(
+  it.each([
+    "votes.length * 2 > voters.length",
+    "votes.length > voters.length / 2",
+    "hasQuorum(majority(voters).phase1, votes)",
+  ])(
     "proves that an election has one leader: %s",
     async (threshold) => {
       expect(await resultFor(election({ threshold }))).toMatchObject({ verdict: "proved" })
@@ -68,7 +72,7 @@ describe("counting to a majority", () => {
 
   it("does not take half for a majority", async () => {
     const result = await resultFor(election({ threshold: "votes.length * 2 >= voters.length" }))
-    expect(reasonOf(result)).toContain("this comparison of a list's length")
+    expect(result).toMatchObject({ counterexample: { statement: "majority", values: { v: 2 } } })
   })
 })
 
@@ -184,6 +188,18 @@ describe("a mistake that would make a proof vacuous", () => {
     })
     expect(() => Effect.runSync(check(model()))).toThrow(`unknown message "Typo"`)
   })
+})
+
+it("reports the refusals of all handlers and statements, each with its line", async () => {
+  const up = `(s) => s.n > 0
+    ? next({ n: Date.now() })
+    : next({ n: s.n / 3 })`
+  const result = await resultFor(single(counter, counting(up), "s.n * s.n > 0"))
+  expect(result).toMatchObject({
+    source: { line: 6 },
+    more: [{ within: "a input up", source: { line: 7 } }, { within: "claim", source: { line: 8 } }],
+  })
+  expect(proofText(result)).toMatch(/the call of now.*storing a quotient.*a product of unknown numbers/s)
 })
 
 describe("the solver", () => {

@@ -1,0 +1,113 @@
+/**
+ * Concrete values as rows of cells, and back.
+ *
+ * @module
+ */
+import { encode } from "../../../src/model/values/encoding.ts"
+import { product, type Structure, type Tuple, type Value } from "../logic/structure.ts"
+import { isNameSort, mayBeMember } from "../logic/vocabulary.ts"
+import { normalKey } from "../symbolic/object.ts"
+import { addressesIn, fill, type Heap, type Template } from "../symbolic/template.ts"
+import { isPlainObject } from "../symbolic/value.ts"
+import { CollectionHeap, type HeapEntry } from "../translation/heap.ts"
+import type { Load } from "../translation/transition.ts"
+import { asSet } from "./snapshot.ts"
+
+/** A value without what the formulas abstract from: the order and the repetitions in its lists. */
+export const abstracted = (value: unknown): unknown => {
+  if (Array.isArray(value)) return asSet(value.map(abstracted))
+  if (!isPlainObject(value)) return value === 0 ? 0 : value
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, abstracted(field)]))
+}
+
+/** The cells of a snapshot. A relation lists the tuples that it holds. */
+export class Tables {
+  readonly #rows = new Map<string, Map<string, readonly [Tuple, Value]>>()
+  /** The addresses in each heap, by contents. */
+  readonly #addresses = new Map<Heap, Map<string, number>>()
+
+  put(symbol: string, args: Tuple, value: Value): void {
+    this.#rows.set(symbol, (this.#rows.get(symbol) ?? new Map()).set(args.join(), [args, value]))
+  }
+
+  get(symbol: string, args: Tuple): Value | undefined {
+    return this.#rows.get(symbol)?.get(args.join())?.[1]
+  }
+
+  tuples(symbol: string): ReadonlyArray<Tuple> {
+    return [...this.#rows.get(symbol)?.values() ?? []].filter(([, value]) => value === true).map(([args]) => args)
+  }
+
+  /** The contents of the holes, if a value has this template. Its collections are added to their heaps. */
+  match(template: Template, value: unknown): Tuple | undefined {
+    if (template.kind === "constant") return value === template.value ? [] : undefined
+    if (template.kind === "hole") {
+      const { heap, sort } = template
+      if (heap instanceof CollectionHeap) return this.#allocate(heap, value)
+      if (isNameSort(sort)) return typeof value === "string" && mayBeMember(sort, value) ? [value] : undefined
+      return typeof value === "number" ? [value] : undefined
+    }
+    if (!isPlainObject(value) || Object.keys(value).length !== template.fields.length) return undefined
+    const holes: Array<Value> = []
+    for (const [name, field] of template.fields) {
+      const own = Object.hasOwn(value, name) ? this.match(field, value[name]) : undefined
+      if (own === undefined) return undefined
+      holes.push(...own)
+    }
+    return holes
+  }
+
+  /** The relation or the column that holds a value. As in the translation, an object is a record wherever it can be. */
+  select<R extends { readonly template: Template }>(
+    options: ReadonlyArray<R>,
+    value: unknown,
+  ): readonly [R, Tuple] | undefined {
+    for (const option of options.toSorted((one, other) => addressesIn(other.template) - addressesIn(one.template))) {
+      const holes = this.match(option.template, value)
+      if (holes !== undefined) return [option, holes]
+    }
+    return undefined
+  }
+
+  #allocate(heap: CollectionHeap, collection: unknown): Tuple | undefined {
+    if (!(heap.isRecord ? isPlainObject(collection) : Array.isArray(collection))) return undefined
+    const rows = Object.entries(collection as object).map(([key, value]) =>
+      this.select(heap.columns.flat(), heap.isRecord ? { key: normalKey(key), value } : { key: value, value: null })
+    )
+    if (!rows.every((row) => row !== undefined)) return undefined
+    const [addresses, text] = [this.#addresses.get(heap) ?? new Map<string, number>(), encode(abstracted(collection))]
+    // Every unused address is empty, and the search for a witness tries 0 first.
+    const address = rows.length === 0 ? 0 : addresses.get(text) ?? addresses.size + 1
+    this.#addresses.set(heap, addresses.set(text, address))
+    for (const [{ has, values }, holes] of rows) {
+      const key = holes.slice(0, holes.length - values.length)
+      this.put(has.name, [address, ...key], true)
+      values.forEach(({ name }, index) => this.put(name, [address, ...key], holes[key.length + index]!))
+    }
+    return [address]
+  }
+
+  /** The integers that occur. */
+  numbers(): ReadonlyArray<number> {
+    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].flat(2)).filter((value) =>
+      typeof value === "number"
+    )
+  }
+}
+
+/** Reads the values of templates from a structure. Arrays come out as sorted sets. */
+export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
+  const load: Load = (template, holes) =>
+    fill(template, ({ heap }, index) => heap instanceof CollectionHeap ? contents(heap, holes[index]!) : holes[index])
+  const contents = ({ columns, isRecord }: CollectionHeap, address: Value): unknown => {
+    const entries = columns.flat().flatMap(({ has, template, values }) =>
+      (tuples(has.name) ?? product([[address], ...has.parameters.slice(1).map(({ name }) => elements(name))]))
+        .filter((row) => row[0] === address && value(has.name, row))
+        .map((row) => load(template, [...row.slice(1), ...values.map(({ name }) => value(name, row))]) as HeapEntry)
+    )
+    if (!isRecord) return asSet(entries.map(({ key }) => key))
+    const first = entries.filter((entry) => entry === entries.find(({ key }) => key === entry.key))
+    return Object.fromEntries(first.map((entry) => [entry.key, entry.value]))
+  }
+  return load
+}

@@ -1,0 +1,141 @@
+/**
+ * The methods of arrays and sets, on lists of unknown length.
+ *
+ * @module
+ */
+import { isEqual, isTruthy } from "./comparison.ts"
+import {
+  type Callback,
+  concatenate,
+  elementAt,
+  extentOf,
+  filter,
+  flat,
+  flatten,
+  includes,
+  indexOf,
+  isList,
+  lengthOf,
+  list,
+  map,
+  partsOf,
+  shuffled,
+  slice,
+  some,
+} from "./list.ts"
+import { COPY_FIRST, MUTATORS } from "./locals.ts"
+import { membersOfAll } from "./membership.ts"
+import { operate } from "./operators.ts"
+import { drop, elementAtEnd, sorted } from "./order.ts"
+import { branch, fail } from "./paths.ts"
+import { refuse } from "./refusal.ts"
+import { holesOf, instanceOf } from "./template.ts"
+import { ABSENT, opaque, type Part } from "./value.ts"
+
+type Parts = ReadonlyArray<Part>
+
+/** Whether a position is a constant near an end. Each step from the end costs a witness. */
+const isNear = (position: unknown): position is number =>
+  Number.isInteger(position) && Math.abs(position as number) <= 3
+
+/** `list[index]`. */
+export const indexed = (parts: Parts, index: unknown): unknown => {
+  if (extentOf(parts) !== undefined) return elementAt(parts, index)
+  if (isNear(index)) return index < 0 ? undefined : elementAtEnd(drop(parts, "first", index), "first")
+  return elementAt(parts, index)
+}
+
+const at = (parts: Parts, index: unknown): unknown => {
+  if (!operate("<", index, 0)) return indexed(parts, index)
+  return extentOf(parts) === undefined && isNear(index)
+    ? elementAtEnd(drop(parts, "last", -index - 1), "last")
+    : elementAt(parts, operate("+", lengthOf(parts), index))
+}
+
+const sliced = (parts: Parts, start: unknown = 0, end?: unknown): object => {
+  const trimsEnds = isNear(start) && start >= 0 && (end === undefined || (isNear(end) && end < 0))
+  return trimsEnds && (extentOf(parts) === undefined || end !== undefined)
+    ? list(drop(drop(parts, "first", start), "last", -(end as number | undefined ?? 0)))
+    : slice(parts, start, end)
+}
+
+const METHODS: {
+  readonly [method: string]: readonly [arity: number, (parts: Parts, ...args: ReadonlyArray<any>) => unknown]
+} = {
+  some: [1, some],
+  every: [1, (parts, test: Callback) => !some(parts, (...args) => !isTruthy(test(...args)))],
+  includes: [1, includes],
+  filter: [1, filter],
+  map: [1, (parts, change) => list(map(parts, change))],
+  flatMap: [1, (parts, change) => list(flat(map(parts, change)))],
+  flat: [0, (parts) => list(flat(parts))],
+  concat: [Infinity, (parts, ...others) => flatten([list(parts), ...others])],
+  toSorted: [1, (parts, compare) => list(sorted(parts, compare))],
+  find: [1, (parts, test) => elementAtEnd(partsOf(filter(parts, test)), "first")],
+  findLast: [1, (parts, test) => elementAtEnd(partsOf(filter(parts, test)), "last")],
+  at: [1, at],
+  indexOf: [1, indexOf],
+  slice: [2, sliced],
+}
+
+const REWRITES: { readonly [method: string]: string } = {
+  reduce: "use Math.max(...list), filter(…).length, flatMap, or toSorted((a, b) => a.key - b.key)[0]",
+  forEach: "use for…of",
+  findIndex: "use find or some",
+  ...Object.fromEntries(Array.from(MUTATORS, (method) => [method, COPY_FIRST])),
+}
+
+/** The way to do without an array method. */
+export const rewriteOf = (method: string): string | undefined =>
+  Object.hasOwn(REWRITES, method) ? REWRITES[method] : undefined
+
+/** Calls an array method on a list. */
+export const callOnList = (parts: Parts, method: string, args: ReadonlyArray<unknown>): unknown => {
+  if (!Object.hasOwn(METHODS, method)) {
+    refuse(
+      `${method} on a list of unknown length`,
+      rewriteOf(method) ?? `use one of: ${Object.keys(METHODS).join(", ")}`,
+    )
+  }
+  const [arity, implementation] = METHODS[method]!
+  if (args.length > arity) {
+    refuse(`${method} with ${args.length} argument${args.length === 1 ? "" : "s"}`, "omit the last")
+  }
+  return implementation(parts, ...args)
+}
+
+/** `new Set(elements)`. The order of insertion is not modelled. */
+export const setOf = (elements: unknown): object => {
+  const parts = shuffled(Array.from(membersOfAll(partsOf(elements), false).values(), ({ contains, template }): Part => {
+    if (template.kind === "struct") refuse("a Set of objects", "put their names or numbers into the Set")
+    return { sorts: holesOf(template), pick: (tuple) => branch(contains(tuple)) ? instanceOf(template, tuple) : ABSENT }
+  }))
+  return opaque({ kind: "set", parts }, (key) => key === "size" ? Reflect.get(list(parts), "length") : ABSENT)
+}
+
+/** A mutating method, as a pure function: returns the changed collection, and the result of the call. */
+export const mutated = (
+  collection: unknown,
+  method: string,
+  args: any,
+): readonly [changed: unknown, result: unknown] => {
+  const parts = partsOf(collection)
+  const returning = (changed: unknown) => [changed, changed] as const
+  const grown = (changed: object) => [changed, Reflect.get(changed, "length")] as const
+  switch (`${isList(collection) ? "Array" : "Set"}.${method}`) {
+    case "Array.push":
+      return grown(concatenate([collection, args]))
+    case "Array.unshift":
+      return grown(concatenate([args, collection]))
+    case "Array.shift":
+      return [Array.isArray(collection) ? collection.slice(1) : sliced(parts, 1), at(parts, 0)]
+    case "Array.pop":
+      return [Array.isArray(collection) ? collection.slice(0, -1) : sliced(parts, 0, -1), at(parts, -1)]
+    case "Set.add":
+      return returning(setOf(concatenate([collection, [args[0]]])))
+    case "Set.delete":
+      return [setOf(filter(parts, (element) => !isEqual(element, args[0]))), includes(parts, args[0])]
+    default:
+      return fail("it calls something that is not a function")
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Operations that depend on the order of a list without known positions. They compare the ranks of elements. The ranks
+ * of a stored list are arbitrary in each step, so a proof holds for every order of it.
+ *
+ * @module
+ */
+import { apply, FALSE, type Formula, not, or, truth } from "../logic/formula.ts"
+import { product } from "../logic/structure.ts"
+import { INT } from "../logic/vocabulary.ts"
+import { allEqual, type Callback, isEmpty, map, partsOf, rankOf, shuffled, some, someIn } from "./list.ts"
+import { operate } from "./operators.ts"
+import { branch, deferred, fail, quantify, unreachable } from "./paths.ts"
+import { ABSENT, integerOf, isArbitrary, isInteger, isPrimitive, operandOf, type Part, term, termOf } from "./value.ts"
+import { requireHandler, witness } from "./witness.ts"
+
+type Parts = ReadonlyArray<Part>
+type Variables = ReadonlyArray<Formula>
+
+/** An end of a list. */
+export type End = "first" | "last"
+
+/** Whether one rank is lower than another; nothing if that is unknown. */
+const isLower = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): boolean | undefined => {
+  for (const [index, key] of one.entries()) {
+    if (key === undefined || other[index] === undefined) return undefined
+    if (operate("<", key, other[index])) return true
+    if (index + 1 < one.length && operate(">", key, other[index])) return false
+  }
+  return false
+}
+
+/** The part and the variables of an element that satisfies `test`. There must be one. */
+const choose = (parts: Parts, test: (part: Part, own: Variables) => Formula): readonly [Part, Variables] => {
+  const isSought = (part: Part) => (own: Variables): Formula => part.pick(own) === ABSENT ? FALSE : test(part, own)
+  const part = parts.find((part) => part === parts.at(-1) || branch(quantify(part.sorts, isSought(part))))!
+  return [part, witness(part.sorts, isSought(part))]
+}
+
+const elementOf = ([part, variables]: readonly [Part, Variables]): unknown => {
+  const element = part.pick(variables)
+  return element === ABSENT ? unreachable() : element
+}
+
+/** The part and the variables of the element at one end; nothing if the list is empty. */
+const locate = (parts: Parts, end: End): readonly [Part, Variables] | undefined => {
+  requireHandler()
+  // A rank is that of the first occurrence.
+  if (end === "last") parts.forEach(({ requireDistinct }) => requireDistinct?.())
+  if (isEmpty(parts)) return undefined
+  const hasRival = (part: Part, own: Variables, outcome: false | undefined): Formula =>
+    or(...parts.map((other) =>
+      someIn(other, (_, variables) => {
+        if (other === part && branch(allEqual(own, variables))) return FALSE
+        const [one, rival] = [rankOf(part, own), rankOf(other, variables)]
+        return truth((end === "first" ? isLower(one, rival) : isLower(rival, one)) === outcome)
+      })
+    ))
+  if (branch(or(...parts.map((part) => someIn(part, (_, own) => hasRival(part, own, undefined)))))) {
+    fail(`it takes the ${end} of several elements whose order a proof does not know`)
+  }
+  return choose(parts, (part, own) => not(hasRival(part, own, false)))
+}
+
+/** The element at one end, or `undefined`. */
+export const elementAtEnd = (parts: Parts, end: End): unknown => {
+  const found = locate(parts, end)
+  return found && elementOf(found)
+}
+
+/** The list without `count` elements at one end. */
+export const drop = (parts: Parts, end: End, count: number): Parts => {
+  if (count === 0) return parts
+  parts.forEach(({ requireDistinct }) => requireDistinct?.())
+  const [found, own] = locate(parts, end) ?? []
+  const rest = parts.map((part): Part =>
+    part !== found ? part : {
+      ...part,
+      extent: undefined,
+      pick: (variables) => branch(allEqual(own!, variables)) ? ABSENT : part.pick(variables),
+    }
+  )
+  return drop(rest, end, count - 1)
+}
+
+/** The sort key of a comparator of the form `key(a) - key(b)` or its reverse. Any other gives an unknown order. */
+const sortKeyOf = (parts: Parts, compare: Callback): (element: unknown) => unknown => {
+  const difference = (one: unknown, other: unknown): Formula | undefined => termOf(compare(one, other))?.formula
+  const keyOf = (element: unknown): Formula => difference(element, element)?.operands[0] ?? FALSE
+  const sign = [1, -1].find((sign) =>
+    product([parts, parts]).map(([first, second]) =>
+      someIn(first!, (one) =>
+        someIn(second!, (other) => {
+          const keys = (sign > 0 ? [one, other] : [other, one]).map(keyOf)
+          return truth(difference(one, other)?.text !== apply("-", ...keys).text)
+        }))
+    ).every(({ text }) => text === FALSE.text)
+  )
+  return (element) => sign && operate("*", sign, term(INT, keyOf(element)))
+}
+
+/** `toSorted`, which is stable. Without a comparator it compares strings, so the order of numbers stays unknown. */
+export const sorted = (parts: Parts, compare?: Callback): Parts => {
+  const keyOf = compare === undefined
+    ? (element: unknown) =>
+      typeof element === "string" || (termOf(element) && !isInteger(element)) ? element : undefined
+    : sortKeyOf(parts, deferred(compare))
+  return shuffled(parts).map((part, index) => ({
+    ...part,
+    rank: (variables) => [keyOf(part.pick(variables)), ...rankOf(parts[index]!, variables)],
+  }))
+}
+
+/** The maximum (`>`) or the minimum (`<`) of a list of numbers. */
+export const extreme = (operator: "<" | ">", numbers: unknown): unknown => {
+  const native = operator === ">" ? Math.max : Math.min
+  if (Array.isArray(numbers)) {
+    if (numbers.every(isPrimitive)) return native(...numbers)
+    if (numbers.some(isArbitrary)) return numbers.find(isArbitrary)
+    for (const number of numbers) if (number !== Infinity && number !== -Infinity) operandOf(number)
+    return numbers.reduce((best, value) => operate(operator, value, best) ? value : best)
+  }
+  const parts = map(partsOf(numbers), (number) => term(INT, integerOf(number)))
+  if (isEmpty(parts)) return native()
+  return elementOf(
+    choose(parts, (part, own) => truth(!some(parts, (other) => operate(operator, other, part.pick(own))))),
+  )
+}

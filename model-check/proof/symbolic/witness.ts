@@ -1,0 +1,69 @@
+/**
+ * Witnesses: terms for values that are known only by a property, such as the first match in a list. Each is a Skolem
+ * function of the variables in scope, and the path assumes that it has the property.
+ *
+ * @module
+ */
+import { apply, binders, type Formula, occurrences, substitute, termsOf, type Variable } from "../logic/formula.ts"
+import { type Sort, Vocabulary } from "../logic/vocabulary.ts"
+import { assume, boundVariables, merge } from "./paths.ts"
+import { refuse } from "./refusal.ts"
+
+/** The handler that is being translated. */
+let handler: { readonly vocabulary: Vocabulary; readonly parameters: ReadonlyArray<Variable> } | undefined
+
+/** Runs `body`, the exploration of a handler with these parameters. Only such code may use witnesses. */
+export const withWitnesses = <A>(vocabulary: Vocabulary, parameters: ReadonlyArray<Variable>, body: () => A): A => {
+  handler = { vocabulary, parameters }
+  try {
+    return body()
+  } finally {
+    handler = undefined
+  }
+}
+
+/** Throws outside of a handler: the formula of a statement has no place for assumptions. */
+export const requireHandler = (): void => {
+  if (handler !== undefined) return
+  refuse(
+    "selecting an element of a list outside of a handler",
+    "use some or every: list.every((x) => !matches(x) || …)",
+  )
+}
+
+/** Renames the bound variables in the order of their occurrence, so that the text is the same at any depth. */
+const canonical = (text: string): string => {
+  const numbers = new Map<string, number>()
+  return text.replaceAll(/(?<=[ (])x\d+(?=[ )])/g, (name) => {
+    if (!numbers.has(name)) numbers.set(name, numbers.size)
+    return `x${numbers.get(name)}`
+  })
+}
+
+/** Values that satisfy `test`. For soundness some must exist on this path, and it must not matter which are taken. */
+export const witness = (
+  sorts: ReadonlyArray<Sort>,
+  test: (variables: ReadonlyArray<Formula>) => Formula,
+): ReadonlyArray<Formula> => {
+  requireHandler()
+  const { parameters, vocabulary } = handler!
+  const [variables, property] = merge(sorts, test)
+  const free = [...parameters, ...boundVariables()].filter(({ name }) => occurrences(property, name) > 0)
+  const text = canonical(`${binders(free)}${binders(variables)}${property.text}`)
+  const terms = variables.map((variable, index) => {
+    const key = `${index} ${text}`
+    const symbol = vocabulary.witnesses.get(key) ?? {
+      name: vocabulary.fresh("witness"),
+      parameters: free.map(({ sort }) => ({ name: sort })),
+      result: sorts[index]!,
+      free,
+      variables,
+      variable,
+      property,
+    }
+    vocabulary.witnesses.set(key, symbol)
+    return apply(symbol.name, ...termsOf(free))
+  })
+  assume(variables.reduce((formula, { name }, index) => substitute(formula, name, terms[index]!), property))
+  return terms
+}

@@ -1,0 +1,121 @@
+/**
+ * Records, and the arrays inside messages and other collections. Such a value is represented by an address, and its
+ * contents by uninterpreted functions of the address, which no step changes.
+ *
+ * This is sound because addresses can be interpreted as a numbering of all possible contents. So a handler that builds
+ * a collection may assume that it has an address.
+ *
+ * @module
+ */
+import { and, apply, FALSE, type Formula, not, or } from "../logic/formula.ts"
+import { BOOL, INT, type Sort } from "../logic/vocabulary.ts"
+import { allEqual, list, map, partsOf, shuffled, someIn } from "../symbolic/list.ts"
+import { membersOfAll } from "../symbolic/membership.ts"
+import { dictionary, entriesOf } from "../symbolic/object.ts"
+import { bind, branch } from "../symbolic/paths.ts"
+import { type Heap, type Heaps, holesOf, instanceOf, keyOf, split, type Template } from "../symbolic/template.ts"
+import { ABSENT, type Part } from "../symbolic/value.ts"
+import { witness } from "../symbolic/witness.ts"
+import type { Cell } from "./layout.ts"
+
+/** The entries of one template. An array is a set: its elements are keys, and have no values. */
+export interface Column {
+  /** The template of `{ key, value }`. */
+  readonly template: Template
+  readonly key: Template
+  /** Whether the collection at an address has such an entry, given the holes of the key. */
+  readonly has: Cell
+  /** The holes of the value, with the same parameters. */
+  readonly values: ReadonlyArray<Cell>
+}
+
+/** An entry of a record, or an element of an array. */
+export interface HeapEntry {
+  readonly key: unknown
+  readonly value: unknown
+}
+
+/** The parts of the state space that a heap uses. */
+export interface HeapContext {
+  readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
+  readonly heaps: Heaps
+  readonly noteStored: (template: Template) => void
+  readonly noteCounted: () => void
+}
+
+/** The arrays or the records of one place. */
+export class CollectionHeap implements Heap {
+  readonly name: string
+  readonly isRecord: boolean
+  /** Grouped by the template of the key. Within a group, the first column that has a key gives its value. */
+  columns: ReadonlyArray<ReadonlyArray<Column>> = []
+  #isCounted = false
+  readonly #context: HeapContext
+  readonly #addresses = new WeakMap<object, Formula>()
+
+  constructor(name: string, isRecord: boolean, context: HeapContext) {
+    this.name = name
+    this.isRecord = isRecord
+    this.#context = context
+  }
+
+  /** Takes over the discoveries so far. */
+  refresh(templates: ReadonlyArray<Template>, isCounted: boolean): void {
+    const columns = templates.map((template): Column => {
+      const [key, value] = (template as Extract<Template, { kind: "struct" }>).fields.map(([, field]) => field)
+      const cell = (result: Sort, name: unknown): Cell =>
+        this.#context.cell(`${this.name}.${keyOf(template)}.${name}`, [INT, ...holesOf(key!)], result)
+      return { template, key: key!, has: cell(BOOL, "has"), values: holesOf(value!).map(cell) }
+    })
+    this.columns = [...Map.groupBy(columns, ({ key }) => keyOf(key)).values()]
+    this.#isCounted = isCounted
+  }
+
+  at(address: Formula): object {
+    const parts = this.columns.map((group): Part => ({
+      sorts: holesOf(group[0]!.key),
+      pick: (holes) => {
+        const read = ({ name }: Cell): Formula => apply(name, address, ...holes)
+        const column = group.find(({ has }) => branch(read(has)))
+        if (column === undefined) return ABSENT
+        const { key, value } = instanceOf(column.template, [...holes, ...column.values.map(read)]) as HeapEntry
+        return this.isRecord ? [key, value] : key
+      },
+      ...!this.isRecord && { requireDistinct: this.#context.noteCounted },
+    }))
+    const collection = this.isRecord ? dictionary(parts) : list(shuffled(parts))
+    this.#addresses.set(collection, address)
+    return collection
+  }
+
+  addressOf(collection: unknown): Formula {
+    const known = this.#addresses.get(collection as object)
+    if (known !== undefined) return known
+    const { heaps, noteStored } = this.#context
+    const entries = this.isRecord
+      ? map(entriesOf(collection as object), (entry: any) => ({ key: entry[0], value: entry[1] }))
+      : map(partsOf(collection), (key) => ({ key, value: null }))
+    for (const { template } of membersOfAll(entries, this.#isCounted, heaps).values()) noteStored(template)
+    const someEntry = (column: Column, test: (holes: ReadonlyArray<Formula>) => Formula): Formula =>
+      or(...entries.map((part) =>
+        someIn(part, (entry) => {
+          const { holes, template } = split(entry, heaps)
+          return keyOf(template) === keyOf(column.template) ? test(holes) : FALSE
+        })
+      ))
+    const differs = (address: Formula, column: Column): Formula => {
+      const { has, values } = column
+      const sorts = holesOf(column.key)
+      const lacks = someEntry(column, (holes) => {
+        const read = ({ name }: Cell): Formula => apply(name, address, ...holes.slice(0, sorts.length))
+        return not(and(read(has), allEqual(values.map(read), holes.slice(sorts.length))))
+      })
+      const exceeds = bind(
+        sorts,
+        (key) => and(apply(has.name, address, ...key), not(someEntry(column, (holes) => allEqual(key, holes)))),
+      )
+      return or(lacks, exceeds)
+    }
+    return witness([INT], ([address]) => not(or(...this.columns.flat().map((column) => differs(address!, column)))))[0]!
+  }
+}
