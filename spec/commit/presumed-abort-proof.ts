@@ -11,6 +11,7 @@ import { presumedAbortProcesses } from "../../src/commit/presumed-abort.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { decisionGhosts } from "./presumed-abort.ts"
+import { replied } from "./replies-ghost.ts"
 
 /**
  * The proof that presumed abort is safe for any number of participants.
@@ -26,13 +27,14 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
       any.budget("maxDecisionRequests"),
       any.budget("maxAnnouncements"),
     ),
-    ghosts: { decision, vote },
+    ghosts: { decision, replied, vote },
   })
   type View = ViewOf<typeof always>
   type Participant = (typeof participants)[number]
 
   const hasCommitted = (s: View) => s.state("coordinator").commitRecord !== null
   const isVoting = (s: View) => s.state("coordinator").phase === "voting"
+  const isReplied = (s: View, outcome: "committed" | "aborted") => s.ghost("coordinator", "replied").includes(outcome)
   const someoneCommitted = (s: View) => participants.some((p) => s.ghost(p, "decision") === "committed")
   const yesVoters = (s: View, test: (p: Participant) => boolean) =>
     participants.every((p) => s.ghost(p, "vote") !== "yes" || test(p))
@@ -56,6 +58,21 @@ export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", 
         participants.every((p) =>
           s.ghost(p, "decision") === "none" || t.ghost(p, "decision") === s.ghost(p, "decision")
         ),
+    ),
+    truthful: always(
+      "The client never receives both outcomes, and no participant with updates contradicts the reply.",
+      (s) =>
+        !(isReplied(s, "aborted") && (isReplied(s, "committed") || someoneCommitted(s))) &&
+        (!isReplied(s, "committed") ||
+          participants.every((p) => s.ghost(p, "decision") !== "aborted" || s.ghost(p, "vote") === "readOnly")),
+    ),
+    repliesAreDecided: lemma(
+      "The coordinator replies after the vote: committed only with its record or if all only read, aborted only without.",
+      (s) => {
+        if (isReplied(s, "aborted")) return !isVoting(s) && !hasCommitted(s) && !isReplied(s, "committed")
+        return !isReplied(s, "committed") ||
+          (!isVoting(s) && (hasCommitted(s) || participants.every((p) => s.ghost(p, "vote") === "readOnly")))
+      },
     ),
     recordsAreTrue: lemma(
       "A participant's records agree with its vote and its decision.",

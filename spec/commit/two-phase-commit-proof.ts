@@ -9,6 +9,7 @@
 import { twoPhaseCommitProcesses } from "../../src/commit/two-phase-commit.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
+import { replied } from "./replies-ghost.ts"
 
 /**
  * The proof that two-phase commit is safe for any number of participants.
@@ -19,10 +20,12 @@ export const twoPhaseCommitProof: Proof = proof({ name: "commit/two-phase-commit
   const participants = any.names("p", "participants")
   const { always, lemma, step } = any.system({
     processes: twoPhaseCommitProcesses(participants, any.budget("maxDecisionRequests")),
+    ghosts: { replied },
   })
   type View = ViewOf<typeof always>
 
   const isUndecided = (s: View) => !s.state("coordinator").committed && !s.state("coordinator").aborted
+  const isReplied = (s: View, outcome: "committed" | "aborted") => s.ghost("coordinator", "replied").includes(outcome)
   const someone = (s: View, decision: "committed" | "aborted") =>
     participants.some((p) => s.state(p).decision === decision)
   /** The coordinator can never commit. */
@@ -44,6 +47,16 @@ export const twoPhaseCommitProof: Proof = proof({ name: "commit/two-phase-commit
       (s, t) =>
         participants.every((p) => s.state(p).decision === "none" || t.state(p).decision === s.state(p).decision),
     ),
+    truthful: always(
+      "The client never receives both outcomes, and no participant contradicts the reply.",
+      (s) =>
+        !(isReplied(s, "committed") && (isReplied(s, "aborted") || someone(s, "aborted"))) &&
+        !(isReplied(s, "aborted") && someone(s, "committed")),
+    ),
+    repliesAreDecided: lemma("The coordinator replies only with its own decision.", (s) => {
+      const { aborted, committed } = s.state("coordinator")
+      return (committed || !isReplied(s, "committed")) && ((aborted && !committed) || !isReplied(s, "aborted"))
+    }),
     yesIsLogged: lemma(
       "A participant that has sent a yes has logged it.",
       (s) => participants.every((p) => s.sent("Yes", { from: p }).length === 0 || s.state(p).vote === "yes"),

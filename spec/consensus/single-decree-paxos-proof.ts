@@ -57,6 +57,13 @@ export const singleDecreePaxosProof: Proof = proof(
             )
           ),
       ),
+      validity: always(
+        "A proposer decides only the value of some proposer.",
+        (s) =>
+          proposers.every((p) =>
+            s.state(p).decided === null || proposers.some((q) => proposal(q) === s.state(p).decided)
+          ),
+      ),
       decidedIsChosen: always(
         "A proposer decides only a value for which a quorum has voted in one ballot.",
         (s) =>
@@ -67,6 +74,10 @@ export const singleDecreePaxosProof: Proof = proof(
               quorums.phase2.some((quorum) => quorum.every((a) => hasVoted(s, a, ballot)))
             )
           ),
+      ),
+      proposalsAreValid: lemma(
+        "Each proposal has the value of some proposer.",
+        (s) => s.sent("Accept").every(({ value }) => proposers.some((p) => proposal(p) === value)),
       ),
       ballotsAreOwn: lemma(
         "A proposer leads only its own ballots, and none above the highest that it knows.",
