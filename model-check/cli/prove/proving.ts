@@ -65,6 +65,7 @@ export const proveTargets = Effect.fnUntraced(function*(
   const console = yield* Console.Console
   const proofs = new Set<Proof>()
   const results: Array<ProofResult> = []
+  const errors: Array<string> = []
   const onResult = (result: ProofResult): void => {
     results.push(result)
     if (!json) console.log(`${proofText(result)}\n`)
@@ -72,16 +73,31 @@ export const proveTargets = Effect.fnUntraced(function*(
   const proving = Effect.gen(function*() {
     const sources = targets.map((target) => isPathLike(target) ? proofsOfFile(target) : proofsOfSuite(target))
     for (const proof of targets.length === 0 ? yield* shipped : (yield* Effect.all(sources)).flat()) proofs.add(proof)
-    yield* proveAll([...proofs], options, { loader: LOADER, onResult })
-      .pipe(Effect.mapError(({ message }) => new UsageError(message)))
+    // After an error the solver may be unusable, so the remaining proofs get a new thread.
+    while (results.length + errors.length < proofs.size) {
+      yield* proveAll([...proofs].slice(results.length + errors.length), options, { loader: LOADER, onResult })
+        .pipe(Effect.catch(({ message }) => Effect.sync(() => errors.push(message))))
+    }
   })
   const isInterrupted = yield* Effect.raceFirst(Effect.as(interrupt, true), Effect.as(proving, false))
+  const failure = new UsageError([...new Set(errors)].join("\n"))
+  if (errors.length > 0 && results.length === 0) return yield* failure
   const proved = results.filter(({ verdict }) => verdict === "proved").length
   console.log(
     json
-      ? JSON.stringify({ format: FORMAT, proofs: results, ...(isInterrupted && { interrupted: true }) }, null, 2)
+      ? JSON.stringify(
+        {
+          format: FORMAT,
+          proofs: results,
+          ...(errors.length > 0 && { errors }),
+          ...(isInterrupted && { interrupted: true }),
+        },
+        null,
+        2,
+      )
       : `${proved} of ${proofs.size} proved${isInterrupted ? "; interrupted" : ""}`,
   )
+  if (errors.length > 0) return yield* failure
   if (isInterrupted) process.exitCode = ExitStatus.notCarriedOut
   else if (proved < results.length) process.exitCode = ExitStatus.notAsExpected
 })

@@ -41,7 +41,12 @@ export const relocated = (path: string, text: string, beside: ReadonlyArray<stri
 /** The imports that a written proof may need, on one line. */
 export const IMPORTS = [
   `import { Match, pipe, Schema } from "${import.meta.resolve("effect")}"`,
-  ...Object.entries({ named: "blueprint", machine: "machine", "defer, ignore": "process", proof: "proof" })
+  ...Object.entries({
+    named: "blueprint",
+    machine: "process/machine",
+    "defer, ignore": "process/process",
+    proof: "proof/proof",
+  })
     .map(([names, file]) => `import { ${names} } from "${ROOT.href}src/system/${file}.ts"`),
   `import { hasQuorum, majority } from "${ROOT.href}src/consensus/quorum-system.ts"`,
   `import { range } from "${ROOT.href}src/model/variables/domain.ts"`,
