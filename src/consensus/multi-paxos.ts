@@ -53,8 +53,8 @@
  *
  * No process waits for the notification that an entry is chosen, or for the other servers to log it. The leader writes
  * its own vote before sending the proposal, although it could do both concurrently. The log is forced even though a
- * quorum has voted, so that a recovering server need not ask which entries are chosen. An acknowledged heartbeat
- * costs 3 (*n* − 1) messages, and the election timeout must exceed its period plus a round trip. A plain one repeats the
+ * quorum has voted, so that a recovering server need not ask which entries are chosen. An acknowledged heartbeat costs
+ * 3 (*n* − 1) messages, and the election timeout must exceed its period plus a round trip. A plain one repeats the
  * whole log.
  *
  * **Not implemented** are several features of production systems (Chandra, Griesemer and Redstone, *Paxos made live*,
@@ -67,8 +67,8 @@
  * - *pipelining and batching*: concurrent requests from one client, or several requests in one slot.
  *
  * **The exhaustively checked configurations** are small: three servers (two where a request must appear twice in the
- * log, five with up to two leaders), with up to three candidacies, two clients and two requests. They allow one crash of a
- * server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
+ * log, five with up to two leaders), with up to three candidacies, two clients and two requests. They allow one crash
+ * of a server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
  * duplication; on unordered or FIFO channels. Fuzzing covers five servers, three leaders, three clients and four
  * crashes.
  *

@@ -1,5 +1,6 @@
 /**
- * Operations that throw. A replica cannot skip a committed operation or stop at it, so the exception becomes its result.
+ * Operations that throw. A replica cannot skip a committed operation or stop at it, so the exception becomes its
+ * result.
  *
  * @module
  */

@@ -120,16 +120,32 @@ export const serviceClient = (
 
   const rules = process({
     initial: { view: first, asked: null, waiting: false },
+    /** Continue the sequence numbers above `reserved`. */
     restart: (state) => next(session.restarted(state)),
     inputs: {
+      /**
+       * Unless `waiting`, send a `Request` with the next sequence number, raising `reserved` if necessary. If sessions
+       * expire and none is open, first send a probe: a `Request` numbered 0.
+       */
       ask: input({ operation: operations }, (state, { operation }) => {
         const invoked = session.invoked(state, operation)
         return invoked === undefined ? ignore : transmit(invoked)
       }),
     },
     receive: {
+      /**
+       * If it answers the outstanding request, return the result. After a probe, send the operation with a number above
+       * `sequence`.
+       */
       Response: (state, response) => perform(session.responded(state, response)),
-      ...expires && { SessionExpired: (state, expiry) => perform(session.expired(state, expiry)) },
+      ...expires && {
+        /**
+         * After a probe, send the operation with a number above `upTo` and `highest`. Otherwise, if the outstanding
+         * request's number is at most `upTo`, return `SessionExpired`.
+         */
+        SessionExpired: (state, expiry) => perform(session.expired(state, expiry)),
+      },
+      /** If the view is newer, store it, and send any outstanding request again. */
       NewView: (state, { view }) => view.number <= state.view.number ? ignore : transmit({ ...state, view }),
     },
   })

@@ -117,6 +117,7 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   return process({
     initial: { asked: 0 },
     inputs: {
+      /** Send `Promote` to the manager. */
       promote: input(
         { server: servers },
         ({ asked }, { server }) =>

@@ -11,6 +11,7 @@ import { nextView, ReplicaView, ViewMessage } from "./view.ts"
 
 /** The durable state of a process that decides views. */
 export const viewKeeperFields = {
+  /** The current view. */
   view: ReplicaView,
   /** Present while the first member must be replaced, and the others have been asked whether they have the state. */
   vacancy: Schema.optionalKey(Schema.Struct({
@@ -64,10 +65,16 @@ export const viewChanges = ({ install, successors }: {
     inquire,
     receive: {
       // A server that asks in an earlier view learns of the current one, and asks again.
+      /**
+       * If `view` is current, announce the next view with the sender as its last member. If no other member is known to
+       * have the state, keep the request in `vacancy` instead, and send `StateQuery` to the successors.
+       */
       Join: (state: State, join: Message<"Join">, { from }: MessageContext) =>
         join.view === state.view.number ? admit(state, from, join) : ignore,
+      /** If `view` is current, mark all members `complete`, and serve any `Join` in `vacancy`. */
       Complete: (state: State, { view }: Message<"Complete">) =>
         view === state.view.number ? completed(state, state.view.members) : ignore,
+      /** If `view` is current, mark the sender `complete`, and serve any `Join` in `vacancy`. */
       HasState: (state: State, { view }: Message<"HasState">, { from }: MessageContext) => {
         const { complete, members, number } = state.view
         if (view !== number || complete.includes(from)) return ignore

@@ -88,8 +88,13 @@ export const viewService = (definition: {
 
   return process({
     initial: { view: first },
+    /** Start monitoring every member. */
     start: (state) => next(state, state.view.members.map((name) => setTimer(name))),
     receive,
+    /**
+     * Announce the next view without the suspected server. If no other member is known to have the state, send
+     * `StateQuery` to its successors instead, and keep monitoring it.
+     */
     timers: Object.fromEntries(servers.map((name) => [name, suspect(name)])),
   })
 }

@@ -33,6 +33,11 @@ export const acceptor = (negativeAnswers: boolean, batchBytes: number): MachineR
 
   return {
     receive: {
+      /**
+       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless a vote has this ballot,
+       * reply `Promise` with the votes from `slot` on. If these exceed `batchBytes`, reply `PartialPromise` with the
+       * first batch instead.
+       */
       Prepare: (state, { ballot, slot }, { from }) => {
         if (ballot < state.promised) return nack(state, from)
         const after = { ...state, promised: ballot }
@@ -47,6 +52,10 @@ export const acceptor = (negativeAnswers: boolean, batchBytes: number): MachineR
           send(from, { _tag: "PartialPromise", ballot, votes: batch, slot: votes[batch.length]!.slot }),
         )
       },
+      /**
+       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, record the vote, and reply
+       * `Accepted`.
+       */
       Accept: (state, { ballot, entry, slot }, { from }) =>
         ballot < state.promised ? nack(state, from) : next(
           { ...state, promised: ballot, votes: withVotes(state.votes, [{ slot, ballot, entry }]) },

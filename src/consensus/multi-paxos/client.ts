@@ -68,11 +68,14 @@ export const multiPaxosClient = (definition: {
   /** Sends a request to the servers, for the first time or as a retry. */
   const transmit = (state: State, asked: NonNullable<State["asked"]>) =>
     next({ ...state, asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
+
+  /** If there is a last request, broadcast it again, and set the timer `retry`. */
   const retransmit = (state: State) => state.asked === null ? ignore : transmit(state, state.asked)
 
   const rules = process({
     initial: { asked: null, waiting: false },
     receive: {
+      /** If it answers the outstanding request, cancel the timer `retry`, and return the result. */
       Response: (state, { result, sequence }) =>
         state.waiting && state.asked?.sequence === sequence
           ? next({ ...state, waiting: false }, cancelTimer("retry"), reply(result))
@@ -81,6 +84,7 @@ export const multiPaxosClient = (definition: {
     timers: { retry: retransmit },
     restart: retransmit,
     inputs: {
+      /** Unless `waiting`, store a `Request` with the next sequence number, broadcast it, and set the timer `retry`. */
       ask: input({ operation: operations }, (state, { operation }) => {
         const { asked, floor = 0, waiting } = state
         const sequence = (asked?.sequence ?? floor) + 1

@@ -28,7 +28,10 @@ export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, peers }: {
   readonly batchBytes: number
 }): MachineRole<typeof server> => ({
   timers: {
-    /** A leader or candidate asks its peers what they lack, or with plain heartbeats repeats all its messages. */
+    /**
+     * As a leader or candidate, broadcast `Heartbeat`, and set the timer again. With plain heartbeats, broadcast
+     * `Prepare` instead, and as the leader also every open `Accept` and `Chosen` for the whole log.
+     */
     heartbeat: (state) => {
       const { log, role } = state
       if (role._tag === "Follower") return ignore
@@ -47,12 +50,15 @@ export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, peers }: {
     },
   },
   receive: {
-    /** A server reports the part of the sender's log that it lacks, and leaves its election timer running. */
+    /** Reply `HeartbeatAck` with the slots below `chosen` that `log` lacks. Leave the timer `election` running. */
     Heartbeat: (state, { chosen }, { from }) => {
       const start = state.log.length
       return next(state, send(from, { _tag: "HeartbeatAck", ...start < chosen && { missing: { start, end: chosen } } }))
     },
-    /** A leader or candidate repeats its `Prepare`, and a leader a batch of the proposals and entries that the peer lacks. */
+    /**
+     * As a leader or candidate, repeat `Prepare` to the sender. As the leader, also send a batch of `Accept` for the
+     * proposals that lack its vote, and a batch of `Chosen` for the `missing` slots.
+     */
     HeartbeatAck: (state, { missing }, { from }) => {
       const { log, role } = state
       if (role._tag === "Follower") return ignore

@@ -88,19 +88,23 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
     )
   }
 
-  /** A `Prepare` or `Accept` in an acceptable ballot shows that its sender leads, or soon may. */
+  /** If `ballot ≥ promised`, become a follower, and reset the timer `election`. */
   const followIfCurrent = (state: State, { ballot }: { readonly ballot: number }) =>
     ballot < state.promised ? ignore : follow(state)
 
   return {
+    /** Set the timer `election`. */
     start: resetElectionTimer,
     receive: {
       Prepare: followIfCurrent,
       Accept: followIfCurrent,
-      /** A preempted server abandons its ballot and promises the higher one, so that its next ballot exceeds it. */
+      /** As a leader or candidate, if `ballot > promised`, set `promised` to it, and become a follower. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
-      /** Only a leader takes requests. */
+      /**
+       * As the leader, if this is the client's last applied request, repeat the `Response`. If it is newer and not yet
+       * proposed, vote for it in the next free slot, and broadcast `Accept`.
+       */
       Request: (state, { operation, sequence }, { from: client }) => {
         const { role } = state
         const last = state.applied.answers[client]?.sequence ?? 0
@@ -112,13 +116,21 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
         const slot = maximum([state.log.length, ...underway.map((choice) => choice.slot + 1)])
         return propose(state, [{ slot, entry }])
       },
+      /**
+       * As the candidate of `ballot`, count the sender, and keep the highest vote in each slot. With a phase 1 quorum,
+       * become the leader. In each undecided slot up to the last reported one, propose the entry of that vote, or
+       * `Noop`.
+       */
       Promise: (state, { ballot, votes }, { from }) => {
         const { role } = state
         if (role._tag !== "Candidate" || role.ballot !== ballot || role.promised.includes(from)) return ignore
         const promised = [...role.promised, from].toSorted()
         return lead({ ...state, role: { ...role, promised, votes: withVotes(role.votes, votes) } })
       },
-      /** A candidate records a batch of votes and requests the next one, without counting the promise yet. */
+      /**
+       * As the candidate of `ballot`, if the batch is new, keep the highest vote in each slot, reply `Prepare` from
+       * `slot` on, and reset the timer `election`. Do not count the sender yet.
+       */
       PartialPromise: (state, { ballot, slot, votes }, { from }) => {
         const { role } = state
         if (role._tag !== "Candidate" || role.ballot !== ballot || slot <= (role.reportedBelow?.[from] ?? 0)) {
@@ -134,6 +146,10 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
           resetElectionTimer,
         )
       },
+      /**
+       * As the leader of `ballot`, count the vote. With a phase 2 quorum, broadcast `Chosen`, apply the chosen entries
+       * in slot order, and send each `Response`.
+       */
       Accepted: (state, { ballot, slot }, { from }) => {
         const { role } = state
         if (role._tag !== "Leader" || role.ballot !== ballot) return ignore
@@ -148,6 +164,10 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
       },
     },
     timers: {
+      /**
+       * Become the candidate of this server's lowest ballot above `promised`, promise it, broadcast `Prepare`, and set
+       * both timers. With acknowledged heartbeats and nacks, a candidate only resets this timer.
+       */
       election: (state) => {
         // A candidate that cannot receive would otherwise preempt the leader on every timeout.
         if (keepsBallot && state.role._tag === "Candidate") return resetElectionTimer(state)

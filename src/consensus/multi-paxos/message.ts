@@ -49,11 +49,11 @@ export const LogMessage = Schema.TaggedUnion({
   Request: { sequence: Schema.Int, operation: Schema.Json },
   /** The response to the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-  /** Phase 1a, for this slot and all later ones. Of earlier slots, the candidate has the outcome or this peer's votes. */
+  /** Phase 1a, from this slot on. For earlier slots, the candidate has the outcome or the receiver's votes. */
   Prepare: { ballot: Schema.Int, slot: Schema.Int },
   /** Phase 1b: a server promises, and reports its latest vote in each of these slots. */
   Promise: { ballot: Schema.Int, votes: Schema.Array(SlotVote) },
-  /** Phase 1b, if the votes exceed one batch: those below `slot`. The candidate requests the others with a `Prepare`. */
+  /** Phase 1b, if the votes exceed one batch: those below `slot`. Another `Prepare` requests the rest. */
   PartialPromise: { ballot: Schema.Int, votes: Schema.Array(SlotVote), slot: Schema.Int },
   /** Phase 2a, for one slot. */
   Accept: { ballot: Schema.Int, slot: Schema.Int, entry: LogEntry },

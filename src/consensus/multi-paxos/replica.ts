@@ -86,9 +86,13 @@ export const learn = (
 /** The replica role of a server. */
 export const replica = (object: SequentialObject<any, any, any>): MachineRole<typeof server> => ({
   receive: {
+    /**
+     * If the slot is new, add it to `ahead`. Move the entries that follow `log` without a gap into it, and apply those
+     * that are not duplicates.
+     */
     Chosen: (state, { entry, slot }) => isKnown(state, slot) ? ignore : learn(object, state, [{ slot, entry }]),
   },
-  /** The object is volatile, so it is rebuilt by replaying the log. */
+  /** Rebuild `applied` by replaying `log`. */
   restart: (state) =>
     next({
       ...state,

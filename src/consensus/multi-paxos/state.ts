@@ -56,9 +56,11 @@ export const server = machine({
     log: Schema.Array(LogEntry),
   },
   volatile: {
+    /** Follower, candidate or leader. */
     role: Role,
     /** Chosen entries that cannot be applied yet, because of a gap before them. */
     ahead: Schema.Array(ChosenEntry),
+    /** The object after all entries of `log`, and each client's last response. */
     applied: Applied,
   },
   messages: LogMessage,

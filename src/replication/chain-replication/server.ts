@@ -165,9 +165,15 @@ export const chainServer = (
   const isMember = first.members.includes(self)
   return process({
     initial: { view: first, sessions: isMember ? noSessions(object, maxSessions) : null, count: 0, sent: [] },
+    /** Outside the first view, send `Join`. */
     start: (state) => isMember ? next(state) : join(state, first),
+    /** Increment `incarnation`, and send `Join`. */
     restart: ({ incarnation = 0, view }) => join({ incarnation: incarnation + 1 }, view),
     receive: {
+      /**
+       * Defer it if `view` is newer. At the head, treat an update as the next `Update`. Respond to a read if `sent` is
+       * empty, and otherwise send `VersionQuery` to the tail.
+       */
       Request: (state, { operation, sequence, view }, { from: client }) => {
         if (view > state.view.number) return defer
         const { sent, sessions } = state
@@ -184,6 +190,10 @@ export const chainServer = (
             : send(state.view.members.at(-1)!, { _tag: "VersionQuery", view: state.view.number, query: request }),
         )
       },
+      /**
+       * If it is the next update of the current view, append it to `sent`, and forward it. At the tail, apply it
+       * instead, respond to the client, and send `Acknowledge`. Defer a later update or view.
+       */
       Update: (state, { count, update, view }) =>
         inView(state, view, (sessions) => {
           const last = state.count + state.sent.length
@@ -191,12 +201,22 @@ export const chainServer = (
           if (count > last + 1) return defer
           return count <= last ? ignore : append(state, sessions, update)
         }),
+      /**
+       * In the current view, if `count` is new, apply the updates up to it, drop them from `sent`, and forward the
+       * message to the predecessor. Defer a later view.
+       */
       Acknowledge: (state, { count, view }) =>
         inView(state, view, (sessions) => count <= state.count ? ignore : acknowledged(state, sessions, count)),
+      /** In the current view, reply `Version` with `count`. Defer a later view. */
       VersionQuery: (state, { query, view }, { from }) =>
         inView(state, view, () => next(state, send(from, { _tag: "Version", view, count: state.count, query }))),
+      /** In the current view, respond to the read from the state after `count` updates. Defer a later view. */
       Version: (state, { count, query, view }) =>
         inView(state, view, (sessions) => next(state, read(stateAfter(state, sessions, count), query))),
+      /**
+       * If the view is newer, enter it as for `NewView`. Without a state, first adopt `sessions` and `count`; if this
+       * incarnation is not a member, send `Join` instead.
+       */
       History: (state, { count, sessions, view }) => {
         if (view.number <= state.view.number) return ignore
         // A server that has a state keeps it: it may have served reads from it.
@@ -208,10 +228,16 @@ export const chainServer = (
           (after) => next(after, queried === undefined ? [] : send(views, { _tag: "HasState", view: queried })),
         )
       },
+      /** Reply `HasState`. Without a state, record the query in `queried`, and reply when the state arrives. */
       StateQuery: (state, { view }) =>
         state.sessions === null
           ? next({ ...state, queried: Math.max(view, state.queried ?? 0) })
           : next(state, send(views, { _tag: "HasState", view })),
+      /**
+       * If the view is newer, enter it: repeat `Acknowledge`, send `History` to a successor that may lack the state,
+       * and resend `sent`. As the tail, commit `sent`, and if new send `Complete`. As a new member without a state,
+       * wait for `History`. If excluded or wrongly believed to have the state, discard everything, and send `Join`.
+       */
       NewView: (state, { view }) => {
         if (view.number <= state.view.number) return ignore
         const { sessions } = state

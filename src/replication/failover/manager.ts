@@ -73,12 +73,17 @@ export const failoverManager = (definition: {
   return process({
     initial: { view: first },
     receive: {
+      /**
+       * If `view` is current, announce the next view, led by the sender and excluding `without`. Otherwise reply
+       * `NewView` with the current one.
+       */
       Lead: (state, { view, without }, { from }) => {
         if (view !== state.view.number && comparesViews) {
           return tellsRefused ? next(state, send(from, { _tag: "NewView", view: state.view })) : ignore
         }
         return change(ledBy(from, state, without), null, state.view)
       },
+      /** If `server` is a replica that has the state, send `HandOver` to the primary. */
       Promote: (state, { server }) => {
         const { complete, members: [primary], number } = state.view
         if (server === primary || (leadsWithState && !complete.includes(server))) return ignore

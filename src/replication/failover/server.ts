@@ -113,21 +113,30 @@ export const failoverServer = (
 
   return process({
     initial: start.state,
+    /** As the primary, monitor the replicas; as a replica, the primary; otherwise send `Join`. Start the heartbeats. */
     start: () => andThen(start, watch, beat),
+    /** Send `Join`, and start the heartbeats. */
     restart: (state, context) => andThen(restart(state, context), beat),
     receive: {
       ...inherited,
+      /** As in primary-backup: apply it, send `Copy`, and respond once all replicas have confirmed. */
       Request: (state, request, context) => {
         const reaction = receive["Request"]!(state, request, context)
         return enabled.waitsForCopies ? reaction : andThen(reaction, (state) => respondImmediately(state, context.from))
       },
+      /** As in primary-backup: apply the next request of the current view, and reply `Copied`. */
       Copy: (state, copy, context) =>
         copy.view < state.view.number && !enabled.fences
           ? next(state, send(context.from, { _tag: "Copied", view: copy.view, count: copy.count }))
           : receive["Copy"]!(state, copy, context),
       // The manager may already have announced this view, so a state transfer for the current view is accepted too.
+      /** Unless the view is older, adopt it with `sessions` and `count`, reply `Copied`, and monitor its primary. */
       State: (state, transfer, context) =>
         inherited["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, transfer, context),
+      /**
+       * As a replica with a state, adopt a newer view, and monitor its primary. As a joining member, wait for `State`.
+       * Otherwise lead the view or send `Join`, as in primary-backup.
+       */
       NewView: (state, announcement, context) => {
         const { view } = announcement
         // It has been a member throughout, or a view without it would have arrived first. So it has every acknowledged
@@ -142,9 +151,11 @@ export const failoverServer = (
         return inherited["NewView"]!(state, announcement, context)
       },
       ...heartbeat !== undefined && {
+        /** If the sender is monitored, reset its timer. */
         Heartbeat: (state: State, _: unknown, { from }: MessageContext) =>
           watches(state, from) ? next(state, setTimer(from, heartbeat.timeout)) : ignore,
       },
+      /** As the primary, become a replica of `to`, and send it `TakeOver`. */
       HandOver: (state, { to, view }) => {
         if (!isPrimary(state)) return ignore
         // From now on it is a replica, and serves no requests.
@@ -154,9 +165,11 @@ export const failoverServer = (
           watch,
         )
       },
+      /** If `view` is current, send `Lead` to the manager. */
       TakeOver: (state, { view }) => view === state.view.number ? lead(state, null) : ignore,
     },
     timers: {
+      /** Send `Lead` to the manager, asking for a view without the suspected server. */
       ...Object.fromEntries(others.map((name) => [name, suspect(name)])),
       ...heartbeat !== undefined && { beat },
     },

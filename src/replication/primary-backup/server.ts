@@ -99,10 +99,16 @@ export const primaryBackupServer = (
       sessions: noSessions(object, maxSessions),
       copied: Object.fromEntries(first.members[0] === self ? first.members.slice(1).map((name) => [name, 0]) : []),
     },
+    /** Outside the first view, send `Join`. */
     start: (state) => first.members.includes(self) ? next(state) : join(first),
     // The crash has erased the state.
+    /** Send `Join`, and take no part until a `State` arrives. */
     restart: ({ view }) => join(view),
     receive: {
+      /**
+       * Defer it if `view` is newer. As the primary, unless it is a duplicate, apply it, increment `count`, and send
+       * `Copy` to the backups. Respond once all have confirmed `count`.
+       */
       Request: (state, { operation, sequence, view }, { from: client }) => {
         // The client learned of that view before this server did.
         if (view > state.view.number) return defer
@@ -122,6 +128,10 @@ export const primaryBackupServer = (
           broadcast(backupsOf(state), { _tag: "Copy", view: state.view.number, count, request }),
         )
       },
+      /**
+       * If `view` is current, record `count`, and respond to the requests that all backups have confirmed. Once all new
+       * members have confirmed the state, send `Complete`.
+       */
       Copied: (state, { count, view }, { from: backup }) => {
         const { sessions } = state
         if (sessions === null || view !== state.view.number) return ignore
@@ -134,6 +144,9 @@ export const primaryBackupServer = (
           send(views, { _tag: "Complete", view }),
         ])
       },
+      /**
+       * If the view is newer, adopt it with `sessions` and `count`, and reply `Copied`. If `queried`, send `HasState`.
+       */
       State: (state, { count, sessions, view }, { from: primary }) =>
         view.number <= state.view.number
           ? ignore
@@ -143,10 +156,12 @@ export const primaryBackupServer = (
             state.queried === undefined ? [] : send(views, { _tag: "HasState", view: state.queried }),
           ),
       // Any state will do: since the backup received it, no request was acknowledged without the backup's confirmation.
+      /** Reply `HasState`. Without a state, record the query in `queried`, and reply when the state arrives. */
       StateQuery: (state, { view }) =>
         state.sessions === null
           ? next({ ...state, queried: Math.max(view, state.queried ?? 0) })
           : next(state, send(views, { _tag: "HasState", view })),
+      /** If it is the next request of the current view, apply it, and reply `Copied`. Defer a later request or view. */
       Copy: (state, { count, request, view }, { from: primary }) => {
         // The state transfer for that view is still in flight.
         if (view > state.view.number) return defer
@@ -162,6 +177,10 @@ export const primaryBackupServer = (
           send(primary, { _tag: "Copied", view, count }),
         )
       },
+      /**
+       * If the view is newer, lead it, and send `State` to the backups. Outside the view or without a state, discard
+       * everything and send `Join` instead.
+       */
       NewView: (state, { view }) => {
         if (view.number <= state.view.number) return ignore
         const { count, sessions } = state

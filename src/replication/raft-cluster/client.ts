@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost } from "../../system/faults/budget.ts"
@@ -104,7 +104,7 @@ export const raftClient = (
   const request = ({ asked, server }: State) =>
     asked === null ? [] : [send(server, { _tag: "Request", view: 0, ...asked })]
 
-  const withoutHint = ({ isRedirected: _, redirectedBy: __, ...state }: State): State => state
+  const withoutHint = (state: State): State => Struct.omit(state, ["isRedirected", "redirectedBy"])
 
   const transmit = (state: State) => next(withoutHint(state), request(state), setTimer("retry", patience))
 
@@ -117,14 +117,32 @@ export const raftClient = (
   const rules = process({
     initial: { reserved: 0, server: servers[0] ?? "", asked: null, waiting: false },
     inputs: {
+      /**
+       * Unless `waiting`, send a `Request` with the next sequence number, raising `reserved` if necessary. If sessions
+       * expire and none is open, first send a probe: a `Request` numbered 0.
+       */
       ask: input({ operation: operations }, (state, { operation }) => {
         const invoked = session.invoked(state, operation)
         return invoked === undefined ? ignore : transmit(invoked)
       }),
     },
     receive: {
+      /**
+       * If it answers the outstanding request, return the result. After a probe, send the operation with a number above
+       * `sequence`.
+       */
       Response: (state, response) => perform(session.responded(state, response)),
-      ...expires && { SessionExpired: (state, expiry) => perform(session.expired(state, expiry)) },
+      ...expires && {
+        /**
+         * After a probe, send the operation with a number above `upTo` and `highest`. Otherwise, if the outstanding
+         * request's number is at most `upTo`, return `SessionExpired`.
+         */
+        SessionExpired: (state, expiry) => perform(session.expired(state, expiry)),
+      },
+      /**
+       * If it answers the latest attempt, and that followed no hint, send the request to `leader`, and reset the timer
+       * `retry`.
+       */
       NotLeader: (state, { leader, sequence }, { from }) => {
         // The hint answers an earlier attempt, or names a server that this client must not use.
         const isCurrent = state.waiting && state.asked?.sequence === sequence && from === state.server
@@ -136,7 +154,10 @@ export const raftClient = (
       },
     },
     timers: {
-      /** The client sends the same request to the next server in turn. */
+      /**
+       * If `waiting`, send the same request to the server after `redirectedBy`, or without a hint after `server`, and
+       * set the timer again.
+       */
       retry: (state) => {
         // A hint does not change the turn, or a deposed leader and its follower could keep the client between them.
         const tried = servers.indexOf(state.redirectedBy ?? state.server)

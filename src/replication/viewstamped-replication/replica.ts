@@ -90,6 +90,7 @@ const replica = (others: ReadonlyArray<string>) =>
     volatile: {
       /** Its view number; 0 while it recovers. */
       view: Schema.Int,
+      /** Normal, changing views, or recovering. */
       status: Status,
       /** Its length is the op-number. */
       log: Schema.Array(ClientRequest),
@@ -278,8 +279,10 @@ export const viewstampedReplica = (
       sessions: noSessions(object, maxSessions),
       crashes: {},
     },
+    /** As a backup, monitor the primary. As the primary, start the heartbeats. */
     start: (state) => next(state, monitorPrimary(1), self === primaryOf(1) ? beat : []),
     // Section 4.3: recovery. It takes part in nothing until it has the state.
+    /** Increment `recoveries`, become `Recovering`, and broadcast `Recovery` with that nonce. */
     restart: (state) => {
       const nonce = state.recoveries + 1
       return next(
@@ -288,6 +291,10 @@ export const viewstampedReplica = (
       )
     },
     receive: {
+      /**
+       * As the primary of `view`, append a new request to `log`, and broadcast `Prepare`. For an executed one, repeat
+       * the client's latest response. Defer it until the view has started.
+       */
       Request: (state, { operation, sequence, view }, { from: client }) =>
         inNormalView(state, view, () => {
           if (self !== primaryOf(view)) return ignore
@@ -305,6 +312,10 @@ export const viewstampedReplica = (
             broadcast(others, { _tag: "Prepare", view, request, number: log.length, committed: state.committed }),
           )
         }),
+      /**
+       * In the current view, append the request if it is new, execute up to `committed`, reset the primary's timer, and
+       * reply `PrepareOk`. Defer it after a gap, or until the view has started.
+       */
       Prepare: (state, { committed, number, request, view }, { from: primary }) =>
         inNormalView(state, view, () => {
           // An earlier Prepare is still in flight.
@@ -318,6 +329,10 @@ export const viewstampedReplica = (
             send(primary, { _tag: "PrepareOk", view, number }),
           )
         }),
+      /**
+       * In the current view, record `number`. Execute the requests that f backups have acknowledged, and respond to
+       * their clients.
+       */
       PrepareOk: (state, { number, view }, { from: backup }) =>
         inNormalView(state, view, (status) => {
           if (number <= state.committed) return ignore
@@ -327,6 +342,10 @@ export const viewstampedReplica = (
           const uncommitted = Object.entries(prepared).filter(([, upTo]) => upTo > committed)
           return execute({ ...state, status: { ...status, prepared: Object.fromEntries(uncommitted) } }, committed)
         }),
+      /**
+       * In the current view, execute up to `committed`, and reset the primary's timer. Defer it until the view has
+       * started and `log` is that long.
+       */
       Commit: (state, { committed, view }) =>
         inNormalView(
           state,
@@ -335,6 +354,10 @@ export const viewstampedReplica = (
         ),
 
       // Step 2: after StartViewChange from f others, it sends its log to the new primary.
+      /**
+       * If `view` is newer, move to it, and broadcast `StartViewChange`. With this message from f others, send
+       * `DoViewChange` to the new primary. Defer it while recovering.
+       */
       StartViewChange: (state, { view }, { from }) =>
         follow(state, view, (after, status) => {
           if (status.started.length === f || status.started.includes(from)) return ignore
@@ -348,8 +371,18 @@ export const viewstampedReplica = (
           const primary = primaryOf(view)
           return self === primary ? onDoViewChange(all, changing, self, own) : next(all, send(primary, own))
         }),
+      /**
+       * Join the view change, and record the message. With this replica's own and f others, adopt the longest log of
+       * the highest `lastNormal`, and execute up to the highest `committed`. Send `StartView` to the backups and
+       * `NewView` to the clients.
+       */
       DoViewChange: (state, message, { from }) =>
         follow(state, message.view, (after, status) => onDoViewChange(after, status, from, message)),
+      /**
+       * Unless this view or a later one has started, adopt `log`, execute up to `committed`, and send `PrepareOk` for
+       * the rest. While recovering, defer it; but if f + 1 have responded, the sender in an older view, send it
+       * `Recovery` again.
+       */
       StartView: (state, { committed, log, view }, { from: primary }) => {
         const { status } = state
         if (status._tag !== "Recovering") {
@@ -366,6 +399,10 @@ export const viewstampedReplica = (
       },
 
       // A recovering primary can no longer lead its view, so its request is deferred until the next one.
+      /**
+       * Reply `RecoveryResponse`, as the primary with `log` and `committed`. Defer it unless the status is `Normal` and
+       * the sender is a backup.
+       */
       Recovery: (state, { nonce }, { from }) => {
         const { committed, log, status, view } = state
         if (status._tag !== "Normal" || primaryOf(view) === from) return defer
@@ -383,6 +420,10 @@ export const viewstampedReplica = (
           }),
         )
       },
+      /**
+       * While recovering with this `nonce`, record it. With f + 1 responses, including the primary's of their latest
+       * view, adopt that log, and if f > 1 broadcast `Recovered`. If `forced` is a later view, start the change to it.
+       */
       RecoveryResponse: (state, message, { from }) => {
         if (state.status._tag !== "Recovering" || message.nonce !== state.recoveries) return ignore
         // It may have asked twice, and the older response may arrive last.
@@ -404,11 +445,14 @@ export const viewstampedReplica = (
         return state.forced > view ? andThen(recovered, (after) => leave(after, state.forced)) : recovered
       },
       ...mayOverlap && {
+        /** While recovering, send `Recovery` to the sender again. */
         Recovered: (state, _, { from }) => state.status._tag === "Recovering" ? resendRecovery(state, from) : ignore,
       },
     },
     timers: {
+      /** Move to the next view, broadcast `StartViewChange`, and monitor the new primary. */
       ...Object.fromEntries(others.map((name) => [name, (state: State) => leave(state, state.view + 1)])),
+      /** Broadcast `Commit`, and with heartbeats set the timer again. */
       commit: (state: State) =>
         next(state, broadcast(others, { _tag: "Commit", view: state.view, committed: state.committed }), beat),
     },
