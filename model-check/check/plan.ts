@@ -111,8 +111,8 @@ export const plan = (model: Model<any>, options: CheckOptions, obstacles: Readon
       "the whole state; use breadth-first search, or replace the view with a constraint"
     throw new InvalidDefinition({ reason })
   }
-  // The folder of the safety phase holds the fingerprints of an earlier plan, which another plan would misread.
-  if (full.on.has("checkpoint") && obstacles.length > 0) return { full }
+  // The folder of the safety phase holds the fingerprints of orbits, which an unreduced search would misread.
+  if (full.on.has("checkpoint") && full.off.get("symmetry")?.kind === "fallback") return { full }
   const safety = safetyPhase(model, options, obstacles)
   const isUseful = Object.keys(safety.model.properties).length > 0 && !safety.on.isSubsetOf(full.on)
   return isUseful ? { full, safety } : { full }

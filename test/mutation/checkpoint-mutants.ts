@@ -27,8 +27,8 @@ export const checkpointMutants = [
   {
     name: "checkpoints: only the first thread is asked for its part",
     file: THREAD,
-    from: "helpers: Atomics.load(words, Word.helpers)",
-    to: "helpers: 0",
+    from: "helpers: Atomics.load(words, Word.helpers) })",
+    to: "helpers: 0 })",
   },
   {
     name: "checkpoints: the rest of a suspended level is resumed with the next one",

@@ -514,8 +514,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: what was listed lately is left out on walks",
     file: "explore/components.ts",
-    from: "observesSteps || selection !== undefined || isWalk",
-    to: "observesSteps || selection !== undefined",
+    from: "observesSteps || isWalk",
+    to: "observesSteps",
   },
   {
     name: "walk: a fault is a way out",

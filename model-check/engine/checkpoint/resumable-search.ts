@@ -19,27 +19,25 @@ import { Memory } from "../memory.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
-import { type Batch, FingerprintSet } from "../state/visited-set.ts"
+import { FingerprintSet } from "../state/visited-set.ts"
 import { FRONTIER_PAGE } from "../thresholds.ts"
 import { LevelFrontier } from "../transfer/level-frontier.ts"
 import { countsOf } from "../transfer/partial-report.ts"
 import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
 import { stateAfterPath } from "../transfer/portable-trace.ts"
 import type { StateVisitor } from "../transfer/state-transfer.ts"
-import { Sampler } from "./audit-sample.ts"
-import { audit } from "./audit.ts"
+import { CheckpointDriver } from "./checkpoint-driver.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
-import { type CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
+import type { CheckpointedSearch } from "./checkpoint-writer.ts"
 import type { Part } from "./checkpoint.ts"
-import { resume, samplesOf, verifyPath } from "./resume.ts"
 import { restoreLabels, storedLabels } from "./stored-labels.ts"
-import { isNearlyFull, isSuspension, type Suspension } from "./suspension.ts"
+import { finishSuspension, isSuspension, type Suspension } from "./suspension.ts"
 
 /** Tests make these so small that random models have many pages and cycle checks. */
 export interface ResumableSizes {
   /** The number of states per frontier page. */
   readonly page: number
-  /** The minimum interval between checkpoints: in seconds, and also as a multiple of the last checkpoint's duration. */
+  /** See {@link CheckpointDriver}. */
   readonly rest: number
   readonly firstCheck?: number
   readonly kernel?: number
@@ -47,9 +45,6 @@ export interface ResumableSizes {
 }
 
 const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
-
-/** The milliseconds that an abandoned search has to finish its page. */
-const SUSPEND_TIMEOUT = 5_000
 
 /** A frontier that asks before each page whether the search continues. */
 class GuardedFrontier extends LevelFrontier {
@@ -80,40 +75,30 @@ class GuardedFrontier extends LevelFrontier {
 /** One search of a model with liveness properties, by several processes in sequence. */
 export class ResumableSearch implements LivenessSearch {
   safety: SafetyResults | undefined
-  loading = 0
 
-  readonly #model: Model<any>
-  readonly #options: SearchOptions
   readonly #folder: OpenFolder
-  readonly #sizes: ResumableSizes
   readonly #search: ExplicitSearch
-  readonly #writer: CheckpointWriter
+  readonly #checkpoints: CheckpointDriver
   readonly #traces: PartitionedTraceStore
   readonly #visited: FingerprintSet
   #frontier: GuardedFrontier | undefined
   /** Whether it has found the initial states, and started to load its checkpoint if it has one. */
   #hasStarted = false
   #suspension: Suspension | undefined
-  /** The number of the last checkpoint, and the time from which the next one may be written. */
-  #checkpoint = 0
-  #due: number
-  /** The seconds of the earlier processes. */
-  #earlierSeconds = 0
   /** How many decided properties have had their paths replayed. */
   #replayed = 0
 
   /** @throws a ModelError. */
   constructor(model: Model<any>, options: SearchOptions, folder: OpenFolder, sizes = SIZES) {
     validate(options)
-    this.#model = model
-    this.#options = options
     this.#folder = folder
-    this.#sizes = sizes
-    this.#due = performance.now() + 1000 * sizes.rest
     const memory = new Memory()
     const traces = this.#traces = new PartitionedTraceStore(memory)
     const visited = this.#visited = new FingerprintSet(memory, true, options.expectedStates)
-    const writer = this.#writer = new CheckpointWriter(folder.place, 0)
+    const search = () => this.#checkpointed
+    const checkpoints = this.#checkpoints = new CheckpointDriver(folder.place, 0, { model, options, sizes, search })
+    // A short search needs only the checkpoint before its cycle check.
+    checkpoints.interval = sizes.rest
     const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
     // These limits would drop states or end in mid-page. They suspend the search between two pages instead.
     const { maxDepth: _, maxStates: __, ...others } = options
@@ -125,15 +110,7 @@ export class ResumableSearch implements LivenessSearch {
         ...inMemory,
         traces: () => traces,
         frontier: (layout) => this.#frontier = new GuardedFrontier(layout, sizes.page, see, () => this.#mayTake()),
-        visited: () => ({
-          get count() {
-            return visited.count
-          },
-          insert: (batch) => {
-            visited.insert(batch)
-            writer.buffer(batch)
-          },
-        }),
+        visited: () => checkpoints.journalled(visited),
       },
     })
   }
@@ -151,6 +128,10 @@ export class ResumableSearch implements LivenessSearch {
       ...(outside !== undefined && { outside }),
       ...(symmetric !== undefined && { symmetric }),
     }
+  }
+
+  get loading(): number {
+    return this.#checkpoints.loading
   }
 
   get reached(): number {
@@ -183,22 +164,20 @@ export class ResumableSearch implements LivenessSearch {
   #mayTake(): boolean {
     // Cycle checks use the frontier too.
     if (!this.#isExploring) return true
-    const { checks, counts, memory, questions: { slice } } = this.#search.exploration
+    const { checks, counts } = this.#search.exploration
     const frontier = this.#frontier as GuardedFrontier
     if (!this.#hasStarted) {
       this.#hasStarted = true
       const { parts = [] } = this.#folder
-      for (const part of parts) slice.whole(() => this.#load(part))
+      for (const part of parts) this.#load(part)
     }
     this.#replayFound()
-    this.#writer.flushIfFull(this.#traces)
     frontier.turnIfDone()
     if (frontier.size === 0) return true
-    const { maxDepth, maxStates = Infinity } = this.#options
-    if (counts.distinct > maxStates) this.#suspension ??= "max-states"
-    else if (frontier.isAtBound(maxDepth) && checks.stopDepth === Infinity) this.#suspension ??= "max-depth"
-    else if (isNearlyFull(memory)) this.#suspension ??= "memory"
-    if (this.#suspension !== undefined || performance.now() >= this.#due) this.#write(false)
+    const limit = this.#checkpoints.poll(counts.distinct)
+    // After a violation, the search ends at this level anyway.
+    if (limit !== "max-depth" || checks.stopDepth === Infinity) this.#suspension ??= limit
+    if (this.#suspension !== undefined || this.#checkpoints.isDue) this.#write(false)
     counts.stopped = this.#suspension
     return counts.stopped === undefined
   }
@@ -213,45 +192,24 @@ export class ResumableSearch implements LivenessSearch {
     const { exploration } = this.#search
     // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
     if (exploration.checks.stopDepth < Infinity) return
-    const [frontier, startedAt] = [this.#frontier as GuardedFrontier, performance.now()]
+    const frontier = this.#frontier as GuardedFrontier
     const { attachments, liveness } = storedLabels(exploration, this.safety)
     frontier.isHeldBack = isBeforeCheck
     try {
-      const id = { number: ++this.#checkpoint, helpers: 0, isMidLevel: true, liveness }
-      this.#writer.checkpoint(this.#checkpointed, id, attachments)
+      this.#checkpoints.write({ isMidLevel: true, liveness }, attachments)
     } finally {
       frontier.isHeldBack = false
     }
-    const now = performance.now()
-    this.#due = now + this.#sizes.rest * Math.max(1000, now - startedAt)
     // The search was to stop at the next page, and this checkpoint serves as well.
     if (isBeforeCheck && !exploration.isExplored) exploration.counts.stopped = this.#suspension
   }
 
   #load(part: Part): void {
-    const [search, writer, startedAt] = [this.#checkpointed, this.#writer, performance.now()]
-    const lookUp = <A>(batches: Generator<Batch, A>): A => {
-      for (let next = batches.next();; next = batches.next()) {
-        if (next.done === true) return next.value
-        this.#visited.insert(next.value)
-      }
-    }
-    try {
-      const firstUses = lookUp(resume([part], search, writer))
-      const sampler = new Sampler(search, writer, { firstUses, size: this.#sizes.audit })
-      const audited = lookUp(audit(this.#model, this.#options, sampler))
-      for (const one of samplesOf(search.frontier)) {
-        verifyPath(search.exploration, writer, one, this.#traces.path(one.state))
-      }
-      restoreLabels(search.exploration, part, audited)
-    } finally {
-      part.close()
-    }
+    const { exploration, frontier } = this.#checkpointed
+    this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
     // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
-    if (search.frontier.size === 0) search.exploration.questions.states = part.header.states
+    if (frontier.size === 0) exploration.questions.states = part.header.states
     this.safety = part.header.liveness?.safety
-    this.#earlierSeconds = part.header.counts.seconds
-    this.loading = (performance.now() - startedAt) / 1000
   }
 
   /** Makes room in the layout for the values on the paths to findings, which an earlier process may have explored. */
@@ -269,22 +227,19 @@ export class ResumableSearch implements LivenessSearch {
 
   /** Writes a checkpoint if the search was abandoned, and releases the folder. */
   end(): void {
-    const deadline = performance.now() + SUSPEND_TIMEOUT
-    try {
-      if (this.#hasStarted && this.#isExploring) this.stop("interrupted")
-      while (this.#hasStarted && this.#isExploring && performance.now() < deadline) this.#search.run(0)
-    } catch {
-      // There is no caller to report to, and the previous checkpoint is intact.
+    if (this.#hasStarted && this.#isExploring) {
+      this.stop("interrupted")
+      finishSuspension(() => this.#search.run(0) || !this.#isExploring)
     }
     if (!this.#hasStarted) { for (const part of this.#folder.parts ?? []) part.close() }
-    this.#writer.close()
+    this.#checkpoints.writer.close()
     release(this.#folder.place.folder)
   }
 
   /** As {@link Search.progress}. */
   progress(): Progress {
     const progress = this.#search.progress()
-    return { ...progress, seconds: progress.seconds + this.#earlierSeconds }
+    return { ...progress, seconds: progress.seconds + this.#checkpoints.earlierSeconds }
   }
 
   /** As {@link Search.report}. */

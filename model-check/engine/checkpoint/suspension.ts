@@ -4,7 +4,6 @@
  *
  * @module
  */
-import type { Memory } from "../memory.ts"
 import type { Stopped } from "../report.ts"
 
 /** The reasons to suspend a search. */
@@ -14,5 +13,19 @@ export type Suspension = (typeof SUSPENSIONS)[number]
 /** Whether a search that stops for this reason can be resumed later. */
 export const isSuspension = (why: Stopped): why is Suspension => SUSPENSIONS.some((known) => known === why)
 
-/** A search that hits its memory limit loses states and cannot write a checkpoint, so it stops a 32nd earlier. */
-export const isNearlyFull = (memory: Memory): boolean => memory.limit < Infinity && !memory.fits(memory.limit / 32)
+/** The milliseconds that an abandoned search has to finish its pages. */
+const SUSPEND_TIMEOUT = 5_000
+
+/**
+ * Runs a suspended search whose caller was interrupted, until it has written its last checkpoint or takes too long.
+ *
+ * @param step - does a little work, and returns whether that was the last.
+ */
+export const finishSuspension = (step: () => boolean): void => {
+  const deadline = performance.now() + SUSPEND_TIMEOUT
+  try {
+    while (performance.now() < deadline && !step());
+  } catch {
+    // There is no caller to report to, and the previous checkpoint is intact.
+  }
+}

@@ -9,8 +9,8 @@
  */
 import { isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
+import { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../checkpoint/checkpoint-folder.ts"
-import { CheckpointWriter } from "../checkpoint/checkpoint-writer.ts"
 import type { Part } from "../checkpoint/checkpoint.ts"
 import { isSuspension } from "../checkpoint/suspension.ts"
 import type { Sample } from "../explore/depth-samples.ts"
@@ -159,14 +159,17 @@ export class ClusterSearch implements Search {
 
   /** Runs one session: handshake, recovery from a checkpoint, exploration, and merging of results. */
   async #runSession(): Promise<void> {
-    const [session, { exploration, set }] = [this.#session, this.#runner]
-    const { checkpoint } = this.#cluster
+    const [session, runner] = [this.#session, this.#runner]
+    const { exploration, model, options, set } = runner
+    const { checkpoint, sizes } = this.#cluster
     const parts = checkpoint === undefined ? [] : checkpointsIn(checkpoint.folder)
     try {
       this.#phase = "greeting"
       const { name, part } = await this.#handshake(parts)
-      set.writer = checkpoint &&
-        session.locally(() => new CheckpointWriter(createRunFolder(checkpoint.folder, part), 0))
+      const driven = { model, options, sizes, search: () => runner }
+      session.checkpoints = checkpoint &&
+        session.locally(() => new CheckpointDriver(createRunFolder(checkpoint.folder, part), 0, driven))
+      set.writer = session.checkpoints?.writer
       for (const [key, areSets] of part?.header.areSets ?? []) exploration.names?.areSets.set(key, areSets)
       await session.start()
       if (part !== undefined) {

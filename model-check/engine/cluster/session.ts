@@ -11,10 +11,11 @@
  */
 import { Sampler } from "../checkpoint/audit-sample.ts"
 import { audit } from "../checkpoint/audit.ts"
+import type { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import type { CheckpointWriter } from "../checkpoint/checkpoint-writer.ts"
 import type { Part } from "../checkpoint/checkpoint.ts"
 import { resume, samplesOf, verifyPath } from "../checkpoint/resume.ts"
-import { isNearlyFull, type Suspension } from "../checkpoint/suspension.ts"
+import type { Suspension } from "../checkpoint/suspension.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, Stopped } from "../report.ts"
 import type { Batch } from "../state/visited-set.ts"
@@ -59,13 +60,13 @@ export class Session {
   statuses: ReadonlyArray<RunnerStatus> = []
   /** The first local error, and the state and action instance that were being evaluated. */
   failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
+  /** Absent without a checkpoint folder. */
+  checkpoints: CheckpointDriver | undefined
   readonly #runner: Runner
   readonly #runners: Runners
   readonly #sizes: ClusterSizes
   readonly #yieldNow: () => Promise<void>
   #rounds = 0
-  #checkpoints = 0
-  #due = 0
 
   /** @param yieldNow - yields to the event loop; rejects once the caller has ended the search. */
   constructor(runner: Runner, runners: Runners, sizes: ClusterSizes, yieldNow: () => Promise<void>) {
@@ -183,27 +184,28 @@ export class Session {
    * @returns the stop reason, if the exploration is incomplete.
    */
   async explore(name: string, maxStates: number): Promise<Stopped | undefined> {
-    const { exploration, frontier, search, set, traces } = this.#runner
-    const { writer } = set
-    if (writer !== undefined) frontier.suspendsAt = this.#runner.options.maxDepth ?? Infinity
+    const { exploration, frontier, search, set } = this.#runner
+    const { checkpoints } = this
+    if (checkpoints !== undefined) frontier.suspendsAt = this.#runner.options.maxDepth ?? Infinity
     for (;;) {
       await this.#explore()
-      if (writer !== undefined && isNearlyFull(exploration.memory)) frontier.suspension ??= "memory"
       if (exploration.counts.distinct > MAX_STATES) search.stop("memory")
-      if (search.stopped === undefined) this.locally(() => writer?.flushIfFull(traces))
+      if (search.stopped === undefined) {
+        // The total number of states is known only after the round.
+        const limit = this.locally(() => checkpoints?.poll(0))
+        frontier.suspension ??= limit
+      }
       const hadLookUps = await this.#round(set.pending)
       if (this.#stopped !== undefined) return this.#stopped
       set.completePending()
       const isBeyondLimit = this.statuses.reduce((sum, { distinct }) => sum + distinct, 0) > maxStates
-      if (isBeyondLimit && writer === undefined) return "max-states"
+      if (isBeyondLimit && checkpoints === undefined) return "max-states"
       const suspensions = this.statuses.flatMap(({ suspension }) => suspension ?? [])
       frontier.isHeld = isBeyondLimit || suspensions.length > 0
       if (hadLookUps) continue
       if (frontier.isHeld) {
         // A counterexample that ends the search is never stored.
-        if (!this.statuses.some((status) => status.isViolated)) {
-          this.#writeCheckpoint(writer as CheckpointWriter, name, true)
-        }
+        if (!this.statuses.some((status) => status.isViolated)) this.#writeCheckpoint(name, true)
         const why = isBeyondLimit
           ? "max-states"
           : suspensions.find((why) => !isLeaving(why)) ?? this.statuses[this.#runners.self]?.suspension
@@ -215,7 +217,7 @@ export class Session {
       if (this.statuses.some(({ isViolated }) => isViolated)) return "violation"
       await this.#balance()
       frontier.turn()
-      if (writer !== undefined && this.statuses.every(({ isDue }) => isDue)) this.#writeCheckpoint(writer, name)
+      if (this.statuses.every(({ isDue }) => isDue)) this.#writeCheckpoint(name)
     }
   }
 
@@ -235,7 +237,7 @@ export class Session {
       suspension: frontier.suspension,
       isViolated: checks.stopDepth < Infinity,
       asks: batch !== undefined,
-      isDue: performance.now() >= this.#due,
+      isDue: this.checkpoints?.isDue === true,
       areSets: names?.areSets,
     }
     const requests = await this.#runners.exchange(set.split(batch ?? NO_BATCH).map((lanes) => ({ lanes, told: own })))
@@ -289,14 +291,10 @@ export class Session {
     }
   }
 
-  #writeCheckpoint(writer: CheckpointWriter, session: string, isMidLevel = false): void {
+  #writeCheckpoint(session: string, isMidLevel = false): void {
     // A failed runner may have lost states. By writing no part, it invalidates the others' parts of this checkpoint.
     if (this.#runner.search.stopped !== undefined) return
-    const startedAt = performance.now()
-    this.locally(() =>
-      writer.checkpoint(this.#runner, { number: ++this.#checkpoints, helpers: 0, isMidLevel, session })
-    )
-    this.#due = performance.now() + this.#sizes.rest * (1_000 + performance.now() - startedAt)
+    this.locally(() => this.checkpoints?.write({ isMidLevel, session }))
   }
 
   /** Extends each path back to an initial state, by requesting the missing segments from the runners that hold them. */

@@ -7,7 +7,7 @@
 
 /** An obstacle to a feature, found during a search. */
 export interface Obstacle {
-  readonly feature: "symmetry" | "reduce" | "obsolete"
+  readonly feature: "symmetry" | "reduce" | "obsolete" | "threads"
   /** The reason, for the report. */
   readonly text: string
   /** Present if only these properties rule the feature out. */

@@ -10,9 +10,10 @@
 import type { Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
 import { type OpenFolder, release } from "../checkpoint/checkpoint-folder.ts"
-import { isSuspension } from "../checkpoint/suspension.ts"
+import { finishSuspension, isSuspension } from "../checkpoint/suspension.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
+import { Fallback } from "../explore/fallback.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
 import { inMemory } from "../explore/parts.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
@@ -57,9 +58,6 @@ export interface ParallelOptions {
   readonly folder?: OpenFolder
 }
 
-/** Milliseconds for which an abandoned search waits for its threads to finish their pages. */
-const SUSPEND_TIMEOUT = 5_000
-
 /** One search of a model, by several threads. */
 export class ParallelSearch implements Search {
   readonly #model: Model<any>
@@ -72,8 +70,6 @@ export class ParallelSearch implements Search {
   #recruited = 0
   /** The workers' results, by thread, once the search has ended. */
   readonly #partials = new Map<number, PartialReport | undefined>()
-  /** After an error in any thread, this repeats the search on one thread, so that the error is deterministic. */
-  #sequential: ExplicitSearch | undefined
   /** Replaces the threads' counterexamples with deterministic ones. */
   #first: FirstCounterexamples | undefined
   /** A checkpoint error, which is thrown only after the results have been merged. */
@@ -107,7 +103,7 @@ export class ParallelSearch implements Search {
     const startedAt = performance.now()
     try {
       if (this.#first !== undefined) return this.#first.run(milliseconds)
-      this.#isOver ||= this.#sequential?.run(milliseconds) ?? this.#run(milliseconds)
+      this.#isOver ||= this.#run(milliseconds)
       return this.#isOver && this.#first === undefined
     } finally {
       this.#seconds += (performance.now() - startedAt) / 1000
@@ -151,7 +147,10 @@ export class ParallelSearch implements Search {
     this.#main.close()
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
-    return this.#isOver
+    if (this.#isOver) return true
+    // Which thread meets an error first is a race, so one thread must find it again.
+    const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
+    throw new Fallback({ feature: "threads", text })
   }
 
   /** Whether the search is likely to be large. Threads should have loaded the model by the time that they may join. */
@@ -192,7 +191,7 @@ export class ParallelSearch implements Search {
     return false
   }
 
-  /** Merges the workers' results into the main search. Returns false if it must be repeated on one thread. */
+  /** Merges the workers' results into the main search. Returns false if some are missing. */
   #conclude(): boolean {
     const { barrier, search } = this.#main
     const { stopped } = this
@@ -200,10 +199,7 @@ export class ParallelSearch implements Search {
     // If one thread's results are missing, the merged verdict could wrongly be `holds`.
     const isLacking = barrier.ending === "error" || (isComplete && this.#others.length < this.#workers.length)
     const found = isLacking ? undefined : this.#found()
-    if (found === undefined) {
-      this.#sequential = new ExplicitSearch(this.#model, this.#remainingOptions)
-      return false
-    }
+    if (found === undefined) return false
     if (this.#workers.length === 0) {
       const { threads } = this.#parallel
       this.#joinFailure = threads.numbers.slice(0, this.#recruited).map((thread) => threads.result(thread)?.reason)
@@ -295,9 +291,9 @@ export class ParallelSearch implements Search {
   stop(why: Stopped): void {
     const { barrier } = this.#main
     // Once all threads are suspended, this one must still run to write its part.
-    const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver && !this.#sequential)
+    const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver)
     if (isSuspending && isSuspension(why)) barrier.suspend(why)
-    else (this.#first ?? this.#sequential ?? this.#main.search).stop(why)
+    else (this.#first ?? this.#main.search).stop(why)
   }
 
   /** Whether a checkpoint could be written now. */
@@ -306,20 +302,12 @@ export class ParallelSearch implements Search {
     return this.#parallel.folder !== undefined && hasStarted && barrier.ending === "" && search.stopped === undefined
   }
 
-  /** The caller's fiber was interrupted: writes a checkpoint, if the threads soon finish their pages. */
-  #suspendNow(): void {
-    this.stop("interrupted")
-    const deadline = performance.now() + SUSPEND_TIMEOUT
-    try {
-      while (this.#sequential === undefined && performance.now() < deadline && !this.#run(SUSPEND_TIMEOUT / 50));
-    } catch {
-      // There is no caller to report to, and the previous checkpoint is intact.
-    }
-  }
-
-  /** Ends all other threads. */
+  /** Writes a checkpoint if the search was abandoned, and ends all other threads. */
   end(): void {
-    if (this.#canSuspend) this.#suspendNow()
+    if (this.#canSuspend) {
+      this.stop("interrupted")
+      finishSuspension(() => this.#run(100))
+    }
     this.#main.barrier.end("stopped")
     this.#main.close()
     if (this.#parallel.folder !== undefined) release(this.#parallel.folder.place.folder)
@@ -328,7 +316,6 @@ export class ParallelSearch implements Search {
 
   /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
-    if (this.#sequential !== undefined) return this.#sequential.stopped
     const { barrier: { ending, suspension }, search: { stopped } } = this.#main
     if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
     if (ending === "suspended") return suspension
@@ -338,17 +325,16 @@ export class ParallelSearch implements Search {
 
   /** The seconds that it took to load the checkpoint. */
   get loading(): number {
-    return this.#main.loading
+    return this.#main.checkpoints?.loading ?? 0
   }
 
-  /** The number of threads that took part; 1 if the search was repeated on one thread. */
+  /** The number of threads that took part. */
   get threads(): number {
-    return this.#sequential === undefined ? 1 + this.#workers.length : 1
+    return 1 + this.#workers.length
   }
 
   /** As {@link Search.progress}. */
   progress(): Progress {
-    if (this.#sequential !== undefined) return { ...this.#sequential.progress(), seconds: this.#seconds }
     const own = this.#main.progress()
     const of = (figure: keyof typeof Figure) => own[figure] + publishedTotal(this.#shared, figure, 0)
     return {
@@ -358,13 +344,12 @@ export class ParallelSearch implements Search {
       queue: of("queue"),
       userCalls: of("userCalls"),
       memoryBytes: of("memoryBytes"),
-      seconds: this.#seconds + this.#main.earlierSeconds,
+      seconds: this.#seconds + (this.#main.checkpoints?.earlierSeconds ?? 0),
     }
   }
 
   /** As {@link Search.report}. Until the search ends, a finding whose trace crosses threads is omitted. */
   report(): Report {
-    if (this.#sequential !== undefined) return { ...this.#sequential.report(), seconds: this.#seconds }
     const { search, traces } = this.#main
     if (!this.#isOver) return { ...interimReport(search, traces), ...this.progress() }
     const report = this.#first?.appliedTo(search.report()) ?? search.report()
@@ -383,11 +368,11 @@ export class ParallelSearch implements Search {
 
   /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
-    return (this.#sequential ?? this.#main.search).samples()
+    return this.#main.search.samples()
   }
 
   /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
-    return this.#first?.faults(property) ?? (this.#sequential ?? this.#main.search).faults(property)
+    return this.#first?.faults(property) ?? this.#main.search.faults(property)
   }
 }

@@ -4,19 +4,14 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import { Sampler } from "../checkpoint/audit-sample.ts"
-import { audit } from "../checkpoint/audit.ts"
+import { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import type { OpenFolder } from "../checkpoint/checkpoint-folder.ts"
-import { type CheckpointedSearch, CheckpointWriter } from "../checkpoint/checkpoint-writer.ts"
-import type { Part } from "../checkpoint/checkpoint.ts"
-import { resume, samplesOf, verifyPath } from "../checkpoint/resume.ts"
-import { isNearlyFull } from "../checkpoint/suspension.ts"
+import type { CheckpointedSearch } from "../checkpoint/checkpoint-writer.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { Memory } from "../memory.ts"
 import type { Progress } from "../report.ts"
-import type { Batch } from "../state/visited-set.ts"
 import { countsOf, type PartialReport, partialReportOf } from "../transfer/partial-report.ts"
 import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
 import { type PortableTrace, portableTraceTo } from "../transfer/portable-trace.ts"
@@ -36,8 +31,8 @@ export class SearchThread {
   readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
   readonly traces: PartitionedTraceStore
-  readonly #model: Model<any>
-  readonly #options: SearchOptions
+  /** Absent without checkpoints. */
+  readonly checkpoints: CheckpointDriver | undefined
   readonly #shared: SharedMemory
   readonly #thread: number
   readonly #initial: number
@@ -47,17 +42,9 @@ export class SearchThread {
   #hasStarted = false
   /** The memory usage that it last published, in bytes. */
   #held = -1
-  /** The number of the last checkpoint that it wrote. */
-  #checkpoint = 0
-  /** Journals new states, if checkpoints are enabled. */
-  readonly #writer: CheckpointWriter | undefined
   /** The folder, until its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
-  /** The seconds that earlier runs had searched when the loaded checkpoint was written. */
-  earlierSeconds = 0
-  /** The seconds that it took to load and audit that checkpoint. */
-  loading = 0
   /** How many properties were decided before any worker joined. */
   decidedAlone = 0
 
@@ -74,8 +61,6 @@ export class SearchThread {
     thread: number,
     folder?: OpenFolder,
   ) {
-    this.#model = model
-    this.#options = options
     this.#shared = shared
     this.#thread = thread
     this.#initial = model.initial.length
@@ -83,7 +68,12 @@ export class SearchThread {
     const memory = new Memory()
     const traces = this.traces = new PartitionedTraceStore(memory)
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
-    const writer = this.#writer = shared.place && new CheckpointWriter(shared.place, thread)
+    const checkpoints = this.checkpoints = shared.place && new CheckpointDriver(shared.place, thread, {
+      model,
+      options: { ...options, maxStates: shared.maxStates },
+      sizes: shared.sizes,
+      search: () => this.#checkpointed,
+    })
     this.#folder = folder
     this.search = new ExplicitSearch(model, options, {
       memory,
@@ -91,16 +81,7 @@ export class SearchThread {
       stores: {
         ...inMemory,
         traces: () => traces,
-        visited: () =>
-          writer === undefined ? set : {
-            get count() {
-              return set.count
-            },
-            insert: (batch) => {
-              set.insert(batch)
-              writer.buffer(batch)
-            },
-          },
+        visited: () => checkpoints?.journalled(set) ?? set,
         frontier: (layout) =>
           this.#frontier ??= new SharedFrontier(layout, {
             thread,
@@ -119,7 +100,7 @@ export class SearchThread {
       },
     })
     const { names, transitions } = this.search.exploration
-    this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && writer === undefined &&
+    this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && checkpoints === undefined &&
       names === undefined && !transitions.hasView
     // Fingerprints depend on these decisions, so they must match the other threads' and the checkpoint's.
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
@@ -136,7 +117,7 @@ export class SearchThread {
   /** This thread's progress. Only the main thread counts the shared table and the initial states. */
   progress(): Progress {
     const own = this.search.progress()
-    const progress = { ...own, seconds: own.seconds + this.earlierSeconds }
+    const progress = { ...own, seconds: own.seconds + (this.checkpoints?.earlierSeconds ?? 0) }
     return this.#thread === 0
       ? { ...progress, memoryBytes: progress.memoryBytes + tableBytes(this.#shared) }
       : { ...progress, generated: progress.generated - this.#initial }
@@ -147,7 +128,7 @@ export class SearchThread {
     const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
-    if (this.#writer !== undefined) this.#betweenPages(this.#writer)
+    if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
     // From the first level that others could join, whether they do or not: that depends on timing.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
@@ -168,53 +149,20 @@ export class SearchThread {
   }
 
   /** Loads the checkpoint the first time; does any pending writes; and suspends the search at a limit. */
-  #betweenPages(writer: CheckpointWriter): void {
-    const { barrier, search: { exploration } } = this
+  #betweenPages(checkpoints: CheckpointDriver): void {
     const folder = this.#folder
     this.#folder = undefined
-    const parts = folder?.parts
-    if (parts !== undefined) exploration.questions.slice.whole(() => this.#load(parts, writer))
+    if (folder?.parts !== undefined) checkpoints.load(folder.parts, this.#set)
     folder?.upgrade()
-    writer.flushIfFull(this.traces)
-    const { maxStates, sizes: { rest }, words } = this.#shared
-    if (Atomics.load(words, Word.distinct) > maxStates) barrier.suspend("max-states")
-    // The exploration would drop these states, and a later checkpoint would lack them.
-    else if (this.#frontier?.isAtBound(this.#options.maxDepth) === true) barrier.suspend("max-depth")
-    else if (isNearlyFull(exploration.memory) || this.#set.isNearlyFull) barrier.suspend("memory")
+    const { words } = this.#shared
+    const limit = checkpoints.poll(Atomics.load(words, Word.distinct))
+    if (limit !== undefined || this.#set.isNearlyFull) this.barrier.suspend(limit ?? "memory")
     // This changes only at the end of a level, so all threads read the same number before they expand the next one.
     const number = Atomics.load(words, Word.checkpoint)
     // An idle thread waits until it is woken: the thread that ends the level may still be admitting workers.
-    if (number === this.#checkpoint || this.barrier.isIdle) return
-    this.#checkpoint = number
-    const startedAt = clock()
-    this.#write(writer, number, false)
-    Atomics.store(words, Word.due, clock() + rest * (1 + clock() - startedAt))
-  }
-
-  #write(writer: CheckpointWriter, number: number, isMidLevel: boolean): void {
-    const { words } = this.#shared
-    writer.checkpoint(this.#checkpointed, { number, isMidLevel, helpers: Atomics.load(words, Word.helpers) })
-  }
-
-  #load(parts: ReadonlyArray<Part>, writer: CheckpointWriter): void {
-    const [model, search, startedAt] = [this.#model, this.#checkpointed, performance.now()]
-    const lookUp = <A>(batches: Generator<Batch, A>): A => {
-      for (let next = batches.next();; next = batches.next()) {
-        if (next.done === true) return next.value
-        this.#set.insert(next.value)
-      }
-    }
-    try {
-      const firstUses = lookUp(resume(parts, search, writer))
-      lookUp(audit(model, this.#options, new Sampler(search, writer, { firstUses, size: this.#shared.sizes.audit })))
-      for (const one of samplesOf(search.frontier)) {
-        verifyPath(search.exploration, writer, one, this.traces.path(one.state))
-      }
-    } finally {
-      for (const part of parts) part.close()
-    }
-    this.earlierSeconds = parts[0]?.header.counts.seconds ?? 0
-    this.loading = (performance.now() - startedAt) / 1000
+    if (number === checkpoints.number || this.barrier.isIdle) return
+    checkpoints.write({ number, helpers: Atomics.load(words, Word.helpers) })
+    Atomics.store(words, Word.due, clock() + checkpoints.interval)
   }
 
   /** Writes the checkpoint of a suspended search. All threads are between two pages, and none will take another. */
@@ -222,12 +170,13 @@ export class SearchThread {
     const { words } = this.#shared
     // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
     if (this.barrier.ending !== "suspended" || Atomics.load(words, Word.violated) !== 0) return
-    this.#write(this.#writer as CheckpointWriter, Atomics.load(words, Word.checkpoint) + 1, true)
+    const number = Atomics.load(words, Word.checkpoint) + 1
+    this.checkpoints!.write({ number, helpers: Atomics.load(words, Word.helpers), isMidLevel: true })
   }
 
   /** Closes the checkpoint writer. */
   close(): void {
-    this.#writer?.close()
+    this.checkpoints?.writer.close()
   }
 
   /** The path to a state, in portable form. */

@@ -12,7 +12,7 @@ import { CompiledModel } from "../../../../model-check/engine/step/compiled-mode
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
-import { runToEnd } from "../threads/report-summary.ts"
+import { runToEnd, withFallback } from "../threads/report-summary.ts"
 import { ignoresOrder, initialOf, inJavaScript, load, type Program, programs, successor } from "./ordered-programs.ts"
 
 const threads = new Threads(1)
@@ -44,25 +44,26 @@ const searching = (search: "bfs" | "dfs" | "dfid" | "symbolic") => (program: Pro
   Effect.runSync(check(load(program), { search, keepGoing: true }))
 
 /** With pages of one state, so that each thread sees only some of the orders. */
-const inThreads = (given: Program): Report =>
-  runToEnd(
-    new ParallelSearch(load(given), { keepGoing: true }, {
-      threads,
-      source: { module: new URL("ordered-programs.ts", import.meta.url).href, model: "program", given },
-      sizes: {
-        alone: 0,
-        again: 0,
-        page: 1,
-        gift: 1,
-        log2: 1,
-        most: 12,
-        transfer: 2 ** 16,
-        rest: 0,
-        kernel: 0,
-        probe: 1,
-      },
-    }),
-  )
+const inThreads = (given: Program): Report => {
+  const [model, options] = [load(given), { keepGoing: true }]
+  const search = new ParallelSearch(model, options, {
+    threads,
+    source: { module: new URL("ordered-programs.ts", import.meta.url).href, model: "program", given },
+    sizes: {
+      alone: 0,
+      again: 0,
+      page: 1,
+      gift: 1,
+      log2: 1,
+      most: 12,
+      transfer: 2 ** 16,
+      rest: 0,
+      kernel: 0,
+      probe: 1,
+    },
+  })
+  return runToEnd(withFallback(model, options, search))
+}
 
 it.each([
   { name: "breadth-first search", search: searching("bfs") },

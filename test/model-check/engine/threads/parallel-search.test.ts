@@ -9,7 +9,7 @@ import type { Model } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { inFull, isSlice, replay } from "../../../support/replay.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
-import { outcome, runToEnd, verdicts } from "./report-summary.ts"
+import { outcome, runToEnd, verdicts, withFallback } from "./report-summary.ts"
 
 /** Pools of one and two workers, reused by all searches. */
 const pools = [new Threads(1), new Threads(2)]
@@ -51,7 +51,7 @@ it.each(
           fc.pre(alone.stopped !== "max-states")
           const threads = pools[more] as Threads
           const search = new ParallelSearch(model, options, parallelOptions(threads, model, given, again))
-          const all = outcome(search)
+          const all = outcome(withFallback(model, options, search))
           // Without the single-threaded rerun, a remark says that the counterexample may vary.
           const isRemarked = again === 0 && typeof one !== "string" && one.verdict === "violated"
           expect(all).toEqual(isRemarked ? { ...one, remarks: search.report().remarks } : one)
@@ -106,8 +106,9 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
         const [first, ...others] = [new Threads(0), ...pools].map((threads) => {
           const { sizes, ...rest } = parallelOptions(threads, model, source)
           const search = new ParallelSearch(model, options, { ...rest, sizes: { ...sizes!, alone, canonical: true } })
-          expect(outcome(search)).toEqual(one)
-          return typeof one === "string" ? [] : counterexamples(model, search.report())
+          const planned = withFallback(model, options, search)
+          expect(outcome(planned)).toEqual(one)
+          return typeof one === "string" ? [] : counterexamples(model, planned.report())
         })
         expect(others).toEqual([first, first])
         // The twin does not stop at a violation, so it needs a model that is small and valid beyond it.

@@ -3,10 +3,15 @@
  *
  * @module
  */
-import type { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { Phase } from "../../../../model-check/check/plan.ts"
+import { runPlan } from "../../../../model-check/check/run-plan.ts"
+import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
+import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
+import type { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
+import type { Model } from "../../../../src/model/model.ts"
 import type { Trace } from "../../../../src/model/trace.ts"
 
 /** Milliseconds after which threads on a small model count as deadlocked. No timer can end a test that never yields. */
@@ -24,9 +29,17 @@ export const until = (isDone: () => boolean): void => {
 }
 
 /** Searches to the end. */
-export const runToEnd = (search: ExplicitSearch | ParallelSearch): Report => {
-  until(() => search.run(Infinity))
+export const runToEnd = (search: Search): Report => {
+  until(() => search.run(Infinity) === true)
   return search.report()
+}
+
+/** Runs a parallel search in a plan, which can fall back to one thread. Its pool of threads stays alive. */
+export const withFallback = (model: Model<any>, options: SearchOptions, search: ParallelSearch): Search => {
+  search.end = () => {}
+  const threads = { count: 2, module: "", isDefault: true }
+  const create = ({ on }: Phase) => on.has("threads") ? search : new ExplicitSearch(model, options)
+  return runPlan(model, { ...options, threads }, create)
 }
 
 /** Stuttering forever counts as one step, as in the engine, which may choose either of two equally long lassos. */
@@ -47,7 +60,7 @@ export const reportSummary = (
 })
 
 /** The summary of a search, or the tag of its model error. */
-export const outcome = (search: ExplicitSearch | ParallelSearch) => {
+export const outcome = (search: Search) => {
   try {
     return reportSummary(runToEnd(search))
   } catch (error) {

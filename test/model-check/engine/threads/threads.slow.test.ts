@@ -9,7 +9,7 @@ import { SharedSet } from "../../../../model-check/engine/threads/shared-set.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { identityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { runToEnd } from "./report-summary.ts"
+import { runToEnd, withFallback } from "./report-summary.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())
@@ -37,8 +37,9 @@ it("repeats the search on one thread if a worker returns no results", () => {
     return response && { search: response.search }
   })
   const search = new ParallelSearch(model, {}, { threads, source, sizes })
-  expect(runToEnd(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
-  expect(search.threads).toBe(1)
+  const report = runToEnd(withFallback(model, {}, search))
+  expect(report).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect(() => search.run(0)).toThrow("a worker thread was lost")
   silent.mockRestore()
 })
 
@@ -67,8 +68,9 @@ it("repeats the search on one thread if a worker that holds part of a trace is l
   })
   const path = vi.spyOn(threads, "path").mockReturnValue(undefined)
   const search = new ParallelSearch(model, {}, { threads, source, sizes })
-  expect(runToEnd(search)).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
-  expect([search.threads, path.mock.calls.length]).toEqual([1, 1])
+  const report = runToEnd(withFallback(model, {}, search))
+  expect(report).toMatchObject({ verdict: "holds", distinct: 288, generated: 1_146 })
+  expect(path).toHaveBeenCalledOnce()
   vi.restoreAllMocks()
 })
 

@@ -1,0 +1,127 @@
+/**
+ * The checkpoints of one thread or runner: journals its states, resumes it, suspends it at its limits, and numbers and
+ * paces its checkpoints. Threads, runners and the liveness search differ only in how they agree on the moment to write.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { SearchOptions } from "../explore/search-options.ts"
+import type { Batch, VisitedSet } from "../state/visited-set.ts"
+import { Sampler } from "./audit-sample.ts"
+import { audit, type Audited } from "./audit.ts"
+import { type CheckpointedSearch, type CheckpointId, CheckpointWriter } from "./checkpoint-writer.ts"
+import type { Part, RunFolder } from "./checkpoint.ts"
+import { resume, samplesOf, verifyPath } from "./resume.ts"
+import type { Suspension } from "./suspension.ts"
+
+/** The search that a driver serves. */
+interface Driven {
+  readonly model: Model<any>
+  /** Its limits apply to all threads together. */
+  readonly options: SearchOptions
+  readonly sizes: {
+    /** The interval between checkpoints is this factor times the sum of one second and the last one's duration. */
+    readonly rest: number
+    /** The number of leading states in an audit. */
+    readonly audit?: number | undefined
+  }
+  /** A function, because the search is built on the driver's visited set. */
+  readonly search: () => CheckpointedSearch
+}
+
+/** A search that hits its memory limit loses states and cannot write a checkpoint, so it leaves this fraction free. */
+const MEMORY_RESERVE = 1 / 32
+
+/** Drives the checkpoints of one search in this thread. Its methods throw CheckpointFailed. */
+export class CheckpointDriver {
+  readonly writer: CheckpointWriter
+  /** The number of the last checkpoint that it wrote. */
+  number = 0
+  /** The seconds that must pass after that checkpoint before the next one is due. */
+  interval = 0
+  /** The seconds that earlier processes had searched, and that it took to load their checkpoint. */
+  earlierSeconds = 0
+  loading = 0
+  readonly #driven: Driven
+  #writtenAt = performance.now()
+
+  constructor(place: RunFolder, thread: number, driven: Driven) {
+    this.writer = new CheckpointWriter(place, thread)
+    this.#driven = driven
+  }
+
+  /** Wraps a visited set, so that its new states are journalled. */
+  journalled(set: VisitedSet): VisitedSet {
+    return {
+      get count() {
+        return set.count
+      },
+      insert: (batch) => {
+        set.insert(batch)
+        this.writer.buffer(batch)
+      },
+    }
+  }
+
+  /**
+   * Loads and audits a checkpoint without pausing, and closes its parts. A cluster takes the same steps in
+   * `Session.resume`, with exchanges between them.
+   *
+   * @param visited - the unwrapped set.
+   * @param restore - restores the attachments of the checkpoint.
+   */
+  load(parts: ReadonlyArray<Part>, visited: VisitedSet, restore?: (audited: Audited) => void): void {
+    const { model, options, sizes } = this.#driven
+    const [search, startedAt] = [this.#driven.search(), performance.now()]
+    const { exploration, frontier, traces } = search
+    const lookUp = <A>(batches: Generator<Batch, A>): A => {
+      for (let next = batches.next();; next = batches.next()) {
+        if (next.done === true) return next.value
+        visited.insert(next.value)
+      }
+    }
+    try {
+      exploration.questions.slice.whole(() => {
+        const firstUses = lookUp(resume(parts, search, this.writer))
+        const sampler = new Sampler(search, this.writer, { firstUses, size: sizes.audit })
+        const audited = lookUp(audit(model, options, sampler))
+        for (const one of samplesOf(frontier)) verifyPath(exploration, this.writer, one, traces.path(one.state))
+        restore?.(audited)
+      })
+    } finally {
+      for (const part of parts) part.close()
+    }
+    this.earlierSeconds = parts[0]?.header.counts.seconds ?? 0
+    this.loading = (performance.now() - startedAt) / 1000
+  }
+
+  /**
+   * Writes the journal if its buffer is full, and checks the limits. Left to the exploration, these would drop states,
+   * which a later checkpoint would lack.
+   *
+   * @param distinct - the number of states in all threads.
+   * @returns the reason to suspend the search, if there is one.
+   */
+  poll(distinct: number): Suspension | undefined {
+    const { exploration: { memory }, frontier, traces } = this.#driven.search()
+    const { maxDepth, maxStates = Infinity } = this.#driven.options
+    this.writer.flushIfFull(traces)
+    if (distinct > maxStates) return "max-states"
+    if (frontier.isAtBound(maxDepth)) return "max-depth"
+    return memory.limit < Infinity && !memory.fits(MEMORY_RESERVE * memory.limit) ? "memory" : undefined
+  }
+
+  /** Whether the interval since the last checkpoint has passed. */
+  get isDue(): boolean {
+    return performance.now() >= this.#writtenAt + 1000 * this.interval
+  }
+
+  /** Writes this thread's part of a checkpoint, by default of the next one. No page may be half expanded. */
+  write(id: Partial<CheckpointId>, attachments?: Iterable<Int32Array>): void {
+    const startedAt = performance.now()
+    this.number = id.number ?? this.number + 1
+    this.writer.checkpoint(this.#driven.search(), { number: this.number, helpers: 0, ...id }, attachments)
+    this.#writtenAt = performance.now()
+    this.interval = this.#driven.sizes.rest * (1 + (this.#writtenAt - startedAt) / 1000)
+  }
+}
