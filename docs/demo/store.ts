@@ -60,7 +60,7 @@ export const store = (
     clients: names("c", clients),
     object,
     options: (name) => ({
-      milliseconds: isServer(name) ? { heartbeat: 75, election: [400, 800], lease: 1_000 } : 300,
+      milliseconds: isServer(name) ? { heartbeat: 75, election: [400, 800], lease: 300 } : 300,
     }),
     turn: async ({ call, client, node, random }) => {
       const key = ["x", "y", "z"][Math.floor(3 * random())] as string

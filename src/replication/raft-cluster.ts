@@ -105,6 +105,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withTimerRules } from "../system/process/timer-rule.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
@@ -202,7 +203,10 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   // There is no leader yet, so a client that waits for announcements has no server to send to.
   const view = { number: 0, members: [], complete: [] }
   const processes = [
-    ...servers.map((self) => named(self, raftServer({ ...options, ...routing, self, terms: terms[self] }))),
+    ...servers.map((self) => {
+      const server = raftServer({ ...options, ...routing, self, terms: terms[self] })
+      return named(self, mayBeWrong ? withTimerRules(server, []) : server)
+    }),
     ...clientNames.map((name, index) =>
       named(
         name,

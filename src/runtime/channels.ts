@@ -11,10 +11,10 @@
 import { Effect, Metric, Schedule } from "effect"
 import type { Envelope } from "../system/environment/network.ts"
 import type { AnyProcess } from "../system/process/process.ts"
+import { messagesOf } from "./codec.ts"
 import { type Frame, writeFrame } from "./frame.ts"
 import { describeObjection, type Stamp, succession } from "./incarnation.ts"
 import type { Journal } from "./journal.ts"
-import { messagesOf } from "./log.ts"
 import type { RunnableSystem } from "./options.ts"
 import type { Transport } from "./ports.ts"
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect, FiberSet, Layer, Predicate, Queue, Schedule, type Scope } from "effect"
+import { Effect, Layer, Predicate } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { Environment } from "./ports.ts"
 
@@ -58,34 +58,7 @@ export const environment = (options: Application): Layer.Layer<Environment> => {
   return Layer.succeed(Environment)({
     inputs: Object.keys(inputs),
     choose: (input, instance, state) => toEffect(() => inputs[input]?.(instance, state)),
-    reply: (instance, value) => toEffect(() => reply?.(instance, value)),
-    changed: (instance, state) => toEffect(() => changed?.(instance, state)),
+    reply: (instance, value) => !reply ? Effect.void : toEffect(() => reply(instance, value)),
+    changed: (instance, state) => !changed ? Effect.void : toEffect(() => changed(instance, state)),
   })
 }
-
-/** Exponential backoff, up to ten seconds. */
-const RETRY_SCHEDULE = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
-
-/** Retries calls of the environment until they succeed: requests concurrently, and notifications in order. */
-export interface RetryQueue {
-  readonly request: (question: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
-  readonly notify: (notification: Effect.Effect<unknown, unknown>) => Effect.Effect<unknown>
-}
-
-/** Retries the calls of one process, until the scope closes. */
-export const retryQueue = (process: string): Effect.Effect<RetryQueue, never, Scope.Scope> =>
-  Effect.gen(function*() {
-    const requests = yield* FiberSet.make()
-    const notifications = yield* Queue.unbounded<Effect.Effect<unknown, unknown>>()
-    const retry = (call: Effect.Effect<unknown, unknown>) =>
-      call.pipe(
-        Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
-        Effect.retry(RETRY_SCHEDULE),
-        Effect.ignore,
-      )
-    yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(notifications), retry)))
-    return {
-      request: (call) => FiberSet.run(requests, retry(call)),
-      notify: (notification) => Queue.offer(notifications, notification),
-    }
-  })

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import type { Parameters } from "../model/actions/action.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { encode } from "../model/values/encoding.ts"
@@ -32,7 +32,8 @@ import {
 } from "../system/process/process.ts"
 import { rejectClockRead } from "../system/process/reaction-validation.ts"
 import { react } from "../system/process/reaction.ts"
-import { type DeferredMessage, logOf, messagesOf, type StoredEntries } from "./log.ts"
+import { messagesOf } from "./codec.ts"
+import { type DeferredMessage, logOf, type StoredEntries } from "./log.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 
 /** An input would send a message that the transport cannot carry. The step is not taken. */
@@ -41,6 +42,8 @@ export class MessageTooLarge extends Error {}
 /** A timer that is set, with its deadline in ticks. Setting the timer again creates a new alarm. */
 export interface Alarm {
   readonly at: number
+  /** See {@link World.deadline}. */
+  readonly isOverdue: (() => boolean) | undefined
 }
 
 /**
@@ -77,6 +80,8 @@ export interface World {
   /** Why a message is too large to send, if it is. */
   readonly tooLarge: (instance: string, envelope: Envelope) => string | undefined
   readonly set: (instance: string, timer: string, alarm: Alarm, after: number) => void
+  /** For a timer that is set now and that safety requires to fire on time: a test of whether its time is up. */
+  readonly deadline: (timer: string) => (() => boolean) | undefined
   readonly cancel: (instance: string, timer: string) => void
   readonly reply: (instance: string, reply: SendReply) => void
   readonly changed: (instance: string, state: unknown) => void
@@ -258,13 +263,13 @@ export class Instances {
    * @throws StoreMismatch if the stored state does not fit the process.
    */
   restart(name: string, entries: StoredEntries): void {
-    const { log, waiting } = this.#log.read(name, entries)
-    const stored = recovered(this.#process, { ...this.#process.start.state, ...log })
+    const { absent, log, waiting } = this.#log.read(name, entries)
+    const stored = recovered(this.#process, { ...Struct.omit(this.#process.start.state, absent), ...log })
     const state = this.#repaired(stored)
     // Format 1 stored an instance as one entry, so such an instance must be rewritten in full.
     const instance: Instance = {
       state,
-      persisted: entries.size > 1 ? stored : undefined,
+      persisted: entries.size > 1 ? log : undefined,
       timers: new Map(),
       waiting,
       requested: new Set(),
@@ -305,6 +310,7 @@ export class Instances {
 
   /** Handles a message, and starts its instance if necessary. */
   receive(name: string, message: DeferredMessage): void {
+    this.#fireOverdue(name)
     if (this.isForgetful && !this.#known.has(name)) {
       return void this.#transiently(name, (instance) => this.#deliver(name, instance, message))
     }
@@ -324,6 +330,12 @@ export class Instances {
     this.#handle(name, instance, { _tag: "Timer", timer })
   }
 
+  /** After a pause, an event may be queued ahead of an expired lease's timer, and must not find the lease held. */
+  #fireOverdue(name: string): void {
+    const overdue = [...this.#known.get(name)?.timers ?? []].filter(([, { isOverdue }]) => isOverdue?.())
+    for (const [timer, alarm] of overdue) this.fire(name, timer, alarm)
+  }
+
   /**
    * Validates the arguments of an input.
    *
@@ -341,6 +353,7 @@ export class Instances {
 
   /** Applies an input from the application. Returns whether the process took a step. */
   choose(name: string, input: string, args: Arguments): boolean {
+    this.#fireOverdue(name)
     const apply = (instance: Instance): boolean => {
       instance.requested.delete(input)
       const isTaken = this.#handle(name, instance, { _tag: "Input", input, args }) === "Next"
@@ -463,7 +476,7 @@ export class Instances {
         if (instance.timers.delete(timer)) this.#world.cancel(name, timer)
         continue
       }
-      const alarm = { at: now + after }
+      const alarm = { at: now + after, isOverdue: this.#world.deadline(timer) }
       instance.timers.set(timer, alarm)
       this.#world.set(name, timer, alarm, after)
     }

@@ -10,8 +10,11 @@ import type { RecordedEvent } from "./instances.ts"
 import { type StoredEntries, StoreMismatch } from "./log.ts"
 import { Store, type StoreFailed } from "./ports.ts"
 
-/** The version of the stored format. Version 1 stored each instance as one entry. */
-const FORMAT = 2
+/**
+ * The version of the stored format. Version 1 stored each instance as one entry. Version 2 did not record which optional
+ * fields are present, and stored only JSON. An instance is migrated with its next write.
+ */
+const FORMAT = 3
 
 const steps = Metric.counter("touchstone_steps", { description: "Steps of processes", incremental: true })
 const forced = Metric.counter("touchstone_forced_writes", {
@@ -219,7 +222,7 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
   const own = JSON.stringify({ format: FORMAT, system, process })
   const [[, text] = []] = yield* store.read("node")
   const { epoch = 0, ...owner } = JSON.parse(text ?? own) as { readonly epoch?: number; readonly format: number }
-  if (JSON.stringify({ ...owner, format: owner.format === 1 ? FORMAT : owner.format }) !== own) {
+  if (JSON.stringify({ ...owner, format: [1, 2].includes(owner.format) ? FORMAT : owner.format }) !== own) {
     return yield* new StoreMismatch({ reason: `belongs to ${JSON.stringify(owner)}, not to ${own}` })
   }
   return { system, process, epoch } satisfies Header

@@ -5,7 +5,8 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { type AnyProcess, type Fields, fieldsOf, type Tagged } from "../system/process/process.ts"
+import { type AnyProcess, type Fields, fieldsOf, isOptionalField, type Tagged } from "../system/process/process.ts"
+import { losslessCodec, STRICT } from "./codec.ts"
 
 /**
  * A store belongs to another process or another version of it, or has lost data.
@@ -34,12 +35,15 @@ export interface DeferredMessage {
 /** The part of an instance that survives a crash. */
 export interface PersistedInstance {
   readonly log: { readonly [field: string]: unknown }
+  /** The optional fields that the state lacked. Any other field that `log` lacks is newer than the log. */
+  readonly absent: ReadonlyArray<string>
   readonly waiting: ReadonlyArray<DeferredMessage>
 }
 
 /**
  * The stored form of an instance: one text per field, and one per element of a list, so that an append does not rewrite
- * the list. The key `""` holds the deferred messages; in format 1 it held everything.
+ * the list. The key `""` holds the deferred messages and, since format 3, whether each optional field is present. In
+ * format 1 it held everything.
  */
 export type StoredEntries = ReadonlyMap<string, string>
 
@@ -47,10 +51,14 @@ export type StoredEntries = ReadonlyMap<string, string>
 const jsonOf = (fields: Fields) =>
   Schema.toCodecJson(Schema.Struct(fields as { readonly [field: string]: Schema.Codec<any> }))
 
-/** Whether a field is an unconstrained array, whose elements can be stored separately. */
-const isList = ({ ast }: Schema.Top): boolean =>
+/** The Schema of the elements, if a field is an unconstrained array, whose elements can be stored separately. */
+const elementOf = ({ ast }: Schema.Top): Schema.Top | undefined =>
   ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1 && ast.checks === undefined &&
-  ast.encoding === undefined
+    ast.encoding === undefined
+    ? Schema.make<Schema.Top>(ast.rest[0]!)
+    : undefined
+
+const has = (state: object | undefined, field: string): boolean => state !== undefined && Object.hasOwn(state, field)
 
 const elementKey = (field: string, index: number): string => `${field}/${String(index).padStart(12, "0")}`
 
@@ -58,18 +66,25 @@ const elementKey = (field: string, index: number): string => `${field}/${String(
 export const logOf = (process: AnyProcess) => {
   const messages = Schema.toCodecJson(process.messages as Schema.Codec<Tagged>)
   const waitingMessages = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: messages }))
-  const writeWaiting = Schema.encodeSync(Schema.fromJsonString(Schema.Struct({ waiting: waitingMessages })))
-  const persisted = Schema.Struct({
-    log: jsonOf({ ...process.durable, ...process.unforced }),
-    waiting: waitingMessages,
-  })
-  const readPersisted = Schema.decodeUnknownSync(persisted, { onExcessProperty: "error" })
+  const [writeWaiting, readWaiting] = [
+    Schema.encodeSync(waitingMessages),
+    Schema.decodeUnknownSync(waitingMessages, STRICT),
+  ]
   const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced }).map(([name, schema]) => ({
     name,
     place: encodeURIComponent(name),
-    isList: isList(schema),
-    write: Schema.encodeSync(Schema.toCodecJson(schema as Schema.Codec<any>)),
+    isList: elementOf(schema) !== undefined,
+    isOptional: isOptionalField(schema),
+    ...losslessCodec(name, elementOf(schema) ?? schema),
+    /** Decodes a struct that may lack the field. It applies a decoding default, and rejects a missing required field. */
+    readStruct: Schema.decodeUnknownSync(jsonOf({ [name]: schema }), STRICT),
   }))
+  const optional = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name)
+  const headerOf = (state: object, waiting: ReadonlyArray<DeferredMessage>): string =>
+    JSON.stringify({
+      waiting: waiting.length === 0 ? [] : writeWaiting(waiting),
+      present: Object.fromEntries(optional.map((name) => [name, has(state, name)])),
+    })
 
   return {
     /**
@@ -79,20 +94,20 @@ export const logOf = (process: AnyProcess) => {
      * @param after - the new state; `undefined` if the instance has ended.
      */
     changes: (before: any, after: any, waiting: ReadonlyArray<DeferredMessage>): ReadonlyMap<string, string | null> => {
-      const changes = new Map<string, string | null>([["", after === undefined ? null : writeWaiting({ waiting })]])
+      const changes = new Map<string, string | null>([["", after === undefined ? null : headerOf(after, waiting)]])
       for (const { isList, name, place, write } of fields) {
         const [was, is] = [before?.[name], after?.[name]]
-        if (was === is) continue
+        if (was === is && has(before, name) === has(after, name)) continue
         if (!isList) {
           // An entry is also removed when the process drops an optional field.
-          changes.set(place, after === undefined || !Object.hasOwn(after, name) ? null : JSON.stringify(write(is)))
+          changes.set(place, has(after, name) ? write(is) : null)
           continue
         }
         const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]
         for (let index = 0; index < list!.length; index++) {
           const element = list![index]
           if (index < old!.length && old![index] === element) continue
-          changes.set(elementKey(place, index), JSON.stringify((write([element]) as ReadonlyArray<unknown>)[0]))
+          changes.set(elementKey(place, index), write(element))
         }
         for (let index = list!.length; index < old!.length; index++) changes.set(elementKey(place, index), null)
       }
@@ -101,19 +116,24 @@ export const logOf = (process: AnyProcess) => {
     /** @throws {@link StoreMismatch} */
     read: (instance: string, entries: StoredEntries): PersistedInstance => {
       try {
-        const { log = {}, waiting } = JSON.parse(entries.get("") ?? "{}")
-        const other = [...entries.keys()].find((key) =>
+        const { log: inline = {}, present, waiting } = JSON.parse(entries.get("") ?? "{}")
+        const other = [...entries.keys(), ...Object.keys(inline).map(encodeURIComponent)].find((key) =>
           key !== "" && !fields.some(({ place }) => place === key.split("/")[0])
         )
         if (other !== undefined) throw new Error(`it has no field ${other}`)
-        const stored = fields.flatMap(({ isList, name, place }) => {
+        const absent = optional.filter((name) => present?.[name] === false)
+        const parts = fields.map(({ isList, isOptional, name, place, read, readStruct }) => {
           const own = entries.get(place)
-          if (own !== undefined) return [[name, JSON.parse(own)]]
-          if (Object.hasOwn(log, name) || !isList) return []
-          const elements = [...entries].filter(([other]) => other.startsWith(`${place}/`))
-          return [[name, elements.map(([, text]) => JSON.parse(text))]]
+          if (own !== undefined) return isList ? readStruct({ [name]: JSON.parse(own) }) : { [name]: read(own) }
+          if (has(inline, name)) return readStruct({ [name]: inline[name] })
+          if (absent.includes(name)) return {}
+          if (!isList) return readStruct({})
+          const texts = [...entries].filter(([key]) => key.startsWith(`${place}/`)).map(([, text]) => text)
+          // Format 2 does not distinguish an absent list from an empty one, and has always been read as empty.
+          const isNewField = isOptional && texts.length === 0 && present !== undefined && !has(present, name)
+          return isNewField ? {} : { [name]: texts.map(read) }
         })
-        return readPersisted({ log: { ...log, ...Object.fromEntries(stored) }, waiting })
+        return { log: Object.assign({}, ...parts), absent, waiting: readWaiting(waiting) }
       } catch (cause) {
         const reason = `does not fit the process; was it written by another version? ${String(cause)}`
         throw new StoreMismatch({ instance, reason })
@@ -121,15 +141,5 @@ export const logOf = (process: AnyProcess) => {
     },
     /** The JSON of a whole state, for traces. */
     state: Schema.encodeSync(jsonOf(fieldsOf(process))) as (state: unknown) => unknown,
-  }
-}
-
-/** Reads and writes the messages that a process understands, as JSON. */
-export const messagesOf = ({ messages }: AnyProcess) => {
-  const json = Schema.toCodecJson(messages as Schema.Codec<Tagged>)
-  const write = Schema.encodeSync(json)
-  return {
-    write: (message: Tagged): Tagged => ({ ...write(message) as Schema.JsonObject, _tag: message._tag }),
-    read: Schema.decodeUnknownOption(json, { onExcessProperty: "error" }),
   }
 }

@@ -13,14 +13,14 @@ import { show } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process/process.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
+import { callbacksOf } from "./callbacks.ts"
 import { Channels } from "./channels.ts"
-import { retryQueue } from "./environment.ts"
 import { invalidName, readFrame } from "./frame.ts"
 import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
 import { Instances, MessageTooLarge, type RecordedEvent, type World } from "./instances.ts"
 import { notesOf, openJournal, readHeader, recordedTrace } from "./journal.ts"
 import { StoreMismatch } from "./log.ts"
-import { type NodeOptions, type ProcessNamed, type RunnableSystem, timingOf } from "./options.ts"
+import { type NodeOptions, type ProcessNamed, runnableProcess, type RunnableSystem } from "./options.ts"
 import {
   Environment,
   type ListenFailed,
@@ -30,6 +30,7 @@ import {
   StoreFailed,
   Transport,
 } from "./ports.ts"
+import { TIMING_QUESTION, timingOf, verifyTiming } from "./timing.ts"
 import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
 /**
@@ -145,7 +146,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   Transport | Store | Environment | Scope.Scope
 > {
   const { instances: maxInstances = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
-  const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, options))
+  const timing = yield* attempt<InvalidDefinition>()(() =>
+    timingOf(definition, runnableProcess(definition, options), options)
+  )
   const tolerance = toleranceOf(definition, options)
   const store = yield* Store
   const transport = yield* Transport
@@ -158,8 +161,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   yield* transport.listen(
     name,
     (from, text) => Effect.flatMap(Deferred.await(ready), () => receive(from, text)),
-    answerPeers(stamps),
+    (from, question) =>
+      question === TIMING_QUESTION ? JSON.stringify(timing.published ?? {}) : answerPeers(stamps)(from, question),
   )
+  yield* verifyTiming(definition, name, timing, transport)
   const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
   if (tolerance.acceptsLoss && !definition.processes.some((one) => one.name === name && one.process.afterDataLoss)) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
@@ -174,7 +179,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   )
   const ended = new Set((yield* notesOf("ended")).map(([instance]) => instance))
   const waiters = new Waiters()
-  const { request: ask, notify } = yield* retryQueue(name)
+  const { backpressure, notify, request: ask } = yield* callbacksOf(name)
   const alarms = yield* FiberMap.make<string>()
   const stopped = yield* Deferred.make<never, NodeStopped>()
   const alarmOf = (instance: string, timer: string) => JSON.stringify([instance, timer])
@@ -204,6 +209,12 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         yield* Queue.offer(inbox, () => instances.fire(instance, timer, alarm))
       })
       journal.afterwards(FiberMap.run(alarms, alarmOf(instance, timer), fires))
+    },
+    deadline: (timer) => {
+      const milliseconds = timing.deadlines.get(timer)
+      if (milliseconds === undefined) return undefined
+      const setAt = clock.monotonicTimeNanosUnsafe()
+      return () => clock.monotonicTimeNanosUnsafe() - setAt >= milliseconds * 1e6
     },
     cancel: (instance, timer) => journal.afterwards(FiberMap.remove(alarms, alarmOf(instance, timer))),
     reply: (instance, reply) => journal.afterwards(routeReply(instance, reply)),
@@ -274,6 +285,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       return yield* new StoreMismatch({ reason: `of ${name} ${rejection}; ${REMEDY}` })
     }
     yield* journal.commit(instances.written)
+    yield* backpressure(instances.size)
   }))
 
   /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */

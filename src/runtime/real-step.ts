@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { encode } from "../model/values/encoding.ts"
+import { isSameValue } from "../model/values/encoding.ts"
 import { isPlain } from "../model/values/plain.ts"
 import { effectsOf } from "../system/compile/effects.ts"
 import type { Envelope } from "../system/environment/network.ts"
@@ -24,11 +24,11 @@ export interface RealStep {
 
 /** Structural equality. Successive states share most of their parts, so it compares only those that differ. */
 const isSame = (one: unknown, other: unknown): boolean => {
-  if (one === other) return true
+  if (Object.is(one, other)) return true
   if (Array.isArray(one) && Array.isArray(other)) {
     return one.length === other.length && one.every((element, index) => isSame(element, other[index]))
   }
-  if (!isPlain(one) || !isPlain(other)) return encode(one) === encode(other)
+  if (!isPlain(one) || !isPlain(other)) return isSameValue(one, other)
   const keys = Object.keys(one)
   return keys.length === Object.keys(other).length &&
     keys.every((key) => Object.hasOwn(other, key) && isSame(one[key], other[key]))
@@ -36,7 +36,9 @@ const isSame = (one: unknown, other: unknown): boolean => {
 
 /** Whether one of these fields has another value. */
 export const hasChanged = (fields: Fields, before: any, after: any): boolean =>
-  Object.keys(fields).some((field) => !isSame(before[field], after[field]))
+  Object.keys(fields).some((field) =>
+    !isSame(before[field], after[field]) || Object.hasOwn(before, field) !== Object.hasOwn(after, field)
+  )
 
 /**
  * The outcome of a reaction.

@@ -9,6 +9,7 @@ import { knownOptions } from "../../model/validation/options.ts"
 import { show } from "../../model/values/show.ts"
 import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { HEARTBEAT_RULE, withTimerRules } from "../../system/process/timer-rule.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
 import { acceptor } from "./acceptor.ts"
 import { heartbeats } from "./heartbeats.ts"
@@ -61,7 +62,7 @@ export const multiPaxosServer = (definition: {
   const keepsBallot = acknowledgedHeartbeats && negativeAnswers
   const peers = quorums.members.filter((name) => name !== self)
   const maxRounds = atMost("rounds", rounds)
-  return server.process({
+  const process = server.process({
     initial: {
       begun: 0,
       promised: -1,
@@ -80,4 +81,5 @@ export const multiPaxosServer = (definition: {
     exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,
     observed: ["log", "promised"],
   })
+  return withTimerRules(process, [HEARTBEAT_RULE])
 }

@@ -6,6 +6,7 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withTimerRules } from "../../system/process/timer-rule.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
@@ -15,6 +16,7 @@ import { reads } from "./reads.ts"
 import { replication } from "./replication.ts"
 import { snapshots } from "./snapshots.ts"
 import { server } from "./state.ts"
+import { timerRulesOf } from "./timing.ts"
 
 /**
  * One Raft server. Its timer `election` starts an election, or makes a leader check its quorum. The timers `heartbeat`
@@ -51,7 +53,7 @@ export const raftServer = (
   const settings = settingsOf(definition)
   const { lastTerm, lease, maxSessions, members, object } = settings
   const sessions = noSessions(object, maxSessions)
-  return server.process({
+  const process = server.process({
     initial: {
       currentTerm: 0,
       votedFor: null,
@@ -74,4 +76,5 @@ export const raftServer = (
     ),
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
+  return withTimerRules(process, timerRulesOf(lease))
 }

@@ -6,6 +6,7 @@
 import { Data } from "effect"
 import { clock as clockOf } from "../../system/environment/clock.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
+import { HEARTBEAT_RULE, type TimerRule } from "../../system/process/timer-rule.ts"
 import { type HeartbeatClock, minTimeout, TimeoutTooShort } from "../heartbeat.ts"
 
 /**
@@ -82,3 +83,14 @@ export const checkTiming = (
   const longest = longestLease(election, clock)
   if (lease > longest) throw new LeaseTooLong({ lease, election, longest })
 }
+
+const LEASE_RULE: TimerRule = {
+  shorter: "lease",
+  longer: "election",
+  protects: "safety",
+  otherwise: "a deposed leader may serve stale reads",
+}
+
+/** The rules of {@link checkTiming}, for real durations. Without lease reads, the lease timer is never set. */
+export const timerRulesOf = (lease: number): ReadonlyArray<TimerRule> =>
+  lease > 0 ? [HEARTBEAT_RULE, LEASE_RULE] : [HEARTBEAT_RULE]

@@ -389,6 +389,9 @@ export const composedProcess = <const R extends ProcessRoles>(
       ),
     restart,
     wrapped: { roles, wires },
+    timerRules: all.flatMap(([role, { timerRules = [] }]) =>
+      timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
+    ),
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
     ...all.some(([, { shipped }]) => shipped !== undefined) && {
       shipped: {

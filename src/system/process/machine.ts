@@ -27,6 +27,7 @@ import {
   type Process,
   type ProcessState,
   type Reaction,
+  resettable,
   type Send,
   type SendReply,
   type SetTimer,
@@ -484,7 +485,10 @@ export const machine = <
     validateTimers(timers, handlers)
     validateObserved(Object.keys(fields), observed)
     for (const [input, { parameters }] of Object.entries(inputs)) validateParameters(`input ${input}`, parameters)
-    const startAgain = start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
+    // Checkpoints compare the source text of the inner function.
+    const startingFrom = (initial: any) =>
+      start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
+    const startAgain = startingFrom(resettable({ durable, unforced }, initial))
     const discardedOnStart: Array<string> = []
     return {
       durable,

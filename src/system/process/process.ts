@@ -13,6 +13,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import type { Parameters } from "../../model/actions/action.ts"
+import type { TimerRule } from "./timer-rule.ts"
 
 /** A message: plain data with a tag. */
 export interface Tagged {
@@ -279,6 +280,12 @@ export interface Process<
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
   readonly unwatched?: ReadonlyArray<string>
   /**
+   * The rules for the real durations of its timers, in a system without a clock.
+   *
+   * @internal
+   */
+  readonly timerRules?: ReadonlyArray<TimerRule>
+  /**
    * The commands that its `start` handler created and did not return, as texts.
    *
    * @internal
@@ -370,6 +377,16 @@ export const surviving = <S extends object>(
     Object.entries(state).filter(([field]) => Object.hasOwn(durable, field) || Object.hasOwn(unforced, field)),
   ) as Partial<S>
 
+/** An initial state without its optional persistent fields: a crash must not restore one that the process has dropped. */
+export const resettable = <S extends object>(
+  { durable, unforced }: { readonly durable: Fields; readonly unforced: Fields },
+  initial: S,
+): S => {
+  const persistent = { ...durable, ...unforced }
+  const isOptional = (field: string): boolean => Object.hasOwn(persistent, field) && isOptionalField(persistent[field]!)
+  return Object.fromEntries(Object.entries(initial).filter(([field]) => !isOptional(field))) as S
+}
+
 /**
  * Returns the state of a process after a crash that loses no writes: durable and unforced fields are unchanged, and
  * volatile fields are reset to their values on start.
@@ -391,6 +408,6 @@ export const surviving = <S extends object>(
  * @category Processes
  */
 export const recovered = <S extends object>(process: Process<S, any, any, any, any, any>, state: S): S => ({
-  ...process.start.state,
+  ...resettable(process, process.start.state),
   ...surviving(process, state),
 })

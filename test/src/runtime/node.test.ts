@@ -439,7 +439,7 @@ describe("an application", () => {
     const cluster = raftCluster({ object: register(0), servers: ["s1"], clients, seeking: {}, network })
     const [traces, ...results] = await simulated(Effect.gen(function*() {
       const { run } = running(cluster)
-      const server = yield* run("s1")
+      const server = yield* run("s1", {}, { milliseconds: { election: 500, heartbeat: 400, lease: 400 } })
       yield* server.begin()
       const client = yield* run("c1")
       yield* client.begin()
@@ -526,6 +526,6 @@ describe("an application", () => {
       return [before, yield* (yield* run("p1")).state("t1")]
     }))
     expect(states).toMatchObject([{ vote: "yes", decision: "none" }, { vote: "yes", decision: "aborted" }])
-    expect(kept.get("p1")?.get("state/t1")).toBe(JSON.stringify({ waiting: [] }))
+    expect(kept.get("p1")?.get("state/t1")).toBe(JSON.stringify({ waiting: [], present: {} }))
   })
 })

@@ -1,0 +1,81 @@
+/**
+ * Calls the application, and retries each call until it succeeds: requests concurrently, and notifications in order.
+ *
+ * @module
+ */
+import { Effect, FiberSet, Latch, Queue, Schedule, type Scope } from "effect"
+
+/** Exponential backoff, up to ten seconds. */
+const RETRY_SCHEDULE = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
+/** With more pending notifications, the node waits for the application. */
+const HIGH_WATER_MARK = 1_000
+/** If no notification completes in this many milliseconds, the node continues: the callback may be waiting for it. */
+const STALL_TIMEOUT = 250
+/** With more pending notifications, the node stops. */
+const MAX_BACKLOG = 100_000
+
+type Call = Effect.Effect<unknown, unknown>
+
+interface Callbacks {
+  readonly request: (call: Call) => Effect.Effect<unknown>
+  readonly notify: (call: Call) => Effect.Effect<void>
+  /**
+   * Waits while the application works off a backlog, and dies if that overflows.
+   *
+   * @param instances - their number raises the limit, since a restart notifies of each.
+   */
+  readonly backpressure: (instances: number) => Effect.Effect<void>
+}
+
+/** Runs the callbacks of one process, until the scope closes. */
+export const callbacksOf = Effect.fnUntraced(
+  function*(process: string): Effect.fn.Return<Callbacks, never, Scope.Scope> {
+    const requests = yield* FiberSet.make()
+    const notifications = yield* Queue.unbounded<Call>()
+    const progress = Latch.makeUnsafe()
+    let backlog = 0
+    /** Turns backpressure off until the backlog is small again, or each callback that calls the node would stall it. */
+    let hasStalled = false
+
+    const retry = (call: Call) =>
+      call.pipe(
+        Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
+        Effect.sandbox,
+        Effect.retry(RETRY_SCHEDULE),
+        Effect.ignore,
+      )
+    // `forever` yields to the event loop after each iteration, so an iteration drains the queue.
+    yield* Effect.forkScoped(Effect.forever(Effect.gen(function*() {
+      for (const call of yield* Queue.takeAll(notifications)) {
+        yield* retry(call)
+        if (--backlog <= HIGH_WATER_MARK) hasStalled = false
+        yield* progress.release
+      }
+    })))
+
+    const backpressure: Callbacks["backpressure"] = (instances) => {
+      if (backlog <= HIGH_WATER_MARK) return Effect.void
+      if (hasStalled) {
+        return backlog <= MAX_BACKLOG + instances
+          ? Effect.void
+          : Effect.die(`${backlog} calls of changed and reply are pending; these callbacks fail, hang or are too slow`)
+      }
+      const before = backlog
+      return Effect.flatMap(Effect.timeoutOption(progress.await, STALL_TIMEOUT), () => {
+        hasStalled = backlog === before
+        return backpressure(instances)
+      })
+    }
+
+    return {
+      request: (call) => FiberSet.run(requests, retry(call)),
+      notify: (call) =>
+        // An absent callback needs no place in the queue.
+        call === Effect.void ? Effect.void : Effect.sync(() => {
+          backlog++
+          Queue.offerUnsafe(notifications, call)
+        }),
+      backpressure,
+    }
+  },
+)
