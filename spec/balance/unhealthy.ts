@@ -48,8 +48,7 @@ export type HealthVariables = {
   /** The backends that are ejected for failed requests. */
   readonly ejections: typeof Ejections
   /**
-   * Ghost state: the latest probe results since the health state last changed, and the latest request results since the
-   * last ejection.
+   * Ghost state: the latest streak of probe results, and the latest request results since the last ejection.
    */
   readonly probed: RecordOf<string, typeof Streak>
   readonly answered: RecordOf<string, typeof Streak>

@@ -224,6 +224,11 @@ describe("a drained queue", () => {
     expect(judged(...put(1, 2, 3, 4), ...drained(one, other))).toBe(expected)
   })
 
+  it("is rejected with independent keys, instead of being read as two values", () => {
+    expect(errorOf(event(1, "invoke", "drain", ["k", null]), "queue", { independent: true }))
+      .toContain(":drain is not supported with independent keys")
+  })
+
   it("is checked against the order of values within each drain", () => {
     const both = (first: number, second: number) => [
       event(0, "invoke", "enqueue", first),

@@ -8,7 +8,7 @@ import { optimisticLocks } from "./subjects/optimistic-locks.ts"
 
 describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name", ({ bugs, check }) => {
   it("passes", async () => {
-    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
+    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
   })
 
   // The nightly run tests every bug; other runs test one per property.
