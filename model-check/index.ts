@@ -45,6 +45,6 @@ export {
 export type { Expected, Fuzzing } from "./suite-definition/expected.ts"
 export { type Extent, extentOf } from "./suite-definition/extent.ts"
 export { type Pair, pairwiseMatrix } from "./suite-definition/pairwise.ts"
-export { type Configuration, isSuite, shown, type Suite, suite } from "./suite-definition/suite.ts"
+export { type Configuration, covering, fuzzed, isSuite, shown, type Suite, suite } from "./suite-definition/suite.ts"
 export type { Pairwise } from "./suite-definition/witness.ts"
 export { suites } from "./suites/index.ts"

@@ -95,6 +95,17 @@ export const violated = <K = {}>(
  * A configuration that is too large to explore and is fuzzed instead, as a row of its suite.
  *
  * @param covers - the combinations of features and fault kinds that some walk must witness.
+ *
+ * @example
+ * ```ts
+ * import { fuzzed } from "touchstone/model-check"
+ * import { Consensus } from "touchstone/spec/tla"
+ *
+ * const row = fuzzed("9-values", { values: 9 }, Consensus, { walks: 100, depth: 20 })
+ * row.expected.verdict // => "holds"
+ * ```
+ *
+ * @category Suites
  */
 export const fuzzed = <K = {}>(
   name: string,
@@ -118,7 +129,20 @@ export const symbolic = <K = {}>(
   long: true,
 })
 
-/** Adds witnesses to a row: each combination, such as `"join + crashStop"`, must occur in one run. */
+/**
+ * Adds witnesses to a configuration: each combination, such as `"join + crashStop"`, must occur in one run.
+ *
+ * @example
+ * ```ts
+ * import { covering, fuzzed } from "touchstone/model-check"
+ * import { Consensus } from "touchstone/spec/tla"
+ *
+ * const row = fuzzed("9-values", { values: 9 }, Consensus, { walks: 100, depth: 20 })
+ * covering(row, "retry + loss").covers // => ["retry + loss"]
+ * ```
+ *
+ * @category Suites
+ */
 export const covering = <R extends Row<any>>(row: R, ...covers: ReadonlyArray<string>): R => ({
   ...row,
   covers: [...row.covers ?? [], ...covers],

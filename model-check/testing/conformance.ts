@@ -28,6 +28,7 @@ import { showAction, showValue } from "../report/text/value.ts"
 import { traceLines } from "../report/trace/trace.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
 import { hasObservations, mismatches, type ObservedState } from "./observation.ts"
+import type { SystemActions } from "./system-actions.ts"
 
 /**
  * A value that is returned directly, as a promise, or as an Effect that requires `R`.
@@ -70,7 +71,7 @@ export interface ConformanceOptions<
   /**
    * The implementation of each action. A failure is a divergence, because the model says that the action is enabled.
    */
-  readonly actions: F
+  readonly actions: F & SystemActions<NoInfer<V>, NoInfer<S>>
   /** Maps the system's observable state to the model's variables. It is called after each step. */
   readonly observe: (system: S) => SystemResult<ObservedState<V>, Q>
   /** The number of walks; 100 by default. */

@@ -9,6 +9,7 @@ import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "
 import type { Obligation } from "../model/model.ts"
 import { userLocationOf } from "../model/user-code.ts"
 import { withKnownKeys } from "../model/validation/definition.ts"
+import { show } from "../model/values/show.ts"
 import { enumerate } from "../model/variables/domain.ts"
 import { effectsOf } from "./compile/effects.ts"
 import { mayBreak, validateLinkEnds } from "./environment/breakable.ts"
@@ -230,6 +231,12 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
   if (!Array.isArray(definition.processes)) {
     const reason = `the processes of the system ${definition.name} must be an array: [named("a", process), …]`
     throw new InvalidDefinition({ reason })
+  }
+  if (typeof definition.network?.order !== "string") {
+    const found = typeof definition.network === "function" ? "a function that was not called" : show(definition.network)
+    throw new InvalidDefinition({
+      reason: `the network of the system ${definition.name} is ${found}; write unordered(), fifo() or connections()`,
+    })
   }
   const names = definition.processes.map(({ name }) => name)
   const duplicate = names.find((name, index) => names.indexOf(name) !== index)

@@ -5,6 +5,7 @@
  */
 import { NotTotal } from "../../model/errors.ts"
 import { abandonIfPromise } from "../../model/user-code.ts"
+import { show } from "../../model/values/show.ts"
 import { watching } from "./discarded-commands.ts"
 import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
 import { checkState } from "./reaction-validation.ts"
@@ -70,7 +71,7 @@ export const react = <S>(
   if (!isReaction(reaction)) {
     const reason = abandonIfPromise(reaction)
       ? "its handler is async, but a step must be synchronous"
-      : `it returns ${String(reaction)}`
+      : `it returns ${show(reaction)}`
     throw new NotTotal({ process: name, state, event, reason })
   }
   if (reaction._tag === "Deferred" && event._tag !== "Message") {
