@@ -9,6 +9,7 @@ import { readFileSync } from "node:fs"
 import { findPackageJSON } from "node:module"
 import { styleText } from "node:util"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
+import { overviewText } from "../report/reporters/overview.ts"
 import { listText, type Paint } from "../report/reporters/text.ts"
 import { checkFlags } from "./check/check-flags.ts"
 import { cliServices } from "./cli-services.ts"
@@ -17,7 +18,7 @@ import { exploreCommand } from "./explore/explore.ts"
 import { withFiles } from "./load/found-files.ts"
 import { allSuites, suitesFor } from "./load/loaded-suites.ts"
 import { suitesNamed } from "./load/selection.ts"
-import { acceptedNames } from "./load/suite-names.ts"
+import { acceptedNames, implementationNotes } from "./load/suite-names.ts"
 import { proveCommand } from "./prove/prove.ts"
 import { resumeFlags } from "./resume/resume-flags.ts"
 import { UsageError } from "./usage-error.ts"
@@ -114,7 +115,12 @@ const listCommand = (name: Argument.Argument<string>) =>
     Effect.gen(function*() {
       const suites = yield* suitesFor(names)
       const { targets, unnamed } = yield* withFiles(suites, names)
-      yield* Console.log(listText(yield* suitesNamed(suites, targets, unnamed), paint))
+      const listed = yield* suitesNamed(suites, targets, unnamed)
+      for (const note of implementationNotes(names)) yield* Console.error(note)
+      // Scripts read the full list. Suites from files are not targets, so the overview's advice would not fit them.
+      const isOverview = process.stdout.isTTY && listed.length > Math.max(1, names.length) &&
+        listed.every((suite) => suites.includes(suite))
+      yield* Console.log(isOverview ? overviewText(listed, process.stdout.columns || 80) : listText(listed, paint))
     })).pipe(
       Command.withDescription("Lists suites with their configurations, constants and expected verdicts"),
     )

@@ -55,6 +55,10 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDefault({}),
   ),
   all: toggle("all", "includes long-running configurations, which otherwise run only if named"),
+  quick: toggle(
+    "quick",
+    "skips large and fuzzed configurations; by default checks two-phase commit, Paxos, locks and balancers",
+  ),
   shard: Flag.String("shard").pipe(
     Flag.filterMap(
       (text) => Option.fromUndefinedOr(parseShard(text)),

@@ -24,6 +24,7 @@ import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { built, plan, type Selected } from "../load/selection.ts"
+import { implementationNotes } from "../load/suite-names.ts"
 import { write } from "../output-file.ts"
 import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../resume/stored-command.ts"
 import { UsageError } from "../usage-error.ts"
@@ -31,6 +32,7 @@ import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
 import { watchMemory } from "./memory-share.ts"
 import { console, isFirst, nextPosition, publish, Publisher, shareOf, stopping } from "./publisher.ts"
+import { quickSelection, quickTargets } from "./quick-selection.ts"
 import { shardOf } from "./shard.ts"
 import { threadsFor, workersFor } from "./thread-count.ts"
 import type { Position } from "./thread-model.ts"
@@ -164,6 +166,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   if (json && Option.isSome(flags.html)) {
     return yield* new UsageError("--html and --json cannot be used together; choose one")
   }
+  if (flags.quick && flags.all) return yield* new UsageError("--quick and --all cannot be used together; choose one")
   // Fail before the checks if the file is not writable.
   if (isFirst && Option.isSome(flags.html)) yield* write(flags.html.value, "")
   publish({
@@ -191,7 +194,9 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     )
   }
   const suites = yield* suitesFor(flags.targets)
-  const { targets, unnamed } = yield* withFiles(suites, flags.targets)
+  const requested = flags.quick && flags.targets.length === 0 ? quickTargets(suites) : flags.targets
+  const { targets, unnamed } = yield* withFiles(suites, requested)
+  for (const note of isFirst ? implementationNotes(requested) : []) yield* Console.error(note)
   if (isFirst && flags.typecheck) {
     const { typeCheck } = yield* Effect.promise(() => import("../load/type-check.ts"))
     yield* typeCheck(targets)
@@ -229,7 +234,8 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     return yield* new UsageError("--watch requires a model file to watch; name one")
   }
   const shard = Option.getOrElse(flags.shard, () => ({ index: 1, count: 1 }))
-  const own = shardOf({ planned, whole }, shard)
+  const chosen = flags.quick ? quickSelection(planned, whole) : { planned, whole }
+  const own = shardOf(chosen, shard)
   if (isFirst && own.planned.length === 0) {
     yield* Console.error(
       `touchstone: shard ${shard.index}/${shard.count} has none of the ${planned.length} selected configurations`,
@@ -244,6 +250,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     _tag: "Chosen",
     names: own.planned.map(({ configuration, suite }) => `${suite}/${configuration}`),
     leftOut,
+    ...(flags.quick && { leftOutByQuick: planned.length - chosen.planned.length }),
     whole: own.whole,
     files: loadedTexts,
   })
@@ -277,7 +284,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     }
     const configuration = { ...current, model: withoutProperties(current.model, omitted) }
     const given: Position = {
-      targets: flags.targets,
+      targets: requested,
       set: flags.set,
       all: flags.all,
       position,

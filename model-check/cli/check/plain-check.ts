@@ -10,7 +10,7 @@ const none = Option.none()
 
 /** The flags that the parser returns for these targets and no options. */
 export const plainCheck = (targets: ReadonlyArray<string>): CheckFlags => ({
-  ...{ targets, set: {}, all: false, shard: none, typecheck: false, watch: false, profile: false },
+  ...{ targets, set: {}, all: false, quick: false, shard: none, typecheck: false, watch: false, profile: false },
   ...{ search: "bfs", exact: false, symmetry: none, seed: 0, keepGoing: false, threads: none, checkpoint: none },
   ...{ walks: none, depth: none, replay: none, maxDepth: none, maxStates: none, maxSeconds: none, memory: none },
   ...{ verbose: false, full: false, reporter: none, json: false, show: "", scheduler: none, workers: none },

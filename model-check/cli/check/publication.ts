@@ -42,6 +42,8 @@ export interface WorkerSelection {
   readonly names: ReadonlyArray<string>
   /** The configurations that are skipped, since they take long. */
   readonly leftOut: ReadonlyArray<string>
+  /** With `--quick`: the number of further configurations that are skipped. */
+  readonly leftOutByQuick?: number
   readonly whole: ReadonlyArray<WholeSuite>
   /** The loaded user files, each with the digest of its contents. */
   readonly files: ReadonlyMap<string, string>

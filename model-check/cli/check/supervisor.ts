@@ -15,7 +15,7 @@ import type { RenderedOutcome } from "../../report/outcome/rendered.ts"
 import { annotations, inert } from "../../report/reporters/github.ts"
 import { junit, type Reported } from "../../report/reporters/junit.ts"
 import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/reporters/result.ts"
-import { summaryText } from "../../report/reporters/summary.ts"
+import { nextStepsText, skippedText, summaryText } from "../../report/reporters/summary.ts"
 import {
   type Paint,
   progressLine,
@@ -110,12 +110,8 @@ class Supervisor {
     )
     await this.#report(gaps)
     const leftOut = pool.chosen?.leftOut ?? []
-    if (leftOut.length > 0) {
-      this.#write(
-        "stderr",
-        `skipped long-running configurations (--all includes them): ${legible(leftOut.join(", "))}\n`,
-      )
-    }
+    const skipped = skippedText(leftOut, pool.chosen?.leftOutByQuick)
+    if (skipped !== undefined) this.#write("stderr", `${legible(skipped)}\n`)
     for (const gap of gaps) this.#write("stderr", `touchstone: ${gap}\n`)
     for (const { reports, suite } of whole) {
       const open = suite.isPart ? undefined : unreachableText(suite, reports)
@@ -123,6 +119,10 @@ class Supervisor {
         this.#write("stderr", `${suite.name}: if this is intended, give the reasons in the suite:\n${open}\n`)
       }
     }
+    // The suites in a user's files are no targets by their names alone.
+    const isAdvised = this.#outputOptions.reporter === "text" && gaps.length === 0 && pool.chosen?.files.size === 0
+    const nextSteps = isAdvised ? nextStepsText(this.outcomes) : undefined
+    if (nextSteps !== undefined) this.#write("stderr", `\n${nextSteps}\n`)
     if (gaps.length > 0) status = Math.max(status, ExitStatus.notAsExpected)
     if (!this.#isInterrupted) return Math.max(status, ...this.outcomes.map(statusOf))
     if (this.#count !== undefined) {

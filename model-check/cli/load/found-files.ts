@@ -12,7 +12,7 @@ import { basename } from "node:path"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { UsageError } from "../usage-error.ts"
 import { isPattern } from "./argument.ts"
-import { declaredSuite } from "./suite-names.ts"
+import { declaredSuite, familyNamed } from "./suite-names.ts"
 
 /** The error for a folder or pattern that contains nothing to check. */
 export const nothingIn = (place: string): UsageError =>
@@ -76,8 +76,9 @@ interface Arguments {
 }
 
 /**
- * Replaces folders and patterns with their model files. A suite's name or alias takes precedence over a folder: write
- * `./consensus` for the folder. Test files are skipped if other files are given too, as after shell expansion.
+ * Replaces folders and patterns with their model files, and families with their suites. A suite's name or alias takes
+ * precedence over a folder (write `./consensus` for the folder), and a folder over a family.
+ * Test files are skipped if other files are given too, as after shell expansion.
  *
  * @returns the expanded arguments. Fails with {@link UsageError} if a folder or pattern has no model file.
  */
@@ -86,6 +87,11 @@ export const withFiles = Effect.fnUntraced(function*(suites: ReadonlyArray<Suite
   const named = given.every(isTest) ? given : given.filter((argument) => !isTest(argument))
   const targets: Array<string> = []
   for (const argument of named) {
+    const family = familyNamed(suites, argument)
+    if (family.length > 0 && !isFolder(argument)) {
+      for (const { name } of family) targets.push(name)
+      continue
+    }
     const files = yield* Effect.try({
       try: () => declaredSuite(suites, argument) === undefined ? filesIn(argument) : undefined,
       catch: (error) => new UsageError(`${argument}: ${error instanceof Error ? error.message : String(error)}`),

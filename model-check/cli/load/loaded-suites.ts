@@ -29,6 +29,7 @@ export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<Readonl
   if (targets.length === 0) return allSuites
   const named = targets.filter((target) => !isPathLike(target))
   if (named.length === 0) return Effect.succeed([])
+  if (named.some((target) => target.endsWith("/"))) return allSuites
   const files = readdirSync(FOLDER, { encoding: "utf8", recursive: true })
     .filter((file) => /^\w+\/[\w-]+\.[jt]s$/.test(file))
   const meant = named.map((target) => files.filter((file) => mayMean(target, file)))

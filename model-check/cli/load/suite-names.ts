@@ -43,3 +43,22 @@ export const acceptedNames = (suites: ReadonlyArray<Suite>): ReadonlyArray<strin
   const unique = shortNames.filter((name) => shortNames.indexOf(name) === shortNames.lastIndexOf(name))
   return [...new Set([...suites.flatMap(({ aliases, name }) => [name, ...aliases]), ...unique])]
 }
+
+/** The suites of the family that a target names, as `lock` or `lock/`. An alias wins over the first form. */
+export const familyNamed = (suites: ReadonlyArray<Suite>, target: string): ReadonlyArray<Suite> =>
+  !target.endsWith("/") && suiteNamed(suites, target) !== undefined
+    ? []
+    : suites.filter(({ name }) => name.startsWith(target.replace(/\/?$/, "/")))
+
+/** The aliases that select a specification, although a reference implementation has the same common name. */
+const SPECIFICATIONS: ReadonlyMap<string, readonly [selected: string, implementation: string]> = new Map([
+  ["paxos", ["the TLA+ port tla/paxos", "consensus/single-decree-paxos"]],
+  ["paxos-commit", ["the TLA+ port tla/paxos-commit", "commit/paxos-commit"]],
+  ["raft", ["the abstract model replication/raft", "replication/raft-cluster"]],
+])
+
+/** A note for each target that is such an alias. */
+export const implementationNotes = (targets: ReadonlyArray<string>): ReadonlyArray<string> =>
+  [...SPECIFICATIONS].filter(([alias]) => targets.includes(alias)).map(([alias, [selected, implementation]]) =>
+    `touchstone: ${alias} selects ${selected}; the reference implementation is ${implementation}`
+  )

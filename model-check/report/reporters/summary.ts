@@ -1,14 +1,18 @@
 /**
- * The summary table of a run: one row per configuration, or per suite in a large run.
+ * The summary table of a run: one row per configuration, or per suite or family in a large run.
  *
  * @module
  */
 import type { Report } from "../../engine/report.ts"
 import { isAsExpected, type Judged, type Outcome } from "../outcome/judgement.ts"
-import { columns, count, shortened, showConstants, verdictText } from "./text.ts"
+import { columns, count, nameOf, shortened, showConstants, verdictText } from "./text.ts"
 
 /** Above this number of configurations, the table has one row per suite. */
 const MAX_LISTED = 50
+/** Above this number of suites, it has one row per family. */
+const MAX_SUITES = 16
+/** Up to this number, skipped configurations are named. */
+const MAX_SKIPPED = 3
 
 /** The maximum width of the constants column. A configuration's own report shows them in full. */
 const CONSTANTS_WIDTH = 40
@@ -59,31 +63,77 @@ const configurationLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: numb
   ]
 }
 
-/** One row of totals per suite, followed by the slowest configuration. */
-const suiteLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: number): ReadonlyArray<string> => {
-  const suites = [...Map.groupBy(outcomes, ({ suite }) => suite).entries(), ["total", outcomes] as const]
-  const cells = (of: (outcomes: ReadonlyArray<SummaryOutcome>) => string) => suites.map(([, outcomes]) => of(outcomes))
-  const bad = (outcomes: ReadonlyArray<SummaryOutcome>) => outcomes.filter((outcome) => !isAsExpected(outcome)).length
-  const [longest] = outcomes.toSorted((one, other) => other.report.seconds - one.report.seconds)
+type Outcomes = ReadonlyArray<SummaryOutcome>
+
+const suiteCount = (outcomes: Outcomes): number => new Set(outcomes.map(({ suite }) => suite)).size
+
+const isLargeRun = (outcomes: Outcomes): boolean => outcomes.length > MAX_LISTED && suiteCount(outcomes) > 1
+
+const isShown = (outcome: SummaryOutcome): boolean => outcome.expected.verdict === "violated" && isAsExpected(outcome)
+
+const isSeededBug = (outcome: SummaryOutcome): boolean =>
+  isShown(outcome) && outcome.configuration.startsWith("sabotage")
+
+const isLimitation = (outcome: SummaryOutcome): boolean => isShown(outcome) && !isSeededBug(outcome)
+
+const isOnlyFuzzed = (outcome: SummaryOutcome): boolean =>
+  outcome.expected.verdict === "holds" && outcome.report.walks !== undefined && isAsExpected(outcome)
+
+/** A property counts once per suite, however many configurations verify it. Witnesses do not count. */
+const verifiedProperties = (outcomes: Outcomes): number =>
+  new Set(
+    outcomes.filter((outcome) => outcome.expected.verdict === "holds" && isAsExpected(outcome)).flatMap((outcome) =>
+      outcome.report.properties.filter(({ kind, verdict }) => verdict === "holds" && kind !== "reachable")
+        .map(({ name }) => `${outcome.suite} ${name}`)
+    ),
+  ).size
+
+/** One row of totals per suite, or per family if the suites would not fit a screen. */
+const totalLines = (outcomes: Outcomes, width: number): ReadonlyArray<string> => {
+  const byFamily = suiteCount(outcomes) > MAX_SUITES
+  const groupOf = ({ suite }: SummaryOutcome): string => byFamily ? suite.replace(/\/[^/]*$/, "/") : suite
+  const groups = [...Map.groupBy(outcomes, groupOf), ["total", outcomes] as const]
+  const counts = (of: (outcomes: Outcomes) => number) => groups.map(([, outcomes]) => count(of(outcomes)))
+  const matching = (test: (outcome: SummaryOutcome) => boolean) => counts((outcomes) => outcomes.filter(test).length)
   return [
     ...fitted([
-      ["suite", ...suites.map(([name]) => name)],
-      ["checked", ...cells(({ length }) => count(length))],
-      ...(bad(outcomes) === 0 ? [] : [["✗", ...cells((outcomes) => count(bad(outcomes)))] as const]),
-      ["distinct", ...cells((outcomes) => count(sum(outcomes, ({ distinct }) => distinct)))],
-      ["generated", ...cells((outcomes) => count(sum(outcomes, ({ generated }) => generated)))],
-      ["seconds", ...cells((outcomes) => sum(outcomes, ({ seconds }) => seconds).toFixed(2))],
+      [byFamily ? "family" : "suite", ...groups.map(([name]) => name)],
+      ...(outcomes.every(isAsExpected) ? [] : [["✗", ...matching((outcome) => !isAsExpected(outcome))] as const]),
+      ["verified", ...counts(verifiedProperties)],
+      ["limitations", ...matching(isLimitation)],
+      ["bugs caught", ...matching(isSeededBug)],
+      ["fuzzed", ...matching(isOnlyFuzzed)],
+      ["states", ...counts((outcomes) => sum(outcomes, ({ distinct }) => distinct))],
+      ["seconds", ...groups.map(([, outcomes]) => sum(outcomes, ({ seconds }) => seconds).toFixed(1))],
     ], width),
-    ...(longest === undefined
-      ? []
-      : ["", `slowest: ${longest.suite}/${longest.configuration}, ${longest.report.seconds.toFixed(2)} s`]),
+    "",
+    "verified: properties that hold in an exhaustive search of some configuration",
+    "limitations, bugs caught: expected violations of a design, and by seeded bugs",
+    "fuzzed: configurations that were only sampled by random walks",
   ]
+}
+
+/** Says which long-running configurations were skipped, and how many others because of `--quick`. */
+export const skippedText = (long: ReadonlyArray<string>, byQuick = 0): string | undefined => {
+  if (byQuick > 0) return `--quick skipped ${long.length + byQuick} of the configurations, which are large or fuzzed`
+  if (long.length > MAX_SKIPPED) return `skipped ${long.length} long-running configurations (--all includes them)`
+  return long.length === 0 ? undefined : `skipped long-running configurations (--all includes them): ${long.join(", ")}`
+}
+
+/** After a large and successful run of shipped suites: the commands that show one of its counterexamples. */
+export const nextStepsText = (outcomes: Outcomes): string | undefined => {
+  if (!isLargeRun(outcomes) || !outcomes.every(isAsExpected)) return undefined
+  const limitations = outcomes.filter(isLimitation)
+  const example = limitations.find(({ suite }) => suite.startsWith("commit/")) ?? limitations[0]
+  return example &&
+    `See a counterexample:  npx touchstone check ${nameOf(example)}\n` +
+      `Step through it:       npx touchstone explore ${nameOf(example)}`
 }
 
 /**
  * Formats a table with one row per configuration, grouped by suite, followed by the number of expected and unexpected
- * results. With more than fifty configurations from several suites, the table has one row per suite. Unexpected results
- * are marked ✗.
+ * results. With more than fifty configurations from several suites, the table has totals per suite or family. Unexpected
+ * results are marked ✗.
  *
  * @param width - the maximum line length; columns that do not fit are omitted.
  *
@@ -107,9 +157,8 @@ const suiteLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: number): Rea
  */
 export const summaryText = (outcomes: ReadonlyArray<SummaryOutcome>, width = Infinity): string => {
   const good = outcomes.filter(isAsExpected).length
-  const isLong = outcomes.length > MAX_LISTED && new Set(outcomes.map(({ suite }) => suite)).size > 1
   return [
-    ...(isLong ? suiteLines : configurationLines)(outcomes, width),
+    ...(isLargeRun(outcomes) ? totalLines : configurationLines)(outcomes, width),
     "",
     `${outcomes.length} configurations: ${good} as expected, ${outcomes.length - good} not`,
   ].join("\n")

@@ -177,20 +177,10 @@ lamp.ts
   it("have a line for each suite where there are many configurations", () => {
     const of = (suite: string, about: Partial<Outcome> = {}) => outcome({ model: lamp, suite, ...about })
     const [one, other] = [of("one"), of("other")]
-    const slow = of("other", { configuration: "slow", report: { ...other.report, seconds: 9 } })
-    const many = [...Array<Outcome>(40).fill(one), ...Array<Outcome>(10).fill(other), slow]
-    expect(summaryText(many)).toBe(
-      `suite  checked  distinct  generated  seconds
-one         40        80        120    10.00
-other       11        22         33    11.50
-total       51       102        153    21.50
-
-slowest: other/slow, 9.00 s
-
-51 configurations: 51 as expected, 0 not`,
-    )
+    const many = [...Array<Outcome>(40).fill(one), ...Array<Outcome>(11).fill(other)]
+    expect(summaryText(many)).toMatch(/^suite .*\none .* 80 +10.0\nother .* 22 +2.8\ntotal .* 102 +12.8\n/)
     const wrong = of("other", { expected: { verdict: "holds", distinct: 3 } })
-    expect(summaryText([...many, wrong])).toMatch(/^suite +checked +✗ [^]*\nother +12 +1 [^]*: 51 as expected, 1 not$/)
+    expect(summaryText([...many, wrong])).toMatch(/^suite +✗ [^]*\nother +1 [^]*: 51 as expected, 1 not$/)
     expect(summaryText(Array<Outcome>(60).fill(one)).split("\n")).toHaveLength(64)
   })
 

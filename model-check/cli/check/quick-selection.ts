@@ -1,0 +1,32 @@
+/**
+ * `--quick`: a short run over the best-known protocols.
+ *
+ * @module
+ */
+import type { Suite } from "../../suite-definition/suite.ts"
+import type { Planned, WholeSuite } from "../load/selection.ts"
+
+const DEFAULT_SUITES = /^(commit\/two-phase-commit$|consensus\/single-decree-paxos$|lock\/|balance\/)/
+
+/** The default targets, among all shipped suites. */
+export const quickTargets = (suites: ReadonlyArray<Suite>): ReadonlyArray<string> =>
+  suites.map(({ name }) => name).filter((name) => DEFAULT_SUITES.test(name))
+
+/** The most generated states that a configuration may pin. Paxos with three acceptors is just below it. */
+const MAX_GENERATED = 1_100_000
+
+const isQuick = ({ expected }: Planned): boolean =>
+  expected.verdict === "violated" || (expected.fuzz === undefined && (expected.generated ?? 0) <= MAX_GENERATED)
+
+/** Leaves out the fuzzed and the large configurations, unless there are no others. */
+export const quickSelection = (
+  planned: ReadonlyArray<Planned>,
+  whole: ReadonlyArray<WholeSuite>,
+): { readonly planned: ReadonlyArray<Planned>; readonly whole: ReadonlyArray<WholeSuite> } => {
+  if (!planned.some(isQuick)) return { planned, whole }
+  const partial = new Set(planned.filter((one) => !isQuick(one)).map(({ suite }) => suite))
+  return {
+    planned: planned.filter(isQuick),
+    whole: whole.map((suite) => ({ ...suite, isPart: suite.isPart || partial.has(suite.name) })),
+  }
+}

@@ -1,0 +1,46 @@
+import { Effect } from "effect"
+import { expect, it } from "vitest"
+import { quickSelection, quickTargets } from "../../../../model-check/cli/check/quick-selection.ts"
+import { withFiles } from "../../../../model-check/cli/load/found-files.ts"
+import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
+import { plan, suitesNamed } from "../../../../model-check/cli/load/selection.ts"
+import { implementationNotes } from "../../../../model-check/cli/load/suite-names.ts"
+import { overviewText } from "../../../../model-check/report/reporters/overview.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+
+const selectedBy = (target: string) =>
+  Effect.runPromise(Effect.gen(function*() {
+    const loaded = yield* suitesFor([target])
+    const { targets } = yield* withFiles(loaded, [target])
+    return (yield* suitesNamed(loaded, targets)).map(({ name }) => name)
+  }))
+
+it.each([
+  ["lock", expect.arrayContaining(["lock/redlock", "lock/semaphore"])],
+  ["consensus/", ["consensus/single-decree-paxos", "consensus/multi-paxos"]],
+  ["consensus", ["tla/consensus"]],
+  ["2pc", ["commit/two-phase-commit"]],
+])("resolves the target %s", async (target, expected) => {
+  expect(await selectedBy(target)).toEqual(expected)
+})
+
+it.each(["paxos", "paxos-commit", "raft"])("names the reference implementation beside the alias %s", async (alias) => {
+  const [selected, implementation] = implementationNotes([alias]).join().match(/\w+\/[\w-]+/g)!
+  expect(await selectedBy(alias)).toEqual([selected])
+  expect(await selectedBy(implementation)).toEqual([implementation])
+})
+
+it("keeps Paxos with a majority under --quick, and treats its suite as partial", () => {
+  const all = Effect.runSync(plan(suites, quickTargets(suites), {}, false))
+  const { planned, whole } = quickSelection(all.planned, all.whole)
+  const paxos = planned.filter(({ suite }) => suite.endsWith("paxos")).map(({ configuration }) => configuration)
+  expect(paxos).toContain("majority")
+  expect(paxos).not.toContain("all-faults-5")
+  expect(whole.find(({ name }) => name.endsWith("paxos"))?.isPart).toBe(true)
+})
+
+it("lists one suite per line within the width of a terminal", () => {
+  const lines = overviewText(suites, 80).split("\n")
+  expect(lines).toHaveLength(suites.length + 2)
+  expect(lines.filter(({ length }) => length > 80)).toEqual([])
+})

@@ -1,0 +1,47 @@
+import { expect, it } from "vitest"
+import { nextStepsText, skippedText, summaryText } from "../../../../model-check/report/reporters/summary.ts"
+
+const outcome = (suite: string, configuration: string, expected: any, report: object): any => ({
+  ...{ suite, configuration, constants: {}, expected },
+  report: { distinct: 10, generated: 20, depth: 2, seconds: 1, ...report },
+})
+const reportOf = (verdict: string) => ({
+  verdict,
+  properties: [{ name: "safe", kind: "always", verdict }, { name: "used", kind: "reachable", verdict: "holds" }],
+})
+const violated = { verdict: "violated", property: "safe" }
+const outcomes = Array.from({ length: 18 }, (_, at) => `${at < 12 ? "lock" : "commit"}/s${at}`).flatMap((suite) => [
+  outcome(suite, "small", { verdict: "holds" }, reportOf("holds")),
+  outcome(suite, "large", { verdict: "holds" }, reportOf("holds")),
+  outcome(suite, "sabotage-one", violated, reportOf("violated")),
+  outcome(suite, "sabotage-two", violated, reportOf("violated")),
+  outcome(suite, "blocked", violated, reportOf("violated")),
+  outcome(suite, "five", { verdict: "holds" }, { ...reportOf("incomplete"), stopped: "max-walks", walks: 5 }),
+])
+
+it("separates verified properties, expected violations and fuzzing, by family", () => {
+  expect(summaryText(outcomes, 80).split("\n").slice(0, 4)).toEqual([
+    "family   verified  limitations  bugs caught  fuzzed  states  seconds",
+    "lock/          12           12           24      12     720     72.0",
+    "commit/         6            6           12       6     360     36.0",
+    "total          18           18           36      18   1,080    108.0",
+  ])
+})
+
+it("counts a seeded bug that is missed as unexpected only", () => {
+  const missed = [...outcomes, outcome("lock/new", "sabotage-three", violated, reportOf("holds"))]
+  expect(summaryText(missed)).toMatch(/\nlock\/ +1 +12 +12 +24 /)
+  expect(nextStepsText(missed)).toBeUndefined()
+})
+
+it("suggests a limitation to look at after a large run", () => {
+  expect(nextStepsText(outcomes)).toMatch(/check commit\/s12\/blocked\n.*explore commit\/s12\/blocked$/)
+  expect(nextStepsText(outcomes.slice(0, 12))).toBeUndefined()
+})
+
+it("names a few skipped configurations, and counts many", () => {
+  expect(skippedText([])).toBeUndefined()
+  expect(skippedText(["a", "b"])).toContain(": a, b")
+  expect(skippedText(["a", "b", "c", "d"])).toContain("skipped 4 long-running")
+  expect(skippedText(["a"], 2)).toContain("--quick skipped 3")
+})
