@@ -8,6 +8,7 @@ import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../shipped-suite.ts"
+import { withDefaultOptions } from "./raft-cluster/default-options.ts"
 import type { InitialDisks } from "./raft-cluster/initial-disks.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
@@ -792,5 +793,6 @@ export const raftClusterSuite: Suite = suite({
       crashing({ of: ["s3"] }),
     ),
     violating("disk-lost", elections, "electionSafety", 8, { faults: { replacement: { total: 1, of: ["s3"] } } }),
+    ...withDefaultOptions,
   ],
 })

@@ -185,6 +185,14 @@ const overlapping: PropertySet = ({ reachable }) => ({
   roundsMayOverlap: reachable(atSomeServer(({ role }) => role._tag === "Leader" && role.earlier !== undefined)),
 })
 
+/** s1 can hold a lease while s3, which granted it, is down and s2 campaigns. */
+const contested: PropertySet = ({ reachable }) => ({
+  leaseMayOutliveCrash: reachable(({ state, status }) => {
+    const [{ role }, rival] = [state["s1"] as Server, state["s2"] as Server]
+    return role._tag === "Leader" && role.lease === "held" && rival.role._tag === "PreCandidate" && status["s3"] === "down"
+  }),
+})
+
 const { broken, claiming, violating } = configurationRows(clusters, [safe, leased, makesProgress, oldest], {})
 
 const sabotage = raftReadsSabotage(object)
@@ -270,6 +278,25 @@ const shrinking: Scenario = {
       }),
       "s2 receives nothing after the first commit",
       ({ state }, { to }) => to === "s2" && state.s1.commitIndex > 0,
+    ),
+}
+
+/** A follower restarts, and so forgets that it has granted a lease. */
+const restarting: Scenario = {
+  clock: {},
+  lease: 2,
+  options: extended,
+  faults: { crashRecovery: { total: 1, of: ["s3"] } },
+  timers: (model) =>
+    dropping(
+      stepsWhen(
+        model,
+        "a follower restarts",
+        "timers fire and time passes only when no message is in flight",
+        { timeout: isQuiet, tick: isQuiet },
+      ),
+      "s2 receives nothing from s1 after the first commit",
+      ({ state }, { from, to }) => from === "s1" && to === "s2" && state.s1.commitIndex > 0,
     ),
 }
 
@@ -464,6 +491,8 @@ export const raftReadsSuite: Suite = suite({
       sabotage.readStranded,
       shrinking,
     ),
+    holds("lease-restart", readOnly, claiming(restarting, safe, leased, contested)),
+    broken("sabotage-lease-forgotten", readOnly, "leaseIsExclusive", 0, "s", sabotage.leaseForgotten, restarting),
     // This lease would be safe without drift.
     violating("clocks-apart", readOnly, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {

@@ -6,6 +6,7 @@
  */
 import { andThen, type SequentialObject } from "../../../../src/index.ts"
 import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from "../../../../src/replication/index.ts"
+import { committedMembers, membersOf } from "../../../../src/replication/raft-cluster/members.ts"
 import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
 
 const withoutAnswers: HandlerOverride = (usual, before) =>
@@ -107,6 +108,39 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
             usual({ ...state, commitIndex: state.snapshot.lastIncludedIndex + state.log.length }),
             (after: any) => next({ ...after, commitIndex: state.commitIndex }),
           ),
+      },
+    },
+    /** A server campaigns only if it is in the latest configuration, or the latest that it knows to be committed. */
+    joinedNeverCampaigns: {
+      timers: {
+        election: (usual, state) => {
+          if (state.role._tag === "Leader") return usual()
+          const known = new Set([...membersOf(state), ...committedMembers(state)])
+          const log = state.log.map((entry: RaftLogEntry) => ({
+            ...entry,
+            members: entry.members?.filter((name) => known.has(name)) ?? null,
+          }))
+          const overlooked = usual({ ...state, log })
+          return overlooked._tag === "Next" && overlooked.state.role._tag === "Follower"
+            ? { ...overlooked, state: { ...overlooked.state, log: state.log } }
+            : usual()
+        },
+      },
+    },
+    /** A leader ignores the rejection of an entry that the follower has acknowledged before. */
+    matchIndexKept: {
+      receive: {
+        Appended: (usual, state, message, { from }) =>
+          message.index <= state.role.matchIndex?.[from] ? usual(state, { ...message, index: 0 }) : usual(),
+      },
+    },
+    /** A leader ignores the rejection of a pipelined batch. */
+    gapIgnored: {
+      receive: {
+        Appended: (usual, state, message, { from }) =>
+          !message.success && state.role.inFlight?.[from]?.includes(message.index)
+            ? usual(state, { ...message, index: 0 })
+            : usual(),
       },
     },
   }) satisfies { readonly [rule: string]: Change }

@@ -18,13 +18,14 @@ import {
   simulatedRaft,
   simulatingRaft,
 } from "../../../../spec/replication/index.ts"
-import { lastIndex } from "../../../../spec/replication/raft-cluster.ts"
+import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
 import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
 import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
   type AnyNetwork,
+  encode,
   type Faults,
   fifo,
   isQuiet,
@@ -260,6 +261,32 @@ export const elects: PropertySet = ({ always }, constants) => ({
 export const bounded: PropertySet = (system, _, { bounds }) =>
   bounds === undefined ? {} : ruleInvariants(system, sizeRules(bounds))
 
+/** While s1 leads, its members catch up and its learner is promoted. Unlike `makesProgress`, this rules out livelock. */
+export const followersCatchUp: PropertySet = (system, constants) => ({
+  catchUp: catchUp(system, { leader: "s1", servers: serversOf(constants) }),
+  learningEnds: system.infinitelyOften(({ state }) => !("learner" in (state["s1"] as Server).role)),
+})
+
+/** While s2 joins, its snapshot transfer never starts again, and s1 removes no member. */
+export const joinsOnce: PropertySet = ({ step }) => ({
+  transferContinues: step((before, after) => {
+    const [earlier, later] = [before, after].map(({ state }) => (state["s2"] as Server).role)
+      .map((role) => role._tag === "Follower" ? role.incoming?.lastIncludedIndex : undefined)
+    return earlier === undefined || later === undefined || earlier === later
+  }),
+  membersStay: step((before, after) =>
+    membersOf(before.state["s1"] as Server).every((name) => membersOf(after.state["s1"] as Server).includes(name))
+  ),
+})
+
+/** Without faults, no entry is in flight from s1 to s2 twice. */
+export const sendsOnce: PropertySet = ({ always }) => ({
+  entriesAreSentOnce: always(({ channels }: any) => {
+    const entries = channels["s1 → s2"].flatMap(({ entries = [] }) => entries.map((entry) => encode(entry)))
+    return new Set(entries).size === entries.length
+  }),
+})
+
 /** Witnesses: some process reaches a local state that satisfies each predicate. */
 export const reaching = (witnesses: { readonly [name: string]: (local: any) => boolean }): PropertySet => (system) =>
   Object.fromEntries(
@@ -280,7 +307,7 @@ export const usesAll: PropertySet = ({ reachable }, constants) => ({
 
 export const { broken, claiming, violating } = configurationRows(
   clusters,
-  [safe, simulates, makesProgress, answers, served, stable, elects, bounded],
+  [safe, simulates, makesProgress, answers, served, stable, elects, bounded, followersCatchUp, joinsOnce, sendsOnce],
   {},
 )
 

@@ -49,4 +49,6 @@ export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
     },
     /** A membership change does not re-examine pending reads, as up to release 0.3.0. */
     readStranded: { inputs: { change: ignoringReads }, timers: { heartbeat: ignoringReads } },
+    /** A restarted server votes immediately, although it may have granted a lease before its crash. */
+    leaseForgotten: { restart: (usual) => andThen(usual(), (state: any) => next({ ...state, isLoyal: false })) },
   }) satisfies { readonly [rule: string]: Change }

@@ -1,0 +1,211 @@
+/**
+ * Exhaustive configurations with the options that Raft ships with: crashes, pipelining, retention, and membership
+ * changes up to the replacement of a disk.
+ *
+ * @module
+ */
+import { counter } from "../../../../spec/consensus/multi-paxos.ts"
+import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
+import { fifo, isQuiet, type Model, unordered } from "../../../../src/index.ts"
+import { holds } from "../../../suite-definition/suite.ts"
+import { withTiming } from "../../consensus/timers.ts"
+import { raftSabotage } from "./sabotage.ts"
+import { extended, longTimeouts, tinyMessages } from "./scenarios.ts"
+import {
+  broken,
+  changes,
+  claiming,
+  crashing,
+  followersCatchUp,
+  joinsOnce,
+  sendsOnce,
+  lazyHeartbeats,
+  lemmas,
+  makesProgress,
+  reaching,
+  safe,
+  type Scenario,
+  usesAll,
+  violating,
+} from "./service.ts"
+import { stepsWhen } from "./steps-when.ts"
+
+const sabotage = raftSabotage(counter)
+
+const base = { terms: [1, 0], clients: 1, requests: 1, crashes: 0 }
+const idle = { ...base, clients: 0, requests: 0 }
+
+const leads = ({ role }: any): boolean => role?._tag === "Leader"
+
+/** No leader is deposed by a timeout. Runs then end, so their terminal states can be checked for progress. */
+const stableLeaders = (model: Model<any>): Model<any> =>
+  withTiming(
+    lazyHeartbeats(model),
+    "stable leaders",
+    "election timers fire only when no message is in flight and no server leads",
+    (s, { timer }) => timer !== "election" || (isQuiet(s) && !Object.values(s.state).some(leads)),
+  )
+
+/** Like `stableLeaders`, and symmetric clients start in a fixed order. */
+const writingInOrder = (model: Model<any>): Model<any> =>
+  stepsWhen(stableLeaders(model), "writing in order", "client i writes once the log of s1 has i − 1 entries", {
+    "c1.ask": (s) => isQuiet(s) && leads(s.state.s1),
+    "c2.ask": ({ state }) => lastIndex(state.s1) > 0,
+    "c3.ask": ({ state }) => lastIndex(state.s1) > 1,
+  })
+
+const defaults: Scenario = { isWatched: true, options: extended, timers: stableLeaders }
+
+/** Three concurrent writes fill a window of two batches. */
+const pipelined: Scenario = {
+  ...defaults,
+  options: { ...extended, limits: { batchesInFlight: 2 } },
+  timers: writingInOrder,
+}
+const burst = { ...base, clients: 3 }
+const mayFillWindow = ({ role }: any) => role?.inFlight?.s2?.length === 2 && role.behind !== undefined
+
+const lossy: Scenario = { ...pipelined, network: fifo({ loss: 2 }) }
+
+/** Like `stableLeaders`, and the operator only asks to add one server, any number of times. */
+const adding = (joiner: string) => (model: Model<any>): Model<any> =>
+  stepsWhen(stableLeaders(model), `${joiner} joins`, `the operator only asks to add ${joiner}`, {
+    "s1.removeServer": () => false,
+    "s1.change": (_, { server }) => server === joiner,
+  })
+
+/** s2 receives a snapshot in chunks as a learner, while s1 takes a new one after each write. */
+const compacting = (retention: number): Scenario => ({
+  ...defaults,
+  members: ["s1"],
+  changes: 1,
+  isIdempotent: true,
+  options: { ...extended, limits: { ...tinyMessages, snapshotEntries: 1, retention } },
+  timers: adding("s2"),
+})
+
+/** A server that was not a founding member may lead, remove itself, and crash. */
+const joining = (preVote: boolean) =>
+  crashing({ ...defaults, members: ["s1"], changes: 2, options: { ...extended, preVote } })
+const twoCrashes = { ...idle, terms: [3, 4], crashes: 2 }
+const mayLeadAfterLeaving = ({ currentTerm, log, role, votedFor }: any) =>
+  role._tag === "Leader" && votedFor === "s2" &&
+  log.some(({ members, term }: any) => members?.includes("s2") === false && term < currentTerm)
+
+/** Whether all other servers know that the removal of a server is committed. */
+const isRemoved = ({ state }: any, server: string): boolean =>
+  Object.keys(state).filter((name) => name.startsWith("s") && name !== server).every((name) => {
+    const { commitIndex, log, snapshot } = state[name]
+    return [log, log.slice(0, commitIndex)].every((log) => !membersOf({ log, snapshot }).includes(server))
+  })
+
+/** The procedure for a failed disk: remove the server, wipe it, and add it again. */
+const replacing = (server: string, timers = stableLeaders): Scenario => ({
+  ...defaults,
+  changes: 2,
+  isIdempotent: true,
+  faults: { replacement: { total: 1, of: [server] } },
+  timers: (model) => {
+    const mayRemove = (s: any, args: any) => args.server === server && s.left.replacement > 0
+    const mayAdd = (s: any) => s.left.replacement === 0 && s.status[server] === "up"
+    return stepsWhen(
+      timers(model),
+      `${server} is replaced`,
+      `${server} is removed, wiped once all other servers know that, and then added`,
+      {
+        "s1.removeServer": mayRemove,
+        "s2.removeServer": mayRemove,
+        wipe: (s) => isRemoved(s, server),
+        "s1.addServer": mayAdd,
+        "s2.addServer": mayAdd,
+      },
+    )
+  },
+})
+
+const hasCommittedTwoChanges = ({ commitIndex, log = [] }: any) =>
+  log.slice(0, commitIndex).filter(({ members }: any) => members !== null).length === 2
+
+/** The configurations, for the suite `replication/raft-cluster`. */
+export const withDefaultOptions = [
+  holds(
+    "defaults-crash",
+    { ...base, terms: [2, 2, 0], crashes: 1 },
+    claiming(crashing(defaults), safe, lemmas, makesProgress, usesAll),
+  ),
+  holds(
+    "pipeline",
+    burst,
+    claiming(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow })),
+  ),
+  holds(
+    "pipeline-reordered",
+    burst,
+    claiming({ ...pipelined, network: unordered() }, safe, lemmas, makesProgress, followersCatchUp, reaching({ mayFillWindow })),
+  ),
+  holds(
+    "pipeline-lost",
+    burst,
+    claiming(lossy, safe, lemmas, followersCatchUp, reaching({ mayFillWindow })),
+  ),
+  holds(
+    "learner-writes",
+    { ...base, terms: [1, 0, 0], requests: 2 },
+    claiming(
+      { ...defaults, members: ["s1", "s2"], changes: 1, timers: adding("s3") },
+      safe,
+      lemmas,
+      changes,
+      makesProgress,
+      followersCatchUp,
+      reaching({ mayCommitWhileLearning: ({ commitIndex, role }) => commitIndex > role?.learner?.target }),
+    ),
+  ),
+  holds(
+    "snapshot-retained",
+    { ...base, requests: 3 },
+    claiming(
+      compacting(3),
+      safe,
+      lemmas,
+      makesProgress,
+      followersCatchUp,
+      joinsOnce,
+      reaching({ mayOutliveTwoSnapshots: ({ retained }) => retained?.outgoing !== undefined && retained.log.length === 2 }),
+    ),
+  ),
+  holds(
+    "snapshot-outdated",
+    { ...base, requests: 3 },
+    claiming(compacting(1), safe, lemmas, makesProgress, followersCatchUp, reaching({
+      mayRestartTransfer: ({ retained, role }) => role?.transfers?.s2.lastIncludedIndex < retained?.snapshot.lastIncludedIndex,
+    })),
+  ),
+  holds(
+    "joined-leader-crashes",
+    twoCrashes,
+    claiming(joining(true), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+  ),
+  // Without pre-vote, futile elections use up the terms, so a leaderless cluster reaches a terminal state.
+  holds(
+    "joined-leader-no-pre-vote",
+    twoCrashes,
+    claiming(joining(false), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+  ),
+  holds(
+    "disk-replaced",
+    { ...base, terms: [1, 0, 0] },
+    claiming(replacing("s3"), safe, changes, makesProgress, followersCatchUp, reaching({ mayRejoin: hasCommittedTwoChanges })),
+  ),
+  holds(
+    "disk-replaced-leader",
+    { ...base, terms: [3, 3] },
+    claiming(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
+  ),
+  broken("sabotage-joined-never-campaigns", twoCrashes, "achievesWhileLed", 0, "s", sabotage.joinedNeverCampaigns, joining(false)),
+  broken("sabotage-match-index-kept", idle, "learningEnds", 0, "s", sabotage.matchIndexKept, replacing("s2")),
+  broken("sabotage-gap-ignored", burst, "catchUp", 0, "s", sabotage.gapIgnored, lossy),
+  violating("sabotage-entries-resent", burst, "entriesAreSentOnce", 0, { ...pipelined, options: { ...extended, pipelining: false } }),
+  violating("sabotage-no-retention", base, "transferContinues", 0, compacting(0)),
+  violating("sabotage-change-repeated", idle, "membersStay", 0, { ...compacting(3), isIdempotent: false }),
+]
