@@ -11,6 +11,23 @@
  * the preceding one. An entry of the leader's term is committed once a majority stores it, and all servers apply
  * committed entries in log order. A deposed leader can no longer reach a majority.
  *
+ * | figure 2 | function or handler | in `raft-cluster/` |
+ * |---|---|---|
+ * | State | `server` | `state.ts` |
+ * | AppendEntries, receiver steps 1 to 5 | `AppendEntries` | `replication.ts` |
+ * | RequestVote, receiver steps 1 and 2 | `RequestVote`, `isUpToDate` | `election.ts` |
+ * | all servers: apply committed entries | `commitTo` | `replication.ts` |
+ * | all servers: adopt a later term | `seeTerm` | `election.ts` |
+ * | followers and candidates: time out | timer `election` | `election.ts` |
+ * | candidates: start an election | `campaign` | `election.ts` |
+ * | candidates: win with a majority | `count`, `tally` | `election.ts` |
+ * | candidates: yield to a leader | `follow` | `election.ts` |
+ * | leaders: initial and periodic heartbeats | `becomeLeader`, timer `heartbeat` | `replication.ts` |
+ * | leaders: append a client's command | `Request`, `propose` | `replication.ts` |
+ * | leaders: send entries from `nextIndex` | `sendAppend`, `sendNewEntry` | `flow-control.ts` |
+ * | leaders: advance on success, retry on failure | `acknowledged`, `rejected` | `replication.ts` |
+ * | leaders: advance `commitIndex` | `commit` | `replication.ts` |
+ *
  * | extension | dissertation | option |
  * |---|---|---|
  * | membership changes, one server at a time; a configuration takes effect when it is appended | 4.1, 4.2.2 | `changes` |
@@ -22,6 +39,7 @@
  * | client sessions, with expiry | 6.3 | `maxSessions` |
  * | ReadIndex and lease reads | 6.4 | `reads` |
  * | pre-vote | 9.6 | `preVote`, on by default |
+ * | pipelining and batching | 10.2.2 | `pipelining`, on by default |
  *
  * **Safety.** All servers apply the same entries in the same order, and the service is linearizable, under any message
  * loss, duplication, reordering or delay, and any number of crashes. Each request is executed once even if the client
@@ -44,13 +62,16 @@
  * | a restarted client reuses no sequence number | it gets the response to an earlier request | `sabotage-numbers-forgotten` |
  * | a snapshot includes the sessions | a request is executed twice | `sabotage-snapshot-without-answers` |
  * | one membership change at a time | two majorities do not overlap | `sabotage-changes-at-once` |
- * | a server campaigns until its removal is committed | no leader is ever elected again | `sabotage-removed-never-campaigns` |
+ * | a server campaigns until its removal is committed | no leader is ever elected again | `sabotage-removed-never-campaigns`, `sabotage-joined-never-campaigns` |
  * | pre-vote and stickiness | a removed server deposes the leader | `sabotage-removed-disrupts` |
  * | check-quorum | a leader that receives nothing blocks the cluster | `sabotage-no-check-quorum` |
  * | election timeouts are randomized | every election is a split vote | `sabotage-equal-timeouts` |
  * | a new server catches up first | adding an unreachable server blocks all writes | `sabotage-no-catch-up` |
  * | messages are bounded | a lagging follower never catches up | `sabotage-unbounded-messages` |
- * | a server that loses its disk does not rejoin | it votes again: two leaders in one term | `disk-lost` |
+ * | a rejection restarts the pipeline | a follower never catches up | `sabotage-gap-ignored` |
+ * | a rejection overrides `matchIndex` | a wiped server never catches up | `sabotage-match-index-kept` |
+ * | the leader retains entries for lagging followers | each snapshot restarts the transfer | `sabotage-no-retention` |
+ * | a server that loses its disk is removed first | it votes again: two leaders in one term | `disk-lost` |
  *
  * Two rules need too many steps for an exhaustive search with messages: a leader must not count replicas of entries from
  * earlier terms (figure 8, four terms), and must commit an entry of its own term before a membership change (four
@@ -58,7 +79,8 @@
  * refine that model, as long as there are no membership changes or snapshots.
  *
  * **Assumptions.** Term, vote and log survive a crash. Messages are not forged. A server that loses its disk rejoins
- * under a new name. A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
+ * under a new name, or after all members have committed its removal (`disk-replaced`) if it never was the only member.
+ * A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
  * Safety needs no clocks, except with a lease.
  *
  * **Reads** go through the log by default. With `reads`, the leader has a majority confirm its leadership and answers
@@ -71,6 +93,7 @@
  * | it first commits an entry of its own term | a new leader serves a stale read | `raft-reads/sabotage-reads-early` |
  * | the lease ends before the election timeout on every clock | two leaders, and a stale read | `raft-reads/clocks-apart`, `raft-reads/clocks-apart-read`, `raft-reads/sabotage-lease-rounded-up` |
  * | the lease starts when the round does | the same | `raft-reads/sabotage-confirmed-late` |
+ * | a restarted server waits for an election timeout before it votes | the same | `raft-reads/sabotage-lease-forgotten` |
  * | a new read does not restart the round of older ones | concurrent reads starve | `raft-reads/sabotage-reads-restart` |
  * | pending reads are re-examined after a membership change | a read is never answered | `raft-reads/sabotage-read-stranded` |
  *
@@ -92,7 +115,7 @@
  * current term is rejected silently. A response to `AppendEntries` names its index, since requests and responses are
  * separate messages. A follower stays loyal until its own election timer fires, not just for the minimum timeout. With
  * a clock, that timer is drawn from a hash of the server's name and term; without one, the runtime draws it. `terms`
- * exists only to keep a model finite.
+ * exists only to keep a model finite. A later term restarts the election timer even if no vote is granted.
  *
  * **Not implemented:** joint consensus, and leadership transfer.
  *

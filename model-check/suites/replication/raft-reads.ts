@@ -189,7 +189,8 @@ const overlapping: PropertySet = ({ reachable }) => ({
 const contested: PropertySet = ({ reachable }) => ({
   leaseMayOutliveCrash: reachable(({ state, status }) => {
     const [{ role }, rival] = [state["s1"] as Server, state["s2"] as Server]
-    return role._tag === "Leader" && role.lease === "held" && rival.role._tag === "PreCandidate" && status["s3"] === "down"
+    return role._tag === "Leader" && role.lease === "held" && rival.role._tag === "PreCandidate" &&
+      status["s3"] === "down"
   }),
 })
 
@@ -491,8 +492,8 @@ export const raftReadsSuite: Suite = suite({
       sabotage.readStranded,
       shrinking,
     ),
-    holds("lease-restart", readOnly, claiming(restarting, safe, leased, contested)),
-    broken("sabotage-lease-forgotten", readOnly, "leaseIsExclusive", 0, "s", sabotage.leaseForgotten, restarting),
+    holds("lease-restart", readOnly, claiming(restarting, safe, leased, contested), 40810, 108032, 57),
+    broken("sabotage-lease-forgotten", readOnly, "leaseIsExclusive", 28, "s", sabotage.leaseForgotten, restarting),
     // This lease would be safe without drift.
     violating("clocks-apart", readOnly, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
     violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {

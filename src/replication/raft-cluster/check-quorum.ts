@@ -24,6 +24,7 @@ export const checkQuorum = (settings: Settings, state: State): Step => {
     : stepDown(settings, state)
 }
 
+/** As the leader of this `term`, with check-quorum, add the sender to `active`. */
 const markActive = (state: State, { term }: { readonly term: number }, { from }: { readonly from: string }) => {
   const { currentTerm, role } = state
   // Any response of this term counts, even a rejection: the follower is reachable, and accepts the leader.

@@ -35,7 +35,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
   const { lastTerm, leaderHints, lease, preVote, self, stickyLeader } = settings
   const wait = (state: State) => resetElectionTimer(settings, state)
 
-  /** A later term makes any server a follower that has not voted yet. */
+  /** If `term > currentTerm`, adopt it, clear `votedFor`, and become a follower. */
   const seeTerm = (state: State, { term }: Termed) =>
     term <= state.currentTerm ? ignore : stepDown(settings, { ...state, currentTerm: term, votedFor: null })
 
@@ -45,9 +45,12 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
    */
   const ignoresCandidates = ({ isLoyal, role }: State): boolean => isLoyal || (stickyLeader && role._tag === "Leader")
 
+  /**
+   * Unless `isLoyal` or a sticky leader: if `term > currentTerm`, adopt it, clear `votedFor`, and become a follower.
+   */
   const seeCandidate = (state: State, message: Termed) => ignoresCandidates(state) ? ignore : seeTerm(state, message)
 
-  /** The sender leads the current term, so any candidacy for it is lost. */
+  /** If `term` is current, become a follower, and restart the election timer. With stickiness, set `isLoyal`. */
   const follow = (state: State, { term }: Termed, { from: leader }: { readonly from: string }) => {
     // A deposed leader must not postpone an election.
     if (term < state.currentTerm) return ignore
@@ -61,6 +64,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
    */
   const mayCampaign = (state: State): boolean => state.currentTerm < lastTerm && mayBeMember(state, self)
 
+  /** Starts the next term: the server votes for itself, and requests the votes of the other members. */
   const campaign = (state: State): Step => {
     const term = state.currentTerm + 1
     return andThen(
@@ -84,6 +88,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       tally,
     )
 
+  /** With a majority, a pre-candidate becomes a candidate, and a candidate the leader. */
   const tally = (state: State): Step => {
     const { role } = state
     if (!("votes" in role) || !isMajority(state, role.votes)) return next(state)
@@ -122,8 +127,14 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       },
     },
     {
+      /** Start the election timer. */
       start: wait,
       receive: {
+        /**
+         * Unless `isLoyal` or a sticky leader: reject an earlier `term`. If `votedFor` is null or the candidate, and
+         * the candidate's log is at least as up to date, set `votedFor`, grant the `Vote`, and restart the election
+         * timer.
+         */
         RequestVote: (state, message, { from: candidate }) => {
           const { currentTerm, role, votedFor } = state
           const vote = (voteGranted: boolean) => send(candidate, { _tag: "Vote", term: currentTerm, voteGranted })
@@ -136,7 +147,15 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
           const voter: State = role._tag === "PreCandidate" ? { ...state, role: { _tag: "Follower" } } : state
           return andThen(next({ ...voter, votedFor: candidate }, vote(true)), wait)
         },
+        /**
+         * As a candidate of this `term`, count a granted vote. With a majority, become the leader: set each `nextIndex`
+         * past the log and each `matchIndex` to 0, and send heartbeats. With `reads` or `changes`, append a no-op.
+         */
         Vote: count("Candidate"),
+        /**
+         * Unless `isLoyal` or a sticky leader: reject an earlier `term`, or else grant a `PreVote` if the candidate's
+         * log is at least as up to date.
+         */
         RequestPreVote: (state, message, { from: candidate }) => {
           const { currentTerm: term } = state
           const vote = (voteGranted: boolean) => next(state, send(candidate, { _tag: "PreVote", term, voteGranted }))
@@ -146,15 +165,25 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
           // The server has not voted in the next term, and a pre-vote is neither recorded nor exclusive.
           return isUpToDate(message, state) ? vote(true) : ignore
         },
+        /**
+         * As a pre-candidate of this `term`, count a granted pre-vote. With a majority, become a candidate: increment
+         * `currentTerm`, vote for yourself, and send `RequestVote` to the members.
+         */
         PreVote: count("PreCandidate"),
         AppendEntries: follow,
         InstallSnapshot: follow,
         SnapshotChunk: follow,
         // A confirmation grants a lease, which is safe only if the follower grants no vote until it has expired.
+        /** With leases, if `term` is current, become a follower, set `isLoyal`, and restart the election timer. */
         Confirm: (state, message, context) =>
           lease > 0 ? follow({ ...state, isLoyal: true }, message, context) : ignore,
       },
       timers: {
+        /**
+         * As the leader, step down unless a majority is `active`, and drop a silent learner. Otherwise clear `isLoyal`,
+         * and unless known to be removed, send `RequestPreVote` to the members (without pre-vote, become a candidate).
+         * Restart the timer.
+         */
         election: (given) => {
           if (given.role._tag === "Leader") {
             return andThen(checkQuorum(settings, given), (state) => wait(checkLearner(state)))

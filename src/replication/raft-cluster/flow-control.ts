@@ -10,9 +10,9 @@
  *
  * @module
  */
+import { fitting } from "../../system/process/message-size.ts"
 import { andThen } from "../../system/process/process.ts"
 import { followersOf } from "./members.ts"
-import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
 import { logAfter, outgoingSnapshot } from "./retention.ts"
 import { snapshotText } from "./snapshot-text.ts"
@@ -30,16 +30,6 @@ import {
 } from "./state.ts"
 
 const { next, send, setTimer } = server
-
-const utf8 = new TextEncoder()
-
-/** The longest prefix that fits into `bytes`. The first entry is always included, or the follower would never get it. */
-const fitting = (entries: ReadonlyArray<RaftLogEntry>, bytes: number): ReadonlyArray<RaftLogEntry> => {
-  if (entries.length <= 1) return entries
-  let total = 0
-  const over = entries.findIndex((entry) => (total += utf8.encode(JSON.stringify(entry)).length + 1) > bytes)
-  return over < 0 ? entries : entries.slice(0, Math.max(over, 1))
-}
 
 /** Sets or removes the value of one follower. An empty record is absent. */
 const withFollower = <V>(

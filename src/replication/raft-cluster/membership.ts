@@ -78,6 +78,10 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     role: { ...role, learner: { server, round, target: lastIndex(state), isSlow: false, isActive: true } },
   })
 
+  /**
+   * If the sender is the learner, mark it active. When it has the whole log, or reaches its `target` within an election
+   * timeout, append a configuration with it. After a slower round, start another, or drop it after ten.
+   */
   const learnerResponds = (state: State, { term }: { readonly term: number }, { from }: { readonly from: string }) => {
     const { currentTerm, role } = state
     if (role._tag !== "Leader" || term !== currentTerm || role.learner?.server !== from) return ignore
@@ -93,7 +97,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     return round < ROUNDS ? next(startRound(state, role, from, round + 1)) : timed({ ...state, role: dropped })
   }
 
-  /** A new learner replaces the previous one. */
+  /** Removes a member, or starts adding any other server. A new learner replaces the previous one. */
   const toggle = (state: State, server: string) => {
     const { role } = state
     if (role._tag !== "Leader" || !mayChange(state) || role.learner?.server === server) return ignore
@@ -107,15 +111,17 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
 
   return {
     receive: {
-      /** Add the learner to the configuration once it has caught up. */
       Appended: learnerResponds,
-      /** Record that the learner is responding. */
       ChunkReceived: learnerResponds,
     },
     inputs: {
-      /** As the leader, remove a member, or add any other server. */
+      /**
+       * As the leader, if the previous change and an entry of this term are committed: for a member other than the
+       * last, append a configuration without it. Make any other server the learner (without `learners`, add it
+       * directly).
+       */
       change: input({ server: servers }, (state, { server }) => toggle(state, server)),
-      /** As the leader, start adding a server, unless it is a member or the learner already. */
+      /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
       addServer: input({ server: servers }, (state, { server }) => {
         const { role } = state
         if (role._tag !== "Leader") return ignore
@@ -123,7 +129,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
           ? next(state)
           : toggle(state, server)
       }),
-      /** As the leader, remove a server if it is the learner, or a member other than the last one. */
+      /** As the leader, drop the server if it is the learner, or remove it as `change` does if it is a member. */
       removeServer: input({ server: servers }, (state, { server }) => {
         const { role } = state
         if (role._tag !== "Leader") return ignore

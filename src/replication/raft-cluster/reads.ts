@@ -76,6 +76,11 @@ export const reconfirmReads = (settings: Settings, state: State): Step =>
 /** The rules for reads. */
 export const reads = (settings: Settings): MachineRole<typeof server> => ({
   receive: {
+    /**
+     * As the leader, defer a read until an entry of this term is committed. If the lease is held, respond immediately.
+     * Otherwise start a round: send `Confirm` to the members, and with leases, start the lease timer unless it is
+     * running.
+     */
     Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
       const { isRead, lease, self } = settings
       const { role } = state
@@ -106,8 +111,13 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
         (state) => respondToConfirmed(settings, state, confirming, false),
       )
     },
+    /** If `term` is current, reply `Confirmed`. */
     Confirm: (state, { asked, term }, { from: leader }) =>
       term < state.currentTerm ? ignore : next(state, send(leader, { _tag: "Confirmed", term, asked })),
+    /**
+     * As the leader of this `term`, count the sender for round `asked` and all earlier ones. Respond to the reads of
+     * each round with a majority, and hold the lease if its timer has run since that round started.
+     */
     Confirmed: (state, { asked, term }, { from: follower, isDue = () => false }) => {
       const { currentTerm, role } = state
       // Each term numbers its rounds from 1.
@@ -123,7 +133,9 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
     },
   },
   timers: {
+    /** If reads are pending, resend `Confirm` to the members that have not confirmed the latest round. */
     heartbeat: (state) => reconfirmReads(settings, state),
+    /** As the leader, end the lease. */
     lease: (state) =>
       state.role._tag === "Leader" ? next({ ...state, role: { ...state.role, lease: "over" } }) : ignore,
   },

@@ -127,6 +127,10 @@ const rejected = (
 /** The rules for requests and entries, as a leader and as a follower. */
 export const replication = (settings: Settings): MachineRole<typeof server> => ({
   receive: {
+    /**
+     * As the leader, repeat the response to an applied request. Append any other to `log` and send it to the followers,
+     * unless it is pending in this term or bypasses the log. As a follower that knows the leader, reply `NotLeader`.
+     */
     Request: (state, { operation, sequence }, { from: client }) => {
       const { commitIndex, currentTerm, role, sessions } = state
       // The hint saves the client a timeout for each follower that it would otherwise try (dissertation, 6.2).
@@ -146,6 +150,11 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       )
       return isPending ? ignore : propose(settings, state, { request, members: null })
     },
+    /**
+     * Reject if `term < currentTerm`, or `log` has no entry of `prevLogTerm` at `prevLogIndex`. Otherwise delete the
+     * entries from the first conflict on, append the new ones, and reply `Appended` with the last index received.
+     * Commit and apply up to that index or `leaderCommit`, whichever is less.
+     */
     AppendEntries: (state, { entries, leaderCommit, prevLogIndex, prevLogTerm, term }, { from: leader }) => {
       const { currentTerm, log, snapshot } = state
       const rejection = { _tag: "Appended", term: currentTerm, success: false, index: prevLogIndex } as const
@@ -172,6 +181,11 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
         (state) => commitTo(settings, state, Math.min(leaderCommit, last)),
       )
     },
+    /**
+     * As the leader of this `term`, on success, advance `matchIndex` and `nextIndex`, and send any unsent entries.
+     * Commit up to the last entry of this term that a majority stores, apply, and respond to the clients. If the entry
+     * before `nextIndex` is rejected, lower `nextIndex` and retry; if a pipelined batch is, retry from `nextIndex`.
+     */
     Appended: (state, { index, lastLogIndex, success, term }, { from: follower }) => {
       const { currentTerm, role } = state
       // A response from an earlier term describes a log that may have been overwritten since.
@@ -181,5 +195,11 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
         : rejected(settings, state, role, follower, index, lastLogIndex)
     },
   },
-  timers: { heartbeat: (state) => sendHeartbeats(settings, state) },
+  timers: {
+    /**
+     * Send each follower its entries from `nextIndex` on, or the snapshot if they are discarded. If it has a pipeline,
+     * send an empty `AppendEntries` after that instead. Restart the timer.
+     */
+    heartbeat: (state) => sendHeartbeats(settings, state),
+  },
 })

@@ -66,16 +66,27 @@ const install = (state: State, snapshot: RaftSnapshot, leader: string) => {
 
 /** The rules for taking, sending and installing snapshots. */
 export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
+  /** Restore `sessions` and `commitIndex` from `snapshot`. */
   start: (state) => next(restore(state)),
   inputs: settings.compactsOnDemand
     ? {
+      /** Replace the applied entries by a `snapshot`. */
       compact: input((state) => state.commitIndex === state.snapshot.lastIncludedIndex ? ignore : next(compact(state))),
     }
     : {},
   receive: {
+    /**
+     * Reject an earlier `term`. If the snapshot ends beyond `commitIndex`, install it, and keep the later entries only
+     * if `log` has its last one. Reply `Appended`.
+     */
     InstallSnapshot: (state, { snapshot, term }, { from: leader }) =>
       // The rejection tells a deposed leader the current term.
       term < state.currentTerm ? next(state, appended(state, leader, false, 0)) : install(state, snapshot, leader),
+    /**
+     * Reject an earlier `term`, and reply `Appended` if the snapshot's last entry is already stored. Otherwise add the
+     * chunk to `incoming` if it is the next one. If that completes the snapshot, install it and reply `Appended`; if
+     * not, reply `ChunkReceived` with the next offset.
+     */
     SnapshotChunk: (state, { data, done, lastIncludedIndex, lastIncludedTerm, offset, term }, { from: leader }) => {
       const { commitIndex, currentTerm, role } = state
       if (term < currentTerm || role._tag !== "Follower") return next(state, appended(state, leader, false, 0))
@@ -95,6 +106,7 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
         ? install({ ...state, role: withField(role, "incoming", undefined) }, JSON.parse(text), leader)
         : next({ ...state, role: { ...role, incoming: { lastIncludedIndex, data: text } } }, needs(text.length))
     },
+    /** As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. */
     ChunkReceived: (state, { lastIncludedIndex, offset, term }, { from: follower }) => {
       const { currentTerm, role } = state
       if (role._tag !== "Leader" || term !== currentTerm) return ignore

@@ -21,6 +21,7 @@ const readRound = {
   asked: Schema.Int,
   /** The servers that have confirmed this round or a later one. */
   confirmed: Servers,
+  /** The reads that wait for this round. */
   reads: Schema.Array(ClientRequest),
 }
 
@@ -91,6 +92,7 @@ export const server = machine({
     log: Schema.Array(RaftLogEntry),
   },
   volatile: {
+    /** Follower, pre-candidate, candidate or leader, with the state of that role. */
     role: Role,
     /** Whether the server ignores vote requests until its election timer fires: for a lease, or for stickiness. */
     isLoyal: Schema.Boolean,

@@ -293,6 +293,24 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
     },
   },
+  // The follower that granted the lease restarts. It must let an election timeout pass before it votes.
+  "replication/raft-reads/sabotage-lease-forgotten": {
+    ...store(["s1", "s2"], { change: rules.leaseForgotten, clock: {}, ...leasing }),
+    script: async (run) => {
+      run.lose(({ message, to }) => to === "s2" && message._tag === "Confirm")
+      await run.advanceClock("s3", ELECTION)
+      await elect(run, "s1", 1)
+      await get(run, "c1")
+      run.lose(among("s1"))
+      await run.restart("s3")
+      if ((await run.call("s3", "state")).isLoyal) {
+        for (const server of ["s1", "s3"]) await run.advanceClock(server, ELECTION)
+      }
+      await elect(run, "s2", 2)
+      await put(run, "c2")
+      await get(run, "c1")
+    },
+  },
   // The leader's clock runs half as fast as the others.
   "replication/raft-reads/clocks-apart-read": {
     ...store(["s1", "s2"], {

@@ -26,7 +26,7 @@ export const raftClusterPage: ProtocolPage = {
   promises:
     "The service is linearizable, and no acknowledged write is lost. This holds under message delay, loss and duplication, and any number of crashes.",
   assumes:
-    "Each server's term, vote and log survive a crash. A server that loses its disk must rejoin under a new name.",
+    "Each server's term, vote and log survive a crash. A server that loses its disk must be removed before it rejoins.",
   doesNotPromise:
     "Requests may go unanswered while leaders keep replacing each other, or while a majority is down or unreachable.",
   costs: "With n servers, a request takes 2n messages and two sequential disk writes. By default, so does a read.",
@@ -111,6 +111,8 @@ export const raftClusterPage: ProtocolPage = {
       const members = log.at(-1)?.members
       return members ? `${process} ${members.includes(server) ? "adds" : "removes"} ${server}.` : undefined
     },
+    addServer: ({ args: { server }, process }) => `${process} is asked to add ${server}.`,
+    removeServer: ({ args: { server }, process }) => `${process} is asked to remove ${server}.`,
     compact: ({ process }) => `${process} replaces its applied entries by a snapshot.`,
     InstallSnapshot: ({ from, process }) => `${process} receives the snapshot of ${from}.`,
     SnapshotChunk: ({ from, process }) => `${process} receives a snapshot chunk from ${from}.`,
@@ -124,6 +126,10 @@ export const raftClusterPage: ProtocolPage = {
   labels: { AppendEntries: "Append", NewView: "NewLeader" },
   claims: {
     answers: "every request is eventually answered",
+    learningEnds: "a reachable learner eventually becomes a member",
+    transferContinues: "a snapshot transfer does not start again",
+    membersStay: "a request to add a server removes none",
+    entriesAreSentOnce: "without faults, each entry is sent once",
     electionSafety: "each term has at most one leader",
     leaderAppendOnly: "a leader only appends to its log",
     logMatching: "logs that agree on an entry agree on all earlier ones",
@@ -191,6 +197,23 @@ export const raftClusterPage: ProtocolPage = {
     batches: { fails: "A follower catches up in several batches" },
     "chunks-repeated": { fails: "Snapshot chunks are delayed or duplicated" },
     "chunks-crash": { fails: "A follower crashes during a snapshot transfer" },
+    "defaults-crash": { fails: "A server crashes, with the default options" },
+    pipeline: { fails: "Concurrent writes fill the pipeline" },
+    "pipeline-reordered": { fails: "Pipelined batches are reordered" },
+    "pipeline-lost": { fails: "Pipelined batches are lost" },
+    "learner-writes": { fails: "Clients write while a learner catches up" },
+    "snapshot-retained": { fails: "The leader takes snapshots during a transfer" },
+    "snapshot-outdated": { fails: "A transfer outlasts the retained entries" },
+    "joined-leader-crashes": { fails: "A server joins, leads, removes itself and crashes" },
+    "joined-leader-no-pre-vote": { fails: "A joined leader removes itself and crashes, without pre-vote" },
+    "disk-replaced": { fails: "A follower is removed, wiped and added" },
+    "disk-replaced-leader": { fails: "The leader is removed, wiped and added" },
+    "sabotage-joined-never-campaigns": { fails: "A restarted server overlooks that it had joined" },
+    "sabotage-match-index-kept": { fails: "The leader trusts the acknowledgements of a wiped server" },
+    "sabotage-gap-ignored": { fails: "The leader ignores a gap in the pipeline" },
+    "sabotage-entries-resent": { fails: "Concurrent writes, without pipelining" },
+    "sabotage-no-retention": { fails: "The leader discards the snapshot that it is sending" },
+    "sabotage-change-repeated": { fails: "An operator repeats a request that toggles membership" },
     "automatic-snapshots": { fails: "A crash, with a snapshot after every entry" },
     "client-redirected": { fails: "A follower redirects the client to the leader" },
     "session-expires": { fails: "A client's session expires, with delayed or duplicated messages" },

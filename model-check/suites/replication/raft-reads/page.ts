@@ -61,6 +61,8 @@ export const raftReadsPage: ProtocolPage = {
     "everything-5": { fails: "All features and faults, with five servers" },
     "sabotage-lease-rounded-up": { fails: "The lease is longer than the election timeout" },
     "sabotage-reads-restart": { fails: "Each new read restarts the round of earlier ones" },
+    "lease-restart": { fails: "A follower restarts during a lease" },
+    "sabotage-lease-forgotten": { fails: "A restarted follower votes during a lease" },
     "sabotage-read-stranded": { fails: "A pending read is forgotten when the cluster shrinks" },
     "asks-each-time": { fails: "ReadIndex, with concurrent reads and writes" },
     "asks-once-in-a-while": { fails: "Two reads under one lease" },
