@@ -136,7 +136,10 @@ export const raftClusterSuite: Suite = suite({
   constants,
   page: raftClusterPage,
   unreachable: {
-    "s3.change": "s3 never leads in a configuration with membership changes",
+    ...Object.fromEntries(
+      ["s3.change", "s3.addServer", "s3.removeServer"]
+        .map((input) => [input, "s3 never leads in a configuration with membership changes"]),
+    ),
     ...Object.fromEntries(
       ["s1", "s2", "s3"].map((server) => [`${server}.compactAndCrash`, "taking a snapshot sends nothing"]),
     ),

@@ -329,13 +329,20 @@ export const raftReadsSuite: Suite = suite({
   page: raftReadsPage,
   unreachable: {
     ...Object.fromEntries(
-      ["InstallSnapshot", "SnapshotChunk", "ChunkReceived", "RequestPreVote", "PreVote"]
-        .map((message) => [`${message} is sent`, "replication/raft-cluster checks snapshots and pre-vote"]),
+      ["InstallSnapshot", "SnapshotChunk", "ChunkReceived"]
+        .map((message) => [`${message} is sent`, "replication/raft-cluster checks snapshots"]),
     ),
     "s2.change": "s2 never leads in the exhaustive configuration with a membership change",
     ...Object.fromEntries(["s2", "s3"].map((s) => [`${s}: timer heartbeat`, "periodic heartbeats are left out"])),
     ...Object.fromEntries(
-      ["s3 receives Vote", "s3 receives Appended", "s3 receives Confirmed", "s3 receives Request", "s3: timer lease"]
+      [
+        "s3 receives PreVote",
+        "s3 receives Vote",
+        "s3 receives Appended",
+        "s3 receives Confirmed",
+        "s3 receives Request",
+        "s3: timer lease",
+      ]
         .map((event) => [event, "s3 never leads"]),
     ),
   },

@@ -31,6 +31,9 @@ import {
 
 const { next, send, setTimer } = server
 
+/** The snapshot data in a heartbeat: enough to resume a transfer after a loss, too little to congest a slow link. */
+const HEARTBEAT_CHUNK = 1_024
+
 /** Sets or removes the value of one follower. An empty record is absent. */
 const withFollower = <V>(
   record: { readonly [follower: string]: V } | undefined,
@@ -77,7 +80,7 @@ const batchAfter = (settings: Settings, state: State, prevLogIndex: number, maxE
 }
 
 /** The snapshot if it fits into one message, or else the chunk that a follower needs next. */
-const snapshotFor = (settings: Settings, state: State, role: Leader, follower: string) => {
+const snapshotFor = (settings: Settings, state: State, role: Leader, follower: string, maxChunk: number) => {
   const { currentTerm: term } = state
   const snapshot = outgoingSnapshot(state)
   const { lastIncludedIndex, lastIncludedTerm } = snapshot
@@ -87,18 +90,19 @@ const snapshotFor = (settings: Settings, state: State, role: Leader, follower: s
   // If the leader no longer retains the snapshot of a transfer, it starts again with a newer one.
   const transfer = role.transfers?.[follower]
   const offset = transfer?.lastIncludedIndex === lastIncludedIndex ? transfer.offset : 0
-  const [data, done] = [text.slice(offset, offset + size), offset + size >= text.length]
+  const end = offset + Math.min(size, maxChunk)
+  const [data, done] = [text.slice(offset, end), end >= text.length]
   return { _tag: "SnapshotChunk", term, lastIncludedIndex, lastIncludedTerm, offset, data, done } as const
 }
 
 /** Sends a follower one message from its `nextIndex` on: entries, snapshot data, or an empty heartbeat. */
-export const sendAppend = (settings: Settings, state: State, follower: string): Step => {
+export const sendAppend = (settings: Settings, state: State, follower: string, maxChunk = Infinity): Step => {
   const { role } = state
   // A removed server may be wiped and added again. Its acknowledgement of a later entry would then count wrongly.
   if (role._tag !== "Leader" || !followersOf(state, settings.self).includes(follower)) return next(state)
   const prevLogIndex = role.nextIndex[follower]! - 1
   const missing = lastIndex(state) - prevLogIndex
-  const message = batchAfter(settings, state, prevLogIndex) ?? snapshotFor(settings, state, role, follower)
+  const message = batchAfter(settings, state, prevLogIndex) ?? snapshotFor(settings, state, role, follower, maxChunk)
   const isBehind = message._tag === "AppendEntries"
     ? message.entries.length < missing
     // Without pipelining, a small snapshot is resent with each new entry, like a short run of entries.
@@ -143,7 +147,8 @@ export const sendMore = (settings: Settings, state: State, follower: string, ind
 const sendHeartbeat = (settings: Settings, state: State, follower: string): Step => {
   const sent = state.role._tag === "Leader" ? state.role.inFlight?.[follower]?.at(-1) : undefined
   const heartbeat = sent === undefined ? undefined : batchAfter(settings, state, sent, 0)
-  return heartbeat === undefined ? sendAppend(settings, state, follower) : next(state, send(follower, heartbeat))
+  if (heartbeat !== undefined) return next(state, send(follower, heartbeat))
+  return sendAppend(settings, state, follower, settings.pipelining ? HEARTBEAT_CHUNK : Infinity)
 }
 
 /** Sends to all followers, which also recovers from lost messages. */

@@ -18,7 +18,7 @@ const padded = (bytes: number) => ({
 
 /** Three servers, led by s1. The round trip is 1 ms, except on the `link` of s3. */
 const cluster = (options: Options = {}) => {
-  const link = { latency: (): number => 0.5, sent: [] as Array<Packet> }
+  const link = { latency: (_: Packet): number => 0.5, sent: [] as Array<Packet> }
   const run = new VirtualCluster(
     raftCluster({
       object: padded(0),
@@ -33,7 +33,7 @@ const cluster = (options: Options = {}) => {
     {
       latency: (packet) => {
         if (packet.to === "s3") link.sent.push(packet)
-        return packet.to === "s3" || packet.from === "s3" ? link.latency() : 0.5
+        return packet.to === "s3" || packet.from === "s3" ? link.latency(packet) : 0.5
       },
     },
   )
@@ -87,6 +87,24 @@ describe("Raft's flow control", () => {
     link.sent = []
     run.run(1_000)
     expect([lag() < 600, snapshotsSent()]).toEqual([true, 0])
+  })
+
+  it("does not congest a narrow link with copies of snapshot chunks, and recovers from a lost one", () => {
+    const { ask, lag, link, run } = cluster({ object: padded(1_000_000), takesSnapshots: true })
+    link.latency = () => Infinity
+    ask("c1")
+    run.run(50)
+    run.input("s1", "compact")
+    // The link carries 250 kB per second, so a chunk takes longer than three heartbeats.
+    let [busyUntil, chunks] = [0, 0]
+    link.latency = ({ bytes, to }) => {
+      if (to !== "s3") return 1
+      busyUntil = Math.max(busyUntil, run.now) + bytes / 250
+      return bytes > 50_000 && ++chunks === 3 ? Infinity : busyUntil - run.now
+    }
+    expect(run.run(6_000, () => lag() === 0)).toBe(true)
+    // The snapshot has eleven full chunks.
+    expect(chunks).toBe(11 + 1)
   })
 
   it("keeps up on a link that loses and reorders messages", () => {
