@@ -18,7 +18,7 @@ const padded = (bytes: number) => ({
 
 /** Three servers, led by s1. The round trip is 1 ms, except on the `link` of s3. */
 const cluster = (options: Options = {}) => {
-  const link = { latency: (_: Packet): number => 0.5, sent: [] as Array<Packet> }
+  const link: { latency: (packet: Packet) => number; sent: Array<Packet> } = { latency: () => 0.5, sent: [] }
   const run = new VirtualCluster(
     raftCluster({
       object: padded(0),

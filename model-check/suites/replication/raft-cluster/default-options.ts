@@ -48,11 +48,16 @@ const stableLeaders = (model: Model<any>): Model<any> =>
 
 /** Like `stableLeaders`, and symmetric clients start in a fixed order. */
 const writingInOrder = (model: Model<any>): Model<any> =>
-  stepsWhen(stableLeaders(model), "writing in order", "client i writes once the log of s1 has i − 1 entries", {
-    "c1.ask": (s) => isQuiet(s) && leads(s.state.s1),
-    "c2.ask": ({ state }) => lastIndex(state.s1) > 0,
-    "c3.ask": ({ state }) => lastIndex(state.s1) > 1,
-  })
+  stepsWhen(
+    stableLeaders(model),
+    "writing in order",
+    "c1 writes once s1 leads and no message is in flight, and each other client once s1 has the previous write",
+    {
+      "c1.ask": (s) => isQuiet(s) && leads(s.state.s1),
+      "c2.ask": ({ state }) => lastIndex(state.s1) > 0,
+      "c3.ask": ({ state }) => lastIndex(state.s1) > 1,
+    },
+  )
 
 const defaults: Scenario = { isWatched: true, options: extended, timers: stableLeaders }
 
