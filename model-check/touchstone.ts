@@ -62,5 +62,17 @@ export {
 } from "./check/check.ts"
 export type { SearchOptions } from "./check/options.ts"
 export { CheckpointFailed } from "./engine/checkpoint/checkpoint-failed.ts"
-export * from "./engine/report.ts"
+export type {
+  ActionCoverage,
+  FairnessWitness,
+  FunctionProfile,
+  Growing,
+  Progress,
+  PropertyResult,
+  Report,
+  StateGraph,
+  Stopped,
+  Vacuous,
+  Verdict,
+} from "./engine/report.ts"
 export * from "./touchstone-deprecated.ts"

@@ -1,6 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it, vi } from "vitest"
+import { plan } from "../../../../model-check/check/plan.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
@@ -51,7 +52,8 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
 /** The report of a search, including traces and call counts, but not time or memory. */
 const reportOf = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
   try {
-    const search = new ExplicitSearch(model, options, { kernel })
+    const symmetry = plan(model, options).full.off.has("symmetry") && { symmetry: false }
+    const search = new ExplicitSearch(model, { ...options, ...symmetry }, { kernel })
     while (!search.run(slice));
     const { memoryBytes: _, peakMemoryBytes: __, seconds: ___, ...report } = search.report()
     return report
