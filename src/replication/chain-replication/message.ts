@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { Chunk } from "../chunked-transfer.ts"
 import { ServiceMessage } from "../client.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { ReplicaView, ViewMessage } from "../view-service.ts"
@@ -31,4 +32,4 @@ export const ChainMessage = Schema.TaggedUnion({
  *
  * @category Chain replication
  */
-export const ChainReplicationMessage = Schema.Union([ServiceMessage, ViewMessage, ChainMessage])
+export const ChainReplicationMessage = Schema.Union([ServiceMessage, ViewMessage, ChainMessage, Chunk])

@@ -9,6 +9,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"
@@ -19,6 +20,7 @@ const server = machine({
     view: ReplicaView,
     /** The number of restarts; absent before the first. */
     incarnation: Schema.optionalKey(Schema.Int),
+    ...chunkFields,
   },
   volatile: {
     /** The state after the acknowledged updates, or `null` while the server has none and does not take part. */
@@ -163,7 +165,7 @@ export const chainServer = (
   }
 
   const isMember = first.members.includes(self)
-  return process({
+  const rules = process({
     initial: { view: first, sessions: isMember ? noSessions(object, maxSessions) : null, count: 0, sent: [] },
     /** Outside the first view, send `Join`. */
     start: (state) => isMember ? next(state) : join(state, first),
@@ -251,4 +253,5 @@ export const chainServer = (
       },
     },
   })
+  return withChunkedTransfer(rules, ["History"])
 }

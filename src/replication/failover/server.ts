@@ -7,6 +7,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { primaryBackupServer, primaryBackupState } from "../primary-backup/server.ts"
 import { latestResponse, type SessionLimit } from "../sessions.ts"
@@ -111,7 +112,7 @@ export const failoverServer = (
     ]),
   )
 
-  return process({
+  const rules = process({
     initial: start.state,
     /** As the primary, monitor the replicas; as a replica, the primary; otherwise send `Join`. Start the heartbeats. */
     start: () => andThen(start, watch, beat),
@@ -175,4 +176,5 @@ export const failoverServer = (
     },
     observed: ["sessions"],
   })
+  return withChunkedTransfer(rules, ["State"])
 }

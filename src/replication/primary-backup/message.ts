@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { Chunk } from "../chunked-transfer.ts"
 import { ServiceMessage } from "../client.ts"
 import { ClientRequest, Sessions } from "../sessions.ts"
 import { ReplicaView, ViewMessage } from "../view-service.ts"
@@ -27,4 +28,4 @@ export const CopyMessage = Schema.TaggedUnion({
  *
  * @category Primary-backup
  */
-export const PrimaryBackupMessage = Schema.Union([ServiceMessage, ViewMessage, CopyMessage])
+export const PrimaryBackupMessage = Schema.Union([ServiceMessage, ViewMessage, CopyMessage, Chunk])

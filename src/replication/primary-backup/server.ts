@@ -8,6 +8,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { defer, ignore, type Next } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { PrimaryBackupMessage } from "./message.ts"
@@ -17,6 +18,7 @@ export const primaryBackupState = {
   durable: {
     /** The latest view that it leads, has received the state in, or is excluded from. Earlier views are rejected. */
     view: ReplicaView,
+    ...chunkFields,
   },
   volatile: {
     /** The replicated state, or `null` while the server has none and does not take part. */
@@ -93,7 +95,7 @@ export const primaryBackupServer = (
     )
   }
 
-  return process({
+  const rules = process({
     initial: {
       ...without(first),
       sessions: noSessions(object, maxSessions),
@@ -197,4 +199,5 @@ export const primaryBackupServer = (
     },
     observed: ["sessions"],
   })
+  return withChunkedTransfer(rules, ["State"])
 }

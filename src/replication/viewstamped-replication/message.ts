@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { Chunk } from "../chunked-transfer.ts"
 import { ServiceMessage } from "../client.ts"
 import { ClientRequest } from "../sessions.ts"
 import { ViewMessage } from "../view-service.ts"
@@ -60,4 +61,5 @@ export const ViewstampedReplicationMessage = Schema.Union([
   ServiceMessage,
   ViewMessage.cases.NewView,
   ViewstampedMessage,
+  Chunk,
 ])

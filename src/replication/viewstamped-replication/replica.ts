@@ -8,6 +8,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { replicaSet } from "../replica-set.ts"
 import {
@@ -100,6 +101,7 @@ const replica = (others: ReadonlyArray<string>) =>
       sessions: Sessions,
       /** The crash vector, in the variant `crashVectors`. */
       crashes: Schema.Record(Schema.String, Schema.Int),
+      ...chunkFields,
     },
     messages: ViewstampedReplicationMessage,
     // One failure-detection timer per peer, and `commit`, on which an idle primary announces the commit-number.
@@ -268,7 +270,7 @@ export const viewstampedReplica = (
   const resendRecovery = (state: State, replica: string): Step =>
     next(state, send(replica, { _tag: "Recovery", nonce: state.recoveries }))
 
-  return process({
+  const rules = process({
     initial: {
       recoveries: 0,
       forced: recovery === "viewOnDisk" ? 1 : 0,
@@ -457,4 +459,5 @@ export const viewstampedReplica = (
         next(state, broadcast(others, { _tag: "Commit", view: state.view, committed: state.committed }), beat),
     },
   })
+  return withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"])
 }

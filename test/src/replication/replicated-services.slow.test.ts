@@ -55,6 +55,36 @@ it.each(except("Multi-Paxos"))("%s serves new clients while idle sessions expire
 })
 
 describe.each(except("Raft"))("%s", (service) => {
+  it("survives a rolling restart with more state than a message can carry, and keeps the order of keys", () => {
+    const { ask, cluster, replica } = started(service)
+    for (const write of LARGE) ask(write)
+    for (const [index, name] of SERVERS.entries()) {
+      cluster.restart(name)
+      cluster.run(3_000)
+      expect(ask("x=1")).toBe(13 + index)
+    }
+    cluster.run(1_000)
+    for (const name of SERVERS) {
+      expect(Object.entries(replica(name).values).map((entry) => entry.join("="))).toEqual([...LARGE, "x=1"])
+      expect(cluster.state(name)).not.toHaveProperty("chunks")
+    }
+  })
+
+  it.each([["s1", "to"], ["s1", "from"], ["s2", "to"], ["s2", "from"]] as const)(
+    "recovers once the messages of %s flow again, after those %s it were held",
+    (name, end) => {
+      let remaining = () => 0
+      const { ask, cluster, replica } = started(service, {
+        latency: (packet) => packet[end] === name ? Math.max(1, remaining()) : 1,
+      })
+      remaining = () => 6_000 - cluster.now
+      cluster.run(1_000)
+      expect(ask("x=1")).toBe(1)
+      cluster.run(6_000)
+      expect(SERVERS.map((server) => replica(server).writes)).toEqual([1, 1, 1])
+    },
+  )
+
   it("keeps a distant server up to date under load, without resending each write", () => {
     let copies = 0
     const { cluster, replica } = started(service, {
