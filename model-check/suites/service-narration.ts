@@ -47,6 +47,7 @@ export const serviceNarration = (first: string): Sentences => ({
       : result._tag === "WriteOk"
       ? `${process} receives the acknowledgement of its write.`
       : `${process} has incremented the counter to ${result.value}.`,
+  Chunk: ({ process }) => `${process} receives a part of the state.`,
   SessionExpired: ({ process }) => `${process} learns that it has no session.`,
   NewView: ({ after, before, message: { view }, process }) => {
     if (isClient(process)) {

@@ -229,6 +229,7 @@ export const settles = (
  * | rule | meaning |
  * |---|---|
  * | `asksInTurn` | a client starts a request only after the previous response, uses the next sequence number, and replies once |
+ * | `escapesHints` | if a hinted server does not respond, a client does not return to the server that named it |
  * | `writesSeldom` | a client writes to disk only when its reserved numbers are used up, and then reserves `numbers` more |
  */
 export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof raftClient>>> => ({
@@ -236,6 +237,8 @@ export const clientRules = (numbers: number): Rules<StateOf<ReturnType<typeof ra
     event._tag === "Input"
       ? !before.waiting && (before.asked === null || state.asked?.sequence === before.asked.sequence + 1)
       : before.waiting || commands.length === 0,
+  escapesHints: ({ before, event, reaction: { state } }) =>
+    event._tag !== "Timer" || state.server !== before.redirectedBy,
   writesSeldom: ({ before, reaction: { state } }) =>
     state.reserved === before.reserved ||
     (state.asked?.sequence === before.reserved + 1 && state.reserved === before.reserved + numbers),

@@ -53,6 +53,7 @@
  * again.
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart.
+ * A member whose disk is replaced or restored blocks all requests until it is stopped and suspected.
  *
  * **Differences from the paper.** There, the primary serves reads locally under a lease. Here, it confirms reads with
  * its replicas, and needs no clock.

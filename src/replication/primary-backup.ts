@@ -50,6 +50,7 @@
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart. A
  * failed backup blocks all requests until it is suspected.
+ * A member whose disk is replaced or restored blocks all requests until it is stopped and suspected.
  *
  * **Differences from the papers**, in which a failed server stays down: a server that was removed or has restarted
  * discards its unacknowledged updates and rejoins as the last backup.

@@ -53,7 +53,8 @@
  * **Differences from the paper.** There, a client that times out broadcasts its request; here, a new primary notifies
  * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
  * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
- * response is outdated or may be lost.
+ * response is outdated or may be lost. Backups acknowledge heartbeats, and a primary that gets no response stops
+ * sending them, so that it is replaced.
  *
  * @module
  */

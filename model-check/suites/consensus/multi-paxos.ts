@@ -40,6 +40,7 @@ import {
   fiveServers,
   inTurn,
   leaderProgress,
+  leadersApart,
   leadingAgain,
   lossy,
   oneCrash,
@@ -53,6 +54,7 @@ import {
   serve,
   stable,
   twice,
+  unannounced,
   withNacks,
   withoutRedelivery,
 } from "./multi-paxos/service.ts"
@@ -75,12 +77,18 @@ export const multiPaxosSuite: Suite = suite({
   source:
     "Lamport, Paxos made simple (2001), section 3; van Renesse and Altinbuken, Paxos made moderately complex (2015)",
   constants,
-  unreachable: Object.fromEntries(
-    ["s4", "s5"].flatMap((server) => [
+  unreachable: Object.fromEntries([
+    ...["s3", "s4", "s5"].flatMap((server) =>
+      ["PartialPromise", "HeartbeatAck"].map((
+        message,
+      ) => [`${server} receives ${message}`, "with flow control only two servers lead"])
+    ),
+    ...["s4", "s5"].map((server) => [`${server} receives Heartbeat`, "flow control is explored with three servers"]),
+    ...["s4", "s5"].flatMap((server) => [
       ...["Preempted", "Request", "Promise", "Accepted"].map((message) => `${server} receives ${message}`),
       ...["election", "heartbeat"].map((timer) => `${server}: timer ${timer}`),
-    ]).map((name) => [name, "of five servers only the first leads"]),
-  ),
+    ]).map((name) => [name, "of five servers only the first two lead"]),
+  ]),
   pairwise: {
     features: {
       leaderChange: (s) => Object.values<AnyState>(s.state).filter(({ begun }) => begun > 0).length > 1,
@@ -121,6 +129,15 @@ export const multiPaxosSuite: Suite = suite({
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
     // Two of the five servers crash permanently.
     holds("five-servers", fiveServers, answered, 49720, 529826, 23),
+    holds("five-servers-two-leaders", { ...rivals, servers: 5 }, unannounced(agreed)),
+    holds(
+      "five-servers-leaders-apart",
+      { ...rivals, servers: 5 },
+      leadersApart(unannounced(agreed)),
+      382244,
+      6001353,
+      34,
+    ),
     holds("leader-stops", { ...base, leaders: 2, stops: 1, stopping: "all" }, learnt, 26202, 198539, 20),
     // A server that has crashed can lead again.
     holds("leads-again", leadingAgain, learnt, 4193, 32686, 21),

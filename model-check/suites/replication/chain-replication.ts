@@ -37,6 +37,7 @@ import { suite } from "../shipped-suite.ts"
 import { chainReplicationPage } from "./chain-replication/page.ts"
 import {
   busy,
+  chunking,
   clientCrash,
   completes,
   dropsJoin,
@@ -105,7 +106,10 @@ const chains = (constants: Constants, scenario: Scenario) => {
     obsolete: scenario.obsolete ?? false,
     recording: askedAndReplied,
   })
-  return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
+  return system({
+    ...chunking(definition, scenario),
+    ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } },
+  })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof chains>, Constants, Scenario>
@@ -255,6 +259,14 @@ export const chainReplicationSuite: Suite = suite({
       344,
       970,
       15,
+    ),
+    holds(
+      "state-in-chunks",
+      pairWrites,
+      claiming((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, answers),
+      6726,
+      22341,
+      27,
     ),
     holds("idle-and-restarts", { ...idle, failures: 2 }, claiming(restarts, safe, views), 2191, 5315, 27),
     holds(
@@ -451,6 +463,8 @@ export const chainReplicationSuite: Suite = suite({
     }, stops),
   ],
   unreachable: {
+    "s3 receives Chunk": "chunked transfers are explored with two servers",
+    "s4 receives Chunk": "chunked transfers are explored with two servers",
     "s1 receives VersionQuery": "only the tail is queried, and s1 is the tail only when it is alone",
     "s3 receives Version": "s3 is the tail wherever it serves reads, so it sends no query",
     "c4 receives NewView": "the only configuration with four clients has no failures",

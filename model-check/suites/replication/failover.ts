@@ -48,6 +48,7 @@ import { suite } from "../shipped-suite.ts"
 import { failoverPage } from "./failover/page.ts"
 import {
   busy,
+  chunking,
   clientCrash,
   completes,
   dropsJoin,
@@ -122,7 +123,9 @@ const services = (constants: Constants, scenario: Scenario) => {
   const ghosts = {
     ...recordsRetries && { retried: retries(clientsOf(constants)), tookOver: takeOvers(serversOf(constants)) },
   }
-  if (clock === undefined) return system({ ...failover({ ...service, network: fifo(), detector }).definition, ghosts })
+  if (clock === undefined) {
+    return system({ ...chunking(failover({ ...service, network: fifo(), detector }).definition, scenario), ghosts })
+  }
   const { definition } = failoverByHeartbeats({
     ...service,
     clock,
@@ -284,6 +287,14 @@ export const failoverSuite: Suite = suite({
       25,
     ),
     holds("moved-and-slow", { ...switchover, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
+    holds(
+      "state-in-chunks",
+      base,
+      claiming((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, copied, answers),
+      2047,
+      5372,
+      23,
+    ),
     holds("moved-to-joining", switchoverToSpare, claiming({}, safe, copied, answers, viewInvariants), 18222, 67965, 29),
 
     holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, viewInvariants), 1165),
@@ -384,6 +395,7 @@ export const failoverSuite: Suite = suite({
     violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),
   ],
   unreachable: {
+    "s3 receives Chunk": "chunked transfers are explored with two servers",
     "s3 receives HandOver": "with three servers there is one promotion, so s3 never hands over",
     ...Object.fromEntries(
       ["s1", "s3"].map((

@@ -37,8 +37,10 @@ import { atLeast } from "../constants.ts"
 import { type Change, changed, type HandlerOverride, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { primaryBackupPage } from "./primary-backup/page.ts"
+import { sessionRows } from "./primary-backup/sessions.ts"
 import {
   busy,
+  chunking,
   clientCrash,
   completes,
   dropsJoin,
@@ -94,7 +96,10 @@ const services = (constants: Constants, scenario: Scenario) => {
     faults,
     recording: askedAndReplied,
   })
-  return system({ ...definition, ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } } })
+  return system({
+    ...chunking(definition, scenario),
+    ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } },
+  })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
@@ -144,6 +149,17 @@ const restarts = ({ servers }: Constants): Scenario => ({
 const clientRestarts: Scenario = { counts: true, faults: { ...clientCrash, crashStop: { total: 1, of: ["s1"] } } }
 /** Two clients share one session, and a message is duplicated. */
 const expires: Scenario = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
+const inChunks = (constants: Constants): Scenario => ({
+  ...restarts(constants),
+  chunkLength: 100,
+  network: unordered(),
+})
+/** s2 may restart between two chunks of its first state. */
+const joinsInChunks: Scenario = {
+  chunkLength: 100,
+  members: ["s1"],
+  faults: { crashRecovery: { total: 1, of: ["s2"] } },
+}
 const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
 const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
 const allFaults = (constants: Constants): Scenario => ({
@@ -209,6 +225,7 @@ export const primaryBackupSuite: Suite = suite({
     "Alsberg and Day, A principle for resilient sharing of distributed resources (1976); Budhiraja, Marzullo, Schneider and Toueg, The primary-backup approach (1993)",
   constants,
   unreachable: {
+    "s3 receives Chunk": "chunked transfers are explored with two servers",
     "s3 receives StateQuery": "a leader fails during a join only with two servers, or in a fuzzed configuration",
   },
   pairwise: { features, progress: completes },
@@ -249,6 +266,15 @@ export const primaryBackupSuite: Suite = suite({
     ),
     holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies), 6822),
     holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies), 433),
+    holds("state-in-chunks", writes, claiming(inChunks, safe, answers, copies), 7691, 29704, 22),
+    holds(
+      "restarts-between-chunks",
+      writes,
+      omitting(claiming(joinsInChunks, safe, answers), "mayTakeOver"),
+      8324,
+      29271,
+      26,
+    ),
     holds("counter-stops", writes, claiming(counts, safe, answers), 108, 196, 11),
     covering(
       holds("client-restarts", writes, claiming(clientRestarts, safe, finish), 573, 1250, 18),
@@ -270,6 +296,8 @@ export const primaryBackupSuite: Suite = suite({
       { walks: 20, depth: 400 },
       ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
+    ...sessionRows,
+    broken("sabotage-chunks-volatile", writes, "nobodyWaits", 10, "s", { forgets: ["chunks"] }, joinsInChunks),
     broken("sabotage-no-deduplication", writes, "linearizable", 9, "s", executesAgain("Request", "Copy"), counts),
     broken("sabotage-numbers-reused", writes, "linearizable", 10, "c", reusesNumbers, clientRestarts),
     configurationRows(services, [finish], {}).broken("sabotage-view-forgotten", writes, "nobodyWaits", 7, "c", {

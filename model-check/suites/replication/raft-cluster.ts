@@ -34,6 +34,7 @@ import {
   changes,
   changingTwice,
   claiming,
+  clientConduct,
   constants,
   crashing,
   duplicating,
@@ -190,6 +191,10 @@ export const raftClusterSuite: Suite = suite({
       4215,
       19,
     ),
+    // After a hint that led nowhere, the client tries the successor of the hinted server.
+    broken("sabotage-hint-cycle", { ...base, terms: [0, 1] }, "escapesHints", 8, "c", {
+      timers: { retry: (usual, state) => usual({ ...state, redirectedBy: state.server }) },
+    }, { ...duplicating, isWatched: true, seeking: { ...seeking, hints: true } }),
     // A restarted client reuses the sequence number of a request that completed before the crash.
     broken(
       "sabotage-numbers-forgotten",
@@ -630,8 +635,9 @@ export const raftClusterSuite: Suite = suite({
       "client-redirected",
       { ...base, terms: [0, 1] },
       claiming(
-        { ...duplicating, seeking: { ...seeking, hints: true } },
+        { ...duplicating, isWatched: true, seeking: { ...seeking, hints: true } },
         safe,
+        clientConduct,
         leaderDiscovery,
         reaching({ mayBeRedirected: ({ isRedirected }) => isRedirected === true }),
       ),

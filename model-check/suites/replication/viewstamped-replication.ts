@@ -115,6 +115,7 @@ export const viewstampedReplicationSuite: Suite = suite({
   constants,
   page: viewstampedReplicationPage,
   unreachable: Object.fromEntries([
+    ...["r4", "r5"].map((name) => [`${name} receives Chunk`, "chunked transfers are explored with three replicas"]),
     ...laterViewEvents.map((name) => [name, "five replicas are explored exhaustively only up to the second view"]),
     ...["r1", "r2"].map((
       name,
@@ -124,6 +125,11 @@ export const viewstampedReplicationSuite: Suite = suite({
   configurations: [
     holds("undisturbed", { ...base, readers: 1 }, claiming({}, safe, answers, learns), 6482, 26301, 20),
     holds("stops", { ...base, stops: 1 }, claiming(watched({}), safe, lemmas, answers, learns), 2470, 12004, 20),
+    holds(
+      "state-in-chunks",
+      { ...base, crashes: 1 },
+      claiming((constants) => ({ ...crashesDetected(constants), chunkLength: 120 }), safe, answers),
+    ),
     violating("majority-stops", { ...base, stops: 2 }, "answers", 4, {}),
     holds("writes-again", base, claiming(watched({ writes: 2 }), safe, lemmas, answers, learns), 714, 2531, 20),
     holds(

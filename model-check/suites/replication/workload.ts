@@ -10,12 +10,14 @@ import {
   ghost,
   type GhostStep,
   type Model,
+  type Processes,
   range,
   register,
   type SequentialObject,
   variant,
 } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
+import { withChunkedTransfer } from "../../../src/replication/chunked-transfer.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
 import { type Change, type HandlerOverride, next } from "../sabotage.ts"
 
@@ -25,6 +27,8 @@ export interface Workload extends SessionLimit {
   readonly counts?: boolean
   /** The number of requests of each writer. Defaults to 1. */
   readonly writes?: number
+  /** The length above which a state transfer is split. By default, no model reaches it. */
+  readonly chunkLength?: number
 }
 
 const READ = { _tag: "Read" }
@@ -51,6 +55,18 @@ export const workloadOf = (
   })),
   ...range(1, readers).map(() => ({ operations: [READ], requests: reads })),
 ]
+
+const TRANSFERS = ["State", "History", "DoViewChange", "StartView", "RecoveryResponse"]
+
+/** The definition of a system whose servers use the workload's `chunkLength`. */
+export const chunking = <D extends { readonly processes: Processes }>(definition: D, { chunkLength }: Workload): D => ({
+  ...definition,
+  processes: definition.processes.map((one) =>
+    chunkLength === undefined || !("Chunk" in one.process.receive)
+      ? one
+      : { ...one, process: withChunkedTransfer(one.process, TRANSFERS, chunkLength) }
+  ),
+})
 
 /** The number of requests of all clients, if none restarts. */
 export const requestsOf = (...given: Parameters<typeof workloadOf>): number =>

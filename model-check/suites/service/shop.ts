@@ -279,7 +279,7 @@ export const shopSuite: Suite = suite({
     "InProgress is sent": "an order service ignores a duplicate of the order that it is working on",
     "KeyReused is sent": "each order has its own key",
     ...Object.fromEntries(
-      ["Join", "Complete", "State", "StateQuery", "HasState"].map((
+      ["Join", "Complete", "State", "Chunk", "StateQuery", "HasState"].map((
         tag,
       ) => [`${tag} is sent`, "no store server rejoins"]),
     ),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Schema, Struct } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
@@ -58,7 +59,12 @@ export const failoverServer = (
   const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
-    ...primaryBackupState,
+    durable: primaryBackupState.durable,
+    volatile: {
+      ...primaryBackupState.volatile,
+      /** The heartbeats since it reported a suspicion, until the manager responds. */
+      beatsUnanswered: Schema.optionalKey(Schema.Int),
+    },
     messages: FailoverMessage,
     timers: heartbeat === undefined ? others : [...others, "beat"],
   })
@@ -81,11 +87,16 @@ export const failoverServer = (
   const watching = (before: State, reaction: Reaction<State>): Reaction<State> =>
     andThen(reaction, (after) => after.view.number === before.view.number ? ignore : watch(after))
 
-  /** Sends a heartbeat to the other servers, if heartbeats are configured. */
-  const beat = (state: State) =>
-    heartbeat === undefined
-      ? next(state)
-      : next(state, broadcast(others, { _tag: "Heartbeat" }), setTimer("beat", heartbeat.period))
+  /** Broadcast `Heartbeat`, unless a suspicion has had no response for two timeouts. Set the timer again. */
+  const beat = (state: State) => {
+    if (heartbeat === undefined) return next(state)
+    const { beatsUnanswered } = state
+    const again = setTimer("beat", heartbeat.period)
+    // A server that cannot receive suspects the others, and is promoted. Only its silence gets it replaced.
+    if ((beatsUnanswered ?? 0) * heartbeat.period > 2 * heartbeat.timeout) return next(state, again)
+    const counted = beatsUnanswered === undefined ? state : { ...state, beatsUnanswered: beatsUnanswered + 1 }
+    return next(counted, broadcast(others, { _tag: "Heartbeat" }), again)
+  }
 
   const respondImmediately = (state: State, client: string) => {
     const { [client]: waiting, ...unanswered } = state.unanswered
@@ -98,7 +109,7 @@ export const failoverServer = (
     next(state, send(manager, { _tag: "Lead", view: state.view.number, without }))
 
   const suspect = (server: string) => (state: State): Reaction<State> => {
-    const requested = lead(state, server)
+    const requested = lead(heartbeat === undefined ? state : { beatsUnanswered: 0, ...state }, server)
     if (enabled.waitsForManager) return requested
     // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
@@ -111,6 +122,24 @@ export const failoverServer = (
       (state: State, message: any, context: MessageContext) => watching(state, on(state, message, context)),
     ]),
   )
+
+  const adopt = (
+    state: State,
+    announcement: { readonly view: ReplicaView },
+    context: MessageContext,
+  ): Reaction<State> => {
+    const { view } = announcement
+    // It has been a member throughout, or a view without it would have arrived first. So it has every acknowledged
+    // request.
+    const isReplica = view.members.indexOf(self) > 0 && state.sessions !== null
+    if (isReplica && view.number > state.view.number) return watch({ ...state, view })
+    // It has joined, and the primary's State is still to come.
+    if (view.members.indexOf(self) > 0 && !view.complete.includes(self)) return ignore
+    if (state.sessions === null && view.members[0] === self && !enabled.leadsWithState) {
+      return inherited["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, announcement, context)
+    }
+    return inherited["NewView"]!(state, announcement, context)
+  }
 
   const rules = process({
     initial: start.state,
@@ -136,21 +165,15 @@ export const failoverServer = (
         inherited["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, transfer, context),
       /**
        * As a replica with a state, adopt a newer view, and monitor its primary. As a joining member, wait for `State`.
-       * Otherwise lead the view or send `Join`, as in primary-backup.
+       * Otherwise lead the view or send `Join`, as in primary-backup. Clear `beatsUnanswered`.
        */
-      NewView: (state, announcement, context) => {
-        const { view } = announcement
-        // It has been a member throughout, or a view without it would have arrived first. So it has every acknowledged
-        // request.
-        const isReplica = view.members.indexOf(self) > 0 && state.sessions !== null
-        if (isReplica && view.number > state.view.number) return watch({ ...state, view })
-        // It has joined, and the primary's State is still to come.
-        if (view.members.indexOf(self) > 0 && !view.complete.includes(self)) return ignore
-        if (state.sessions === null && view.members[0] === self && !enabled.leadsWithState) {
-          return inherited["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, announcement, context)
-        }
-        return inherited["NewView"]!(state, announcement, context)
-      },
+      NewView: (state, announcement, context) =>
+        state.beatsUnanswered === undefined
+          ? adopt(state, announcement, context)
+          : andThen<State>(
+            next(Struct.omit(state, ["beatsUnanswered"])),
+            (after) => adopt(after, announcement, context),
+          ),
       ...heartbeat !== undefined && {
         /** If the sender is monitored, reset its timer. */
         Heartbeat: (state: State, _: unknown, { from }: MessageContext) =>

@@ -39,7 +39,11 @@ export type ViewstampedRecovery = "published" | "viewOnDisk" | "crashVectors"
 /** A replica's `status`, with the data that only that status needs. */
 const Status = Schema.TaggedUnion({
   /** On the primary: each backup's highest acknowledged op-number, if it exceeds the commit-number. */
-  Normal: { prepared: Schema.Record(Schema.String, Schema.Int) },
+  Normal: {
+    prepared: Schema.Record(Schema.String, Schema.Int),
+    /** On the primary: the heartbeats since the last `PrepareOk`, if any. */
+    beatsUnanswered: Schema.optionalKey(Schema.Int),
+  },
   /** The replicas that have sent `StartViewChange`, and on the new primary the `DoViewChange` messages received. */
   ViewChange: {
     lastNormal: Schema.Int,
@@ -336,8 +340,8 @@ export const viewstampedReplica = (
        * their clients.
        */
       PrepareOk: (state, { number, view }, { from: backup }) =>
-        inNormalView(state, view, (status) => {
-          if (number <= state.committed) return ignore
+        inNormalView(state, view, ({ beatsUnanswered, ...status }) => {
+          if (number <= state.committed) return beatsUnanswered === undefined ? ignore : next({ ...state, status })
           const prepared = { ...status.prepared, [backup]: Math.max(number, status.prepared[backup] ?? 0) }
           // The highest op-number that f backups have acknowledged.
           const committed = Object.values(prepared).toSorted((one, other) => other - one)[f - 1] ?? 0
@@ -346,13 +350,21 @@ export const viewstampedReplica = (
         }),
       /**
        * In the current view, execute up to `committed`, and reset the primary's timer. Defer it until the view has
-       * started and `log` is that long.
+       * started and `log` is that long. With heartbeats, reply `PrepareOk`.
        */
-      Commit: (state, { committed, view }) =>
+      Commit: (state, { committed, view }, { from: primary }) =>
         inNormalView(
           state,
           view,
-          () => committed > state.log.length ? defer : execute(state, committed, monitorPrimary(view)),
+          () =>
+            committed > state.log.length
+              ? defer
+              : execute(
+                state,
+                committed,
+                monitorPrimary(view),
+                heartbeats === undefined ? [] : send(primary, { _tag: "PrepareOk", view, number: committed }),
+              ),
         ),
 
       // Step 2: after StartViewChange from f others, it sends its log to the new primary.
@@ -454,9 +466,19 @@ export const viewstampedReplica = (
     timers: {
       /** Move to the next view, broadcast `StartViewChange`, and monitor the new primary. */
       ...Object.fromEntries(others.map((name) => [name, (state: State) => leave(state, state.view + 1)])),
-      /** Broadcast `Commit`, and with heartbeats set the timer again. */
-      commit: (state: State) =>
-        next(state, broadcast(others, { _tag: "Commit", view: state.view, committed: state.committed }), beat),
+      /**
+       * Broadcast `Commit`, and with heartbeats set the timer again. If no backup has responded for the duration of a
+       * view change, only set the timer.
+       */
+      commit: (state: State) => {
+        const { committed, status, view } = state
+        const commit = broadcast(others, { _tag: "Commit", view, committed })
+        if (heartbeats === undefined || status._tag !== "Normal") return next(state, commit, beat)
+        const { beatsUnanswered = 0 } = status
+        // A primary that can send but not receive would otherwise never be suspected.
+        if (beatsUnanswered * heartbeats.period > viewChangeTimeout!) return next(state, beat)
+        return next({ ...state, status: { ...status, beatsUnanswered: beatsUnanswered + 1 } }, commit, beat)
+      },
     },
   })
   return withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"])

@@ -103,6 +103,19 @@ describe.each(except("Raft"))("%s", (service) => {
   })
 })
 
+describe.each(["Viewstamped", "failover"] as const)("%s", (service) => {
+  it.each(SERVERS)("serves requests while %s can send but not receive", (name) => {
+    const { ask } = started(service, { latency: ({ to }) => to === name ? Infinity : 1 })
+    expect([ask("x=1"), ask("x=2")]).toEqual([1, 2])
+  })
+
+  it("keeps its view while it is idle, at the greatest delay", () => {
+    const { cluster } = started(service, { latency: () => 60 })
+    cluster.run(5_000)
+    expect(cluster.state("c1").view.number).toBe(1)
+  })
+})
+
 describe("Multi-Paxos", () => {
   it("elects a candidate that lacks more than one message can carry", () => {
     const { ask, cluster } = started("Multi-Paxos")

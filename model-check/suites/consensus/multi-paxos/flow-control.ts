@@ -9,9 +9,10 @@ import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "..
 import { type StateOf, system } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { holds, violated } from "../../../suite-definition/suite.ts"
+import { omitting } from "../../configuration-rows.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
-import { always, base, type constants, definitionOf, leaderProgress, withNacks } from "./service.ts"
+import { always, base, type constants, definitionOf, leaderProgress, leadersApart, withNacks } from "./service.ts"
 
 type Message = typeof LogMessage.Type
 type Options = Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">
@@ -45,12 +46,23 @@ const batched = (bug?: Sabotage) => modelOf({ batchBytes: 1 }, "promisesFit", bu
 
 const retrying = { ...withNacks, servers: 2, candidacies: 2 }
 const lagging = { ...base, servers: 2, leaders: 2, requests: 2 }
+/** With a third server, entries are chosen without the next leader's vote. */
+const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as const
 
 /** The rows of the suite. */
 export const flowControl = [
   holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged(), 13089, 113150, 23),
   holds("acknowledged-leader-change", { ...withNacks, servers: 2, leaders: 2 }, acknowledged(), 9472, 89011, 22),
   holds("promise-in-batches", lagging, batched(), 1332, 8326, 24),
+  holds(
+    "promise-in-batches-3",
+    outvoted,
+    leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed")),
+    4050,
+    48693,
+    37,
+  ),
+  holds("acknowledged-ballots", { ...withNacks, leaders: 2, requests: 0 }, acknowledged(), 5671, 63116, 16),
   violated(
     "sabotage-heartbeats-unacknowledged",
     retrying,
@@ -80,13 +92,13 @@ export const flowControl = [
   // A candidate takes the first batch for the whole promise.
   violated(
     "sabotage-partial-promise-counted",
-    { ...lagging, servers: 3, clients: 2, contacts: "own" },
-    batched({
+    outvoted,
+    leadersApart(batched({
       who: "s",
       property: "votes in slot 1",
       change: { receive: { PartialPromise: (usual, state, message) => usual(state, { ...message, _tag: "Promise" }) } },
-    }),
+    })),
     "votes in slot 1",
-    15,
+    16,
   ),
 ]

@@ -140,6 +140,8 @@ export const multiPaxosPage: ProtocolPage = {
     "two-entries-crash": { fails: "Two requests compete for one slot, and a server crashes" },
     stop: { fails: "A server crashes permanently" },
     "five-servers": { fails: "Two of five servers crash permanently" },
+    "five-servers-two-leaders": { fails: "Two of five servers compete for one slot" },
+    "five-servers-leaders-apart": { fails: "Two of five servers lead, and cannot reach each other" },
     "leader-stops": { fails: "The leader crashes permanently" },
     "leads-again": { fails: "The leader crashes, and leads again" },
     "client-crashes": { fails: "A client crashes and retries" },
@@ -154,6 +156,8 @@ export const multiPaxosPage: ProtocolPage = {
     "answered-in-the-end": { fails: "Unbounded message loss" },
     "acknowledged-heartbeats": { fails: "A crash and a lost message, with acknowledged heartbeats" },
     "acknowledged-leader-change": { fails: "Two candidates, with acknowledged heartbeats" },
+    "acknowledged-ballots": { fails: "Two of three servers compete, with acknowledged heartbeats" },
+    "promise-in-batches-3": { fails: "A lagging candidate receives the votes in batches" },
     "promise-in-batches": { fails: "A promise exceeds one message" },
     "outbid-forever": {
       fails: "Two servers repeatedly become candidates",

@@ -44,6 +44,7 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Configuration, violated } from "../../../suite-definition/suite.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
+import { restricted } from "../../replication/workload.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
 import { ballotAbstraction, retransmissionCount, withLongTimeouts, withTiming } from "../timers.ts"
 
@@ -258,6 +259,19 @@ export const inTurn = (
       },
     ),
 })
+
+/** Delivers no `Chosen`, which saves the states of its deliveries. Only leaders learn entries, so every candidate lags. */
+export const unannounced = (modelOf: (constants: Constants) => Model<any>) => (constants: Constants): Model<any> =>
+  restricted("no Chosen message arrives", (_, __, { envelope }) => envelope?.message._tag !== "Chosen")(
+    modelOf(constants),
+  )
+
+/** Partitions the two leaders from each other, so that they meet only in the other servers' promises and votes. */
+export const leadersApart = (modelOf: (constants: Constants) => Model<any>) => (constants: Constants): Model<any> =>
+  restricted(
+    "no message between s1 and s2 arrives",
+    (_, __, { envelope }) => ![envelope?.from, envelope?.to].every((end) => end === "s1" || end === "s2"),
+  )(modelOf(constants))
 
 /** Clients send only to their contacts. */
 export const ownContacts: PropertySet = (service, { contacts, quorums }) => ({

@@ -65,6 +65,7 @@ export const chainReplicationPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     "in-any-order": { fails: "Messages are reordered" },
     "reads-anywhere": { fails: "Clients read from all three servers" },
     stops: { fails: "A server stops permanently" },

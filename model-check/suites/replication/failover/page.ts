@@ -67,6 +67,7 @@ export const failoverPage: ProtocolPage = {
     Copied: ({ from, process }) => `${process} receives the confirmation of ${from}.`,
     State: ({ from, process }) => `${process} receives the state from ${from}.`,
     Response: ({ process }) => `${process} receives its response.`,
+    Chunk: ({ process }) => `${process} receives a part of the state.`,
     SessionExpired: ({ process }) => `${process} learns that it has no session.`,
     StateQuery: ({ process }) => `${process} is asked whether it has the state.`,
     HasState: ({ from }) => `The manager learns that ${from} has the state.`,
@@ -108,6 +109,7 @@ export const failoverPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     stops: { fails: "A server stops permanently" },
     restarts: { fails: "A server restarts without its state" },
     "only-slow": { fails: "A slow server is wrongly suspected" },

@@ -49,6 +49,7 @@ export const primaryBackupPage: ProtocolPage = {
     State: ({ process }) => `${process} receives the state.`,
   },
   claims: {
+    admitsNewClients: "a new client is not rejected as expired",
     linearizable: "the history is linearizable",
     mayAnswerAll: "all requests can complete",
     onePrimary: "each view has at most one primary",
@@ -59,6 +60,9 @@ export const primaryBackupPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    "restarts-between-chunks": { fails: "A backup restarts during its state transfer" },
+    "new-clients": { fails: "Operations throw, and new clients arrive as a session expires" },
     stops: { fails: "The primary or its backup stops permanently" },
     "stops-unordered": { fails: "A server stops, and messages are reordered" },
     "stops-repeated": { fails: "A server stops, and messages are duplicated without limit" },

@@ -125,6 +125,7 @@ export const raftClusterPage: ProtocolPage = {
   },
   labels: { AppendEntries: "Append", NewView: "NewLeader" },
   claims: {
+    escapesHints: "leader hints do not trap a client",
     answers: "every request is eventually answered",
     learningEnds: "a reachable learner eventually becomes a member",
     transferContinues: "a snapshot transfer does not start again",

@@ -210,6 +210,10 @@ export const changes: PropertySet = (system, constants, { changes = 0, members =
 /** The lengths of the timeouts. */
 export const timerDurations: PropertySet = (system) => lasts(system, "s1", { heartbeat: 1, election: 2 })
 
+/** The rules of clients that find the leader themselves. */
+export const clientConduct: PropertySet = (system, _, { seeking }) =>
+  seeking === undefined ? {} : ruleInvariants(system, clientRules(seeking.numbers))
+
 /** The length of a client's timeout, and its rules. */
 export const patience: PropertySet = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
   ...lasts(system, "c1", { retry: patience }),
@@ -307,7 +311,20 @@ export const usesAll: PropertySet = ({ reachable }, constants) => ({
 
 export const { broken, claiming, violating } = configurationRows(
   clusters,
-  [safe, simulates, makesProgress, answers, served, stable, elects, bounded, followersCatchUp, joinsOnce, sendsOnce],
+  [
+    safe,
+    simulates,
+    makesProgress,
+    answers,
+    served,
+    stable,
+    elects,
+    bounded,
+    followersCatchUp,
+    joinsOnce,
+    sendsOnce,
+    clientConduct,
+  ],
   {},
 )
 

@@ -95,6 +95,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     restart: ({ process }) => `${process} restarts and starts recovery.`,
     stop: ({ process }) => `${process} stops permanently.`,
     Recovered: ({ from, process }) => `${process} asks ${from} again.`,
+    Chunk: ({ process }) => `${process} receives a part of the state.`,
     SessionExpired: serviceNarration("primary")["SessionExpired"]!,
   },
   claims: {
@@ -112,6 +113,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     takesOver: "the backups eventually replace a stopped primary",
   },
   configurations: {
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     undisturbed: { fails: "No faults" },
     stops: { fails: "A replica stops permanently" },
     "majority-stops": { fails: "Two of three replicas stop" },

@@ -47,6 +47,7 @@ import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import {
   busy,
+  chunking,
   clientCrash,
   everyCrash,
   objectOf,
@@ -118,7 +119,7 @@ const services = (constants: Constants, scenario: Scenario) => {
     recording: askedAndReplied,
   })
   return system({
-    ...definition,
+    ...chunking(definition, scenario),
     ghosts: {
       ...isWatched && { conduct: ruleViolations(all, viewstampedRules) },
       ...recordsRetries && { retried: retries(clientsOf(constants)) },

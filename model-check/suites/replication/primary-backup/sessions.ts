@@ -1,0 +1,74 @@
+/**
+ * Configurations and seeded bugs of the session table, which all replicated services share: new clients that arrive
+ * while a session expires, and operations that throw.
+ *
+ * @module
+ */
+import { andThen, defer, fifo, ignore, names } from "../../../../src/index.ts"
+import { primaryBackup } from "../../../../src/replication/index.ts"
+import { holds, violated } from "../../../suite-definition/suite.ts"
+import { type Sabotage, sabotage } from "../../sabotage.ts"
+import { restricted } from "../workload.ts"
+
+const account = {
+  initial: 0,
+  apply: (balance: number, amount: number) => {
+    if (balance + amount < 0) throw new RangeError("overdraft")
+    return [balance + amount, balance + amount] as const
+  },
+}
+
+/** With one session, a client may be rejected only if two others overtake it. */
+const inTurn = restricted(
+  "the other clients start after c1 has its result",
+  (action, { state: { c1 } }) => !action.endsWith("ask") || action === "c1.ask" || (c1.asked !== null && !c1.waiting),
+)
+
+const constants = { servers: 1, writers: 3, readers: 0, reads: 1, failures: 0 }
+
+const modelOf = (bug?: Sabotage) => ({ servers, writers }: typeof constants) => {
+  const clients = names("c", writers)
+  const service = primaryBackup({
+    object: account,
+    servers: names("s", servers),
+    clients: clients.map(() => ({ operations: [1, -1], requests: 1 })),
+    maxSessions: 1,
+    network: fifo(),
+    detector: "perfect",
+  })
+  const properties = ({ always, deadlockFree }: typeof service) => ({
+    admitsNewClients: always(({ replies }) =>
+      [...replies].every(({ value }) => Object(value)._tag !== "SessionExpired")
+    ),
+    nobodyWaits: deadlockFree(({ replies }) => [...replies].length === writers),
+  })
+  return inTurn(bug === undefined ? service.model(properties(service)) : sabotage(service, bug, properties))
+}
+
+const broken = (name: string, steps: number, bug: Sabotage) =>
+  violated(name, constants, modelOf(bug), bug.property, steps)
+
+/** The rows of the suite. */
+export const sessionRows = [
+  holds("new-clients", constants, modelOf(), 411, 643, 16),
+  // A new client starts just above the expired sessions.
+  broken("sabotage-live-sessions-ignored", 14, {
+    who: "c",
+    property: "admitsNewClients",
+    change: { receive: { SessionExpired: (usual, state, { _tag, upTo }) => usual(state, { _tag, upTo }) } },
+  }),
+  // An exception aborts the step.
+  broken("sabotage-exception-uncaught", 3, {
+    who: "s",
+    property: "nobodyWaits",
+    change: {
+      receive: {
+        Request: (usual, _, __, { from }) =>
+          andThen(
+            usual(),
+            ({ sessions }) => sessions.answers[from]?.result._tag === "OperationFailed" ? defer : ignore,
+          ),
+      },
+    },
+  }),
+]
