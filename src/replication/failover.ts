@@ -114,7 +114,13 @@ export interface Failover<R extends Recording | undefined = undefined> extends S
 const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   const limit = budget("promotions", promotions)
   const maxPromotions = limit === "unbounded" ? Infinity : limit
-  const { input, next, process, send } = machine({ volatile: { asked: Schema.Int }, messages: FailoverMessage })
+  const { input, next, process, send } = machine({
+    volatile: {
+      /** The number of switchovers that it has requested. */
+      asked: Schema.Int,
+    },
+    messages: FailoverMessage,
+  })
   return process({
     initial: { asked: 0 },
     inputs: {

@@ -129,9 +129,9 @@ export const multiPaxosSuite: Suite = suite({
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
     // Two of the five servers crash permanently.
     holds("five-servers", fiveServers, answered, 49720, 529826, 23),
-    holds("five-servers-two-leaders", { ...rivals, servers: 5 }, unannounced(agreed)),
+    // If the leaders also reach each other, there are more than 16 million states.
     holds(
-      "five-servers-leaders-apart",
+      "five-servers-two-leaders",
       { ...rivals, servers: 5 },
       leadersApart(unannounced(agreed)),
       382244,

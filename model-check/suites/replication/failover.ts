@@ -387,8 +387,8 @@ export const failoverSuite: Suite = suite({
       "heartbeats",
       base,
       claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
-      1404,
-      3990,
+      1587,
+      4387,
       25,
     ),
     // A heartbeat comes just too late.

@@ -148,6 +148,7 @@ export const failoverServer = (
     /** Send `Join`, and start the heartbeats. */
     restart: (state, context) => andThen(restart(state, context), beat),
     receive: {
+      /** Handle `Copied` and `StateQuery` as in primary-backup. */
       ...inherited,
       /** As in primary-backup: apply it, send `Copy`, and respond once all replicas have confirmed. */
       Request: (state, request, context) => {

@@ -14,12 +14,14 @@ import {
   clientCrashing,
   fiveServers,
   inTurn,
+  leadersApart,
   leadingAgain,
   oneLoss,
   onePromiseElects,
   rivals,
   stable,
   twice,
+  unannounced,
   withNacks,
 } from "./service.ts"
 
@@ -51,6 +53,14 @@ const retransmittingOnly = (...tags: ReadonlyArray<string>) => ({
       without(usual(), (command) => command._tag === "Send" && !tags.includes(command.message._tag)),
   },
 } satisfies Change)
+
+/** Two promises elect a leader, which is correct with three servers, and harmless with one leader. */
+const twoPromises = broken("sabotage-two-promises-of-five", { ...rivals, servers: 5 }, "prefixAgreement", 20, {}, {
+  believes: ({ quorums, ...definition }) => ({
+    ...definition,
+    quorums: { ...quorums, phase1: quorums.phase1.map((quorum) => quorum.slice(0, 2)) },
+  }),
+})
 
 /** The seeded bugs. Each breaks one rule. */
 export const seededBugs = [
@@ -208,6 +218,7 @@ export const seededBugs = [
       quorums: { ...quorums, phase1: quorums.phase1.map((quorum) => quorum.slice(1)) },
     }),
   }),
+  { ...twoPromises, model: leadersApart(unannounced(twoPromises.model)) },
   broken("sabotage-log-volatile", { ...base, crashes: 1 }, "grows", 8, { forgets: ["log"] }),
   // A leader logs a request under the next sequence number.
   broken("sabotage-request-invented", base, "validity", 7, {

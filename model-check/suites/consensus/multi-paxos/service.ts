@@ -260,7 +260,7 @@ export const inTurn = (
     ),
 })
 
-/** Delivers no `Chosen`, which saves the states of its deliveries. Only leaders learn entries, so every candidate lags. */
+/** Delivers no `Chosen`, to save states. Only leaders learn entries, so every candidate lags. */
 export const unannounced = (modelOf: (constants: Constants) => Model<any>) => (constants: Constants): Model<any> =>
   restricted("no Chosen message arrives", (_, __, { envelope }) => envelope?.message._tag !== "Chosen")(
     modelOf(constants),
