@@ -1,6 +1,9 @@
 import { Effect, Logger } from "effect"
 import { describe, expect, it } from "vitest"
-import { names, range } from "../../../src/index.ts"
+import { keyValueStore } from "../../../src/history/objects/key-value-store.ts"
+import { names, range, unordered } from "../../../src/index.ts"
+import { raftCluster } from "../../../src/replication/index.ts"
+import { VirtualCluster } from "../../support/virtual-cluster.ts"
 import { pass, running, simulated } from "../runtime/simulated.ts"
 import { SERVERS, type Service, SERVICES, started, systemOf, timeoutOf } from "./replicated-services.ts"
 
@@ -45,6 +48,25 @@ describe.each(SERVICES)("%s", (service) => {
       }),
       Logger.layer([]),
     )))
+})
+
+it("a large key-value store on Raft survives an operation that has no key", () => {
+  const puts = range(1, 5).map((key) => ({ _tag: "Put", key: String(key), value: "v" }))
+  const operations = [...puts, null, { _tag: "Get", key: "5" }]
+  const cluster = new VirtualCluster(raftCluster({
+    object: keyValueStore(),
+    servers: ["s1"],
+    clients: [{ operations, requests: "unbounded" }],
+    limits: { snapshotEntries: 4 },
+    network: unordered(),
+  }))
+  for (const operation of operations) {
+    cluster.input("c1", "ask", { operation })
+    cluster.run(20)
+  }
+  expect(cluster.replies.slice(5).map(({ value }) => value)).toMatchObject([{ _tag: "OperationFailed" }, {
+    value: "v",
+  }])
 })
 
 it.each(except("Multi-Paxos"))("%s serves new clients while idle sessions expire", (service) => {

@@ -55,7 +55,7 @@ const retransmittingOnly = (...tags: ReadonlyArray<string>) => ({
 } satisfies Change)
 
 /** Two promises elect a leader, which is correct with three servers, and harmless with one leader. */
-const twoPromises = broken("sabotage-two-promises-of-five", { ...rivals, servers: 5 }, "prefixAgreement", 20, {}, {
+const twoPromises = broken("sabotage-two-promises-of-five", { ...rivals, servers: 5 }, "prefixAgreement", 18, {}, {
   believes: ({ quorums, ...definition }) => ({
     ...definition,
     quorums: { ...quorums, phase1: quorums.phase1.map((quorum) => quorum.slice(0, 2)) },
