@@ -6,6 +6,7 @@
 import { LIVENESS_FORMAT, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
+import { DeadMessageSearch } from "../engine/explore/dead-message-search.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
 import { ExplicitSearch } from "../engine/explore/explicit-search.ts"
 import { ObsoleteSearch } from "../engine/explore/obsolete-search.ts"
@@ -34,6 +35,7 @@ export const searchOf = ({ model, name, off, on, strategy }: Phase, requested: C
   if (strategy === "dfid") return new DeepeningSearch(model, resolved)
 
   const options: SearchOptions = { ...resolved, search: strategy }
+  if (on.has("reduce")) return new DeadMessageSearch(model, options)
   if (on.has("obsolete")) return new ObsoleteSearch(model, options)
 
   const checkpoint = requested.checkpoint && {

@@ -6,6 +6,7 @@
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model, Property } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
+import { deadMessageObstacle } from "../engine/explore/dead-message-search.ts"
 import type { Obstacle } from "../engine/explore/fallback.ts"
 import { safetyModel } from "../engine/explore/safety-model.ts"
 import { symmetricGroups } from "../engine/reduce/symmetry.ts"
@@ -57,7 +58,7 @@ const traitsOf = (model: Model<any>, options: CheckOptions): Map<Trait, string> 
 /** Why the definition of a model rules out a feature, if it does. */
 const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: Model<any>) => string | undefined } = {
   obsolete: ({ obsolete }) => obsolete?.obstacle,
-  reduce: () => "the model does not support it",
+  reduce: deadMessageObstacle,
 }
 
 const phaseOf = (

@@ -283,6 +283,13 @@ export const VIEW_AUDIT_MAX = 1_000_000
 export const VIEW_AUDIT_DEPTH = 1_000
 /** The inference of symmetric names compares at most this many pairs. */
 export const PAIR_BUDGET = 64
+/**
+ * A round in which a removed message has turned out to be live keeps its novel states, and one in this many others. It
+ * may grow by this factor, plus this many states.
+ */
+export const SCOUT_SAMPLE = 8
+export const SCOUT_GROWTH = 16
+export const SCOUT_STATES = 2 ** 15
 /** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */
 export const LASSO_BUDGET = 50_000
 /** Symbolic search leaves a property undecided after this many calls of its functions, or cases in one set. */

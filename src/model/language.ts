@@ -614,6 +614,7 @@ export const variant = <V extends Variables>(
     ...(symmetric !== undefined && { symmetric }),
     ...(alike !== undefined && { alike }),
     ...(base.obligations !== undefined && { obligations: base.obligations }),
+    ...(base.messaging !== undefined && { messaging: base.messaging }),
     ...(base.obsolete !== undefined && { obsolete: base.obsolete }),
     ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
   }

@@ -11,6 +11,7 @@ import type { FairnessRules } from "./properties/fairness-rules.ts"
 import type { Liveness } from "./properties/liveness.ts"
 import type { DeadlockFree, GraphProperty, StateProperty, StepProperty } from "./properties/property.ts"
 import type { CounterAbstraction } from "./reduction/counter-scope.ts"
+import type { Messaging } from "./reduction/messaging.ts"
 import type { NameEncoding } from "./reduction/name-encoding.ts"
 import type { Obsolescence } from "./reduction/obsolescence.ts"
 import { ModelTypeId } from "./validation/definition.ts"
@@ -188,6 +189,12 @@ export interface Model<V extends Variables, A = any> {
    * @internal
    */
   readonly obsolete?: Obsolescence
+  /**
+   * The messages of a system, given the model as it is checked; or the reason why its dead messages must stay.
+   *
+   * @internal
+   */
+  readonly messaging?: (model: Model<any>) => Messaging<Model<any>> | string
   /**
    * The actions, properties and constraint that are known not to depend on insertion order.
    *

@@ -69,10 +69,12 @@ import { milestonesOf, remarksOf, shippedGoalsOf } from "./compile/coverage-goal
 import { fairnessRules } from "./compile/fairness.ts"
 import { handlersOf } from "./compile/handlers.ts"
 import { logged, withLoggedClocks } from "./compile/logged-clocks.ts"
+import { messagingOf } from "./compile/messaging.ts"
 import { obsolescenceOf } from "./compile/obsolete.ts"
 import { SystemSteps } from "./compile/step.ts"
 import { nameEncodingOf, symmetricSetsOf } from "./compile/symmetric-processes.ts"
 import { initialOf, variablesOf } from "./compile/variables.ts"
+import { absenceTest } from "./environment/absence-tests.ts"
 import type { Clock, Timer } from "./environment/clock.ts"
 import { dependsOnProgress, retainsDelivered } from "./environment/delivery-tracking.ts"
 import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./environment/network.ts"
@@ -264,19 +266,21 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const system = new SystemActions(plan, steps)
   const actions = system.all(languageOf<any>(variables))
   const obsolete = obsolescenceOf(plan, actions)
+  const initial = initialOf(plan, variables) as Initial<V>
   return {
     // The set of variables depends on the fault model, which the types do not capture.
     language: languageOf(variables as V),
-    initial: initialOf(plan, variables) as Initial<V>,
+    initial,
     actions,
     assumed: {
       assumptions: boundsOf(plan),
       ...(obsolete !== undefined && { obsolete }),
+      messaging: (model: Model<any>) => messagingOf({ blueprint: plan, actions, initial }, model),
       fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
         ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&
-          { canDeliver: (s: AnyState) => steps.canDeliver(s) }),
+          { canDeliver: (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s)) }),
       },
     },
     bounds: {

@@ -44,7 +44,7 @@ export const obsoleteMutants = [
   },
   {
     name: "obsolete: step properties are not tried on a stutter",
-    file: "explore/obsolete-search.ts",
+    file: "reduce/stutter-invariants.ts",
     from: "if (property.about !== \"steps\") continue",
     to: "if (property.about !== \"steps\" || name !== \"\") continue",
   },

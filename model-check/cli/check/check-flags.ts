@@ -134,6 +134,12 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     ),
     Flag.optional,
   ),
+  reduce: Flag.Boolean("reduce").pipe(
+    Flag.withDescription(
+      "removes the messages of a system that can no longer have an effect, which gives fewer states and the same verdicts",
+    ),
+    Flag.withDefault(false),
+  ),
   obsolete: Flag.Boolean("obsolete").pipe(
     Flag.withDescription(
       "merges states that differ only in messages that a process declares obsolete (default); --no-obsolete keeps them apart",

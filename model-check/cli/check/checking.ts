@@ -30,6 +30,7 @@ import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../
 import { UsageError } from "../usage-error.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
+import { couldReduce, limitAdvice, REDUCE_ADVICE } from "./limit-advice.ts"
 import { watchMemory } from "./memory-share.ts"
 import { console, isFirst, nextPosition, publish, Publisher, shareOf, stopping } from "./publisher.ts"
 import { quickSelection, quickTargets } from "./quick-selection.ts"
@@ -79,10 +80,12 @@ const outcomeOf = Effect.fnUntraced(function*(
   flags: CheckFlags,
   expressions: Expressions,
 ) {
-  const countsDiffer = selected.expected.verdict === "holds" && losesReduction(selected.model, given)
+  const countsDiffer = (flags.reduce && selected.model.processes !== undefined) ||
+    (selected.expected.verdict === "holds" && losesReduction(selected.model, given))
   const expected = expectedForSearch(countsDiffer ? withoutCounts(selected.expected) : selected.expected, given.search)
   const about = { ...selected, expected }
   const publisher = new Publisher(about, yield* rendererFor(flags), expressions)
+  if (given.expectedStates === undefined && couldReduce(selected.model, given)) publisher.adviseIfLarge(REDUCE_ADVICE)
   publisher.started(emptyReport(selected.model))
   const checkOptions = Option.isSome(flags.dot) || Option.isSome(flags.mermaid)
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
@@ -92,7 +95,7 @@ const outcomeOf = Effect.fnUntraced(function*(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
-  publisher.checked(outcome, lackedMemory(outcome))
+  publisher.checked(outcome, lackedMemory(outcome), limitAdvice(selected, flags.set, given, outcome.report))
   outcomes.publish(outcome)
   return outcome
 })
@@ -261,6 +264,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     keepGoing,
     profile: flags.profile,
     signal: stopping,
+    ...(flags.reduce && { reduce: true }),
     ...(!flags.obsolete && { obsolete: false }),
     ...(Option.isSome(flags.symmetry) && { symmetry: flags.symmetry.value }),
     ...(Option.isSome(flags.scheduler) && { scheduler: flags.scheduler.value }),

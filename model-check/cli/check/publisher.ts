@@ -99,6 +99,9 @@ export const console: Console.Console = Object.assign(Object.create(globalThis.c
 /** Records the running model function in shared memory, so that the supervisor can name it if it hangs. */
 const onCall = logging(assignment?.calls ?? callLog())
 
+/** The number of states from which a search counts as large. */
+const LARGE = 2_000_000
+
 /** Publishes the progress and outcome of one check. */
 export class Publisher {
   readonly #renderer: Renderer<unknown, unknown>
@@ -107,6 +110,7 @@ export class Publisher {
   readonly #rendered = new WeakMap<object, RenderedProperty<unknown, unknown>>()
   readonly #published = new WeakSet<object>()
   #hasAdvised = false
+  #adviceIfLarge: string | undefined
 
   /** @param expressions - the expressions to show at each step of a trace. */
   constructor(
@@ -131,9 +135,16 @@ export class Publisher {
     publish({ _tag: "Begun", outcome: this.#render({ ...this.#about, report }) })
   }
 
-  /** Publishes the final outcome. */
-  checked(outcome: Outcome, lackedMemory: boolean): void {
-    const error = statusOf(outcome) === ExitStatus.notCarriedOut ? errorText(outcome) : undefined
+  /** Prints a line of advice if the search becomes large. */
+  adviseIfLarge(advice: string): void {
+    this.#adviceIfLarge = advice
+  }
+
+  /** Publishes the final outcome, with advice in case it is incomplete. */
+  checked(outcome: Outcome, lackedMemory: boolean, advice: ReadonlyArray<string>): void {
+    const error = statusOf(outcome) === ExitStatus.notCarriedOut
+      ? [errorText(outcome), ...advice].join("\n  ")
+      : undefined
     publish({ _tag: "Checked", outcome: this.#render(outcome), error, lackedMemory })
   }
 
@@ -142,6 +153,10 @@ export class Publisher {
     if (rest.bottleneck !== undefined && !this.#hasAdvised) {
       this.#hasAdvised = true
       console.error(`touchstone: ${nameOf(this.#about)}: ${bottleneckAdvice(rest.bottleneck, count)}`)
+    }
+    if (this.#adviceIfLarge !== undefined && rest.distinct >= LARGE) {
+      console.error(`touchstone: ${nameOf(this.#about)}: ${this.#adviceIfLarge}`)
+      this.#adviceIfLarge = undefined
     }
     const rendered = this.#renderer.texts?.(rest) ?? rest
     publish({

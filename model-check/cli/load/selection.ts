@@ -57,6 +57,8 @@ export interface Selected {
   /** The suite, or the path of the file that exports the model. */
   readonly suite: string
   readonly configuration: string
+  /** The command-line argument that selects it alone. */
+  readonly target: string
   readonly constants: ConstantsOf
   readonly expected: Expected
   readonly model: Model<any>
@@ -85,6 +87,8 @@ interface Candidate {
   readonly configuration: Configuration
   /** The suite that contains it, if any. */
   readonly from?: Suite
+  /** The file that exports that suite, unless it is built in. */
+  readonly file?: string
   /** Whether it was requested by name, rather than as part of a suite. */
   readonly isNamed?: boolean
 }
@@ -122,7 +126,7 @@ const candidatesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unna
     show: {},
     configuration: { name, constants: {}, model: () => model, expected: { verdict: "holds" } },
   }))
-  return [...suites.flatMap(candidates), ...ofModels]
+  return [...suites.flatMap(candidates).map((candidate): Candidate => ({ ...candidate, file: path })), ...ofModels]
 })
 
 const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName | UsageError => {
@@ -287,10 +291,11 @@ export const plan = Effect.fn("plan")(function*(
       (one.changed ? !other.changed || at < index : other.configuration === one.configuration && at < index)
     )
   const planned = resolved.filter((one, index) => !isRepeated(one, index)).map((
-    { changed, configuration, constants, show, suite },
+    { changed, configuration, constants, file, show, suite },
   ): Planned => ({
     suite,
     configuration: configuration.name,
+    target: `${file === undefined ? "" : `${file}/`}${suite}/${configuration.name}`,
     constants,
     expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
     isLong: configuration.long === true,

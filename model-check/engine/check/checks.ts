@@ -264,6 +264,16 @@ export class Checks {
     return decides
   }
 
+  /** Like {@link end}, for a reduction in the middle of a batch: it is a unit of work of its own, and never pauses. */
+  endUninterrupted(record: number, kinds: number): void {
+    const { slice } = this.#calls
+    slice.whole(() => {
+      slice.done(0)
+      this.end(record, kinds)
+      slice.done(1)
+    })
+  }
+
   /** Evaluates a predicate on a state, and returns whether that decides its property. */
   #check(predicate: Predicate, words: Int32Array, base: number, state: number, depth: number): boolean {
     const deciding = this.#witnessBinding(predicate, words, base)

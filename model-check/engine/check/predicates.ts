@@ -80,7 +80,7 @@ export interface EndPredicate extends Predicate {
 }
 
 /** The kinds of steps that a deadlock property counts as progress. */
-const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
+export const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
   const kinds = stutters === "allowed" ? CHANGE | STUTTER : CHANGE
   return faults === "allowed" ? kinds | faulty(kinds) : kinds
 }
@@ -113,6 +113,8 @@ export class Predicates implements OutcomeImageSource {
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
+  /** The functions that restore the predicates of the decided properties. */
+  readonly #suspended: Array<() => void> = []
   /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
   /** The predicate trees that have changed shape since they were indexed; {@link OTHER} for any other change. */
@@ -228,9 +230,28 @@ export class Predicates implements OutcomeImageSource {
     this.#decided.add(property)
     for (const { property: name, question } of this.states) if (name === property) this.#byTree.delete(question.tree)
     const isOpen = (predicate: Predicate): boolean => predicate.property !== property
+    const isClosed = (predicate: Predicate): boolean => !isOpen(predicate)
+    const [states, steps, ends] = [
+      this.states.filter(isClosed),
+      this.steps.filter(isClosed),
+      this.ends.filter(isClosed),
+    ]
+    this.#suspended.push(() => {
+      for (const predicate of states) this.#watch(predicate)
+      this.states = [...this.states, ...states]
+      this.steps = [...this.steps, ...steps]
+      this.ends = [...this.ends, ...ends]
+    })
     this.states = this.states.filter(isOpen)
     this.steps = this.steps.filter(isOpen)
     this.ends = this.ends.filter(isOpen)
+    this.#changed.add(OTHER)
+  }
+
+  /** Evaluates the decided properties again, for a search that starts over. */
+  reopen(): void {
+    this.#decided.clear()
+    for (const restore of this.#suspended.splice(0)) restore()
     this.#changed.add(OTHER)
   }
 
@@ -371,8 +392,8 @@ export class Predicates implements OutcomeImageSource {
     const premise = condition[PREMISE]
     if (premise !== undefined) this.premises.set(name, false)
     let isTested = false
-    bind(this.#calls.layout, `property ${name}`, property.parameters, (parameters, members) => {
-      if (this.#decided.has(name)) return
+    const onBinding = (parameters: Predicate["parameters"], members: ReadonlyArray<number>): void => {
+      if (this.#decided.has(name)) return void this.#suspended.push(() => onBinding(parameters, members))
       const asked: ModelCall = { kind: "property", name, parameters }
       const apply = <A>(predicate: (...args: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
         about === "steps" ? predicate(state, second, recorder.argumentsOf(parameters)) : predicate(state, second)
@@ -397,7 +418,8 @@ export class Predicates implements OutcomeImageSource {
       const predicate = { property: name, kind, sought, parameters, question, decisive }
       ;(this[about] as Array<Predicate>).push(predicate)
       if (about === "states") this.#watch(predicate)
-    })
+    }
+    bind(this.#calls.layout, `property ${name}`, property.parameters, onBinding)
     this.#calls.prover?.assertClosed("property", { [name]: property })
   }
 }

@@ -127,7 +127,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     ? undefined
     : new Accelerator({ transitions, frontier, successors, checks, labeller }, parts.kernel ?? KERNEL_AFTER)
   const findings = new Findings(model, checks, graphProperties, liveness, {
-    trace: (found) => traceOf(model, components, found),
+    trace: (found) => parts.trace?.(found) ?? traceOf(model, components, found),
     prepare: (state) => void paths.vector(state),
   }, names)
 

@@ -98,6 +98,17 @@ export class Exploration {
     this.#record = -1
   }
 
+  /** Resets the counts, the coverage and the decided properties, before a restart with empty stores. */
+  reset(): void {
+    const { checks, counts, covered, recent, successors } = this.#components
+    covered.merge(this.coverage().map(({ enabled, fresh, name }) => ({ name, enabled: -enabled, fresh: -fresh })))
+    counts.generated = counts.stuttering = counts.outside = 0
+    successors.isPaused = false
+    recent?.clear()
+    checks.predicates.reopen()
+    this.questions.slice.done(0)
+  }
+
   /** Continues by expanding the current page again. It forgets which properties were decided. */
   resume(): void {
     this.checks.forget()

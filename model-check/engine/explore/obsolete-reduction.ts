@@ -66,7 +66,8 @@ export class ObsoleteReduction implements Reduction {
         hi[kept] = hi[index]!
         parents[kept++] = record
       }
-      if (seeksEnds && (kinds & CHANGE) === 0) this.#checkEnd(record, kinds)
+      // A state whose only steps consume obsolete messages is equivalent to one without them, which may be a deadlock.
+      if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
     // Otherwise the count would depend on which state of a class is found first.
     counts.generated -= count - kept
@@ -133,16 +134,5 @@ export class ObsoleteReduction implements Reduction {
     }
     // No local state changes, so a message is obsolete after the step if it is before.
     return messages.some((field) => !this.#messages.isObsolete(field, words, base, this.#here))
-  }
-
-  /** A state whose only steps concern obsolete messages is equivalent to one without them, which may be a deadlock. */
-  #checkEnd(record: number, kinds: number): void {
-    const { checks, transitions: { questions: { slice } } } = this.#search
-    // The batch is half compacted, so the slice must not end. The check is a unit of its own, with its own cached results.
-    slice.whole(() => {
-      slice.done(0)
-      checks.end(record, kinds)
-      slice.done(1)
-    })
   }
 }

@@ -3,12 +3,11 @@
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
+import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
 import { withRemarks } from "../remarks.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import type { Sample } from "./depth-samples.ts"
@@ -20,30 +19,10 @@ import type { Parts } from "./parts.ts"
 import type { SearchOptions } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
-/**
- * The invariant that a step property is not decided by a step that changes nothing that it reads. The removal of an
- * obsolete message is such a step, and the reduced search takes none.
- */
-const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty => ({
-  kind: "always",
-  about: "states",
-  sought: "counterexample",
-  parameters,
-  holds: (s: AnyState, args) => {
-    try {
-      return holds(s, s, args) === (sought === "counterexample")
-    } catch {
-      // The full search reports the error, if such a step exists.
-      return false
-    }
-  },
-})
-
 /** One search of a model that declares obsolete messages. */
 export class ObsoleteSearch implements Search {
   readonly #model: Model<any>
-  /** The step properties, by the names of their invariants: see `onStutter`. */
-  readonly #stutters = new Map<string, string>()
+  readonly #stutters: Stutters
   readonly #search: ExplicitSearch
   readonly #readers: ObsoleteReaders
 
@@ -51,18 +30,12 @@ export class ObsoleteSearch implements Search {
   constructor(model: Model<any>, options: SearchOptions, parts: Parts = {}) {
     this.#model = model
     const obsolescence = model.obsolete!
-    const properties = { ...model.properties }
-    for (const [name, property] of Object.entries(model.properties)) {
-      if (property.about !== "steps") continue
-      let unused = name
-      while (Object.hasOwn(properties, unused)) unused += "'"
-      properties[unused] = onStutter(property)
-      this.#stutters.set(unused, name)
-    }
+    const { model: searched, stutters } = withStutterInvariants(model)
+    this.#stutters = stutters
     const nameOf = ({ kind, name }: Pick<ModelCall, "kind" | "name">) =>
       kind === "constraint" ? "the constraint" : `the ${kind} ${this.#stutters.get(name) ?? name}`
     let readers!: ObsoleteReaders
-    this.#search = new ExplicitSearch({ ...model, properties }, options, {
+    this.#search = new ExplicitSearch(searched, options, {
       ...parts,
       reduction: (reducible) => {
         const { layout, questions } = reducible.transitions
@@ -93,16 +66,10 @@ export class ObsoleteSearch implements Search {
   }
 
   report(): Report {
-    const report = this.#search.report()
-    const isOwn = ({ name }: { readonly name: string }) => !this.#stutters.has(name)
     const { size } = this.#readers.droppedFields
     const messages = size === 1 ? "1 distinct message" : `${size} distinct messages`
     const text = `states that differ only in obsolete messages count as one; ${messages} became obsolete`
-    return withRemarks({
-      ...report,
-      properties: report.properties.filter(isOwn),
-      ...(report.vacuous !== undefined && { vacuous: report.vacuous.filter(isOwn) }),
-    }, { kind: "reduction", text })
+    return withRemarks(withoutStutterInvariants(this.#search.report(), this.#stutters), { kind: "reduction", text })
   }
 
   samples(): ReadonlyArray<Sample> {

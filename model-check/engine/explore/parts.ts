@@ -3,8 +3,9 @@
  *
  * @module
  */
+import type { Trace } from "../../../src/model/trace.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
-import type { Checks } from "../check/checks.ts"
+import type { Checks, Found } from "../check/checks.ts"
 import type { Memory } from "../memory.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import { type Interner, LocalInterner } from "../state/interner.ts"
@@ -77,6 +78,8 @@ export interface Parts {
   /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined
   readonly cycles?: CycleSchedule
+  /** Builds the trace of a finding, if the paths of the search are not behaviours of the model. */
+  readonly trace?: (found: Found) => Trace
   readonly reduction?: (search: Reducible) => Reduction
   /** For a visited set that needs the step to each successor. No duplicate is dropped before it reaches that set. */
   readonly inspect?: (search: Reducible) => void

@@ -178,6 +178,8 @@ export class CallCache {
   onReads: ((asked: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** Calls of the user's functions. */
   userCalls = 0
+  /** The function that was called last. */
+  running: ModelCall | undefined
   /** The number of states evaluated so far; set by the search. */
   states = 0
 
@@ -337,6 +339,7 @@ export class CallCache {
 
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
   run<A>(asked: ModelCall, call: () => A): A {
+    this.running = asked
     if (this.isTrial) return call()
     this.userCalls++
     const onReturn: unknown = this.#context.onCall?.(asked, this)

@@ -109,8 +109,15 @@ export interface StateOverride {
   readonly search: (side: Side, search: number) => void
 }
 
+/** Observes every access to a view. Unlike the log, it sees repeated reads, and none that the engine replays. */
+export interface Watcher {
+  read(field: number): void
+  search(search: number): void
+}
+
 /** Records the reads of a user's function. One per model. */
 export class Recorder {
+  watcher: Watcher | undefined
   /**
    * The reads of the last run, in order, as pairs of key and value number. The key is `2 · field + side`, or `−1 − (2 ·
    * search + side)` for a mark (with value 0).
@@ -297,6 +304,7 @@ export class Recorder {
   }
 
   #value(side: Side, field: number): unknown {
+    this.watcher?.read(field)
     const number = this.read(side, field)
     return this.substitutes?.get(2 * field + side) ?? this.#layout.value(field, number)
   }
@@ -467,9 +475,17 @@ export class Recorder {
   ): object {
     const layout = this.#layout
     const read = customRead ?? ((field: number) => this.read(side, field))
-    const search = (pattern: unknown) => checkedLookup(() => this.#search(slot, pattern))
+    const watched = (search: number): number => {
+      this.watcher?.search(search)
+      return search
+    }
+    const readElement = (field: number): number => {
+      this.watcher?.read(field)
+      return read(field)
+    }
+    const search = (pattern: unknown) => watched(checkedLookup(() => this.#search(slot, pattern)))
     const found = (pattern: unknown) => this.#found(side, search(pattern), customRead)
-    const all = () => this.#found(side, this.#searchAll(slot), customRead)
+    const all = () => this.#found(side, watched(this.#searchAll(slot)), customRead)
     const copies = (fields: ReadonlyArray<number>) =>
       kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
     const shown = (field: number): unknown =>
@@ -478,8 +494,8 @@ export class Recorder {
     const values = (members: Members) => members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
     const count = (element: unknown): number => {
       const field = checkedLookup(() => layout.knownElement(slot, element))
-      if (field !== undefined) return read(field)
-      if (this.substitutes === undefined) return read(checkedLookup(() => layout.element(slot, element)))
+      if (field !== undefined) return readElement(field)
+      if (this.substitutes === undefined) return readElement(checkedLookup(() => layout.element(slot, element)))
       // A trial must intern nothing. The mark of a search notices if the element appears later.
       found(element)
       return 0

@@ -32,6 +32,11 @@ export class ChunkedTraceStore implements TraceStore {
     this.#memory = memory
   }
 
+  /** Forgets all states, and keeps the chunks. None may have been spilled. */
+  clear(): void {
+    this.#count = 0
+  }
+
   push(parent: number, instance: number): void {
     const at = this.#count++
     if (at >> TRACE_CHUNK_LOG2 === this.#chunks.length) this.#chunks.push(this.#memory.words(2 << TRACE_CHUNK_LOG2))

@@ -92,6 +92,15 @@ export class FingerprintSet implements VisitedSet {
     }))
   }
 
+  /** Forgets all states, and keeps the tables. */
+  clear(): void {
+    for (const segment of this.#segments) {
+      segment.table.fill(0)
+      segment.count = 0
+    }
+    this.count = 0
+  }
+
   insert(batch: Batch): void {
     const { count, found, hi, lo } = batch
     const segments = this.#segments
@@ -214,6 +223,12 @@ export class ExactSet implements VisitedSet {
         this.#pages[index] = moved
       })
     }, (stride) => EXACT_PAGE * 4 * (this.#pages.length * (stride - layout.stride) + stride))
+  }
+
+  /** Forgets all states, and keeps the table and the pages. */
+  clear(): void {
+    this.#table.fill(0)
+    this.count = 0
   }
 
   insert(batch: Batch, vector: (index: number) => Int32Array): void {

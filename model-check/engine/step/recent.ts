@@ -21,6 +21,12 @@ export class Recent {
   constructor(memory: Memory, classOf?: (state: number) => number) {
     this.#lanes = memory.words(2 * RECENT)
     this.#classOf = classOf
+    this.clear()
+  }
+
+  /** Forgets all fingerprints. */
+  clear(): void {
+    this.#lanes.fill(0)
     // A zeroed slot matches no fingerprint that maps to it, except in slot 0: (0, 0) is the fingerprint of a state that
     // consists only of empty sets and bags.
     this.#lanes[0] = 1

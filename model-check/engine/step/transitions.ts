@@ -100,6 +100,8 @@ export class Transitions implements OutcomeImageSource {
   readonly faults: ReadonlyArray<boolean>
   /** The milestones that steps have reached. Memoisation loses none, since each distinct path runs at least once. */
   readonly milestones = new Set<string>()
+  /** If a reduction changes the outcomes of steps: the same change, for rebuilding paths. */
+  reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
   /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
   readonly copiesArguments: ReadonlyArray<boolean>
@@ -229,7 +231,9 @@ export class Transitions implements OutcomeImageSource {
       const outcome = this.questions.recall(instance.question, words, 0)
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
-      this.apply(outcome, words, 0)
+      const reduced = this.reduced?.(outcome, words) ?? outcome
+      // Only a last step that the search has not taken yet can write a new value here.
+      this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
       this.apply(represented, words, 0)

@@ -15,8 +15,10 @@ import {
 import { merged, type Update } from "../../model/actions/update.ts"
 import type { Language } from "../../model/language.ts"
 import { fair } from "../../model/properties/fairness.ts"
+import { equivariantGiven, premiseOf } from "../../model/reduction/equivariant.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
 import type { Blueprint } from "../blueprint.ts"
+import { absenceTest } from "../environment/absence-tests.ts"
 import { mayBreak } from "../environment/breakable.ts"
 import type { Timer } from "../environment/clock.ts"
 import { disconnected } from "../environment/connection.ts"
@@ -70,6 +72,13 @@ const withFaultOrFairness = (name: string, action: Action<any>): Action<any> => 
   if (FAULTS.has(name)) return fault(action)
   const strength = ACTION_FAIRNESS[name]
   return strength === undefined ? action : fair(action, strength, name === "tick" ? [] : undefined)
+}
+
+/** Lets the audit of a guard tell the action's reads from the guard's own. */
+const interceptable = (name: string, action: Action<any>): Action<any> => {
+  const run: Action<any>["run"] = (s, args) => absenceTest({ action: name, args }, s, () => action.run(s, args))
+  const premise = premiseOf(action.run)
+  return { ...action, run: premise === undefined ? run : equivariantGiven(premise, run) }
 }
 
 /** Builds the actions of one system. */
@@ -130,7 +139,7 @@ export class SystemActions {
     )
     return Object.fromEntries(
       actions.flatMap((some) => Object.entries(some))
-        .map(([name, action]) => [name, withFaultOrFairness(name, action)]),
+        .map(([name, action]) => [name, withFaultOrFairness(name, interceptable(name, action))]),
     )
   }
 

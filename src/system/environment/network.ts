@@ -19,6 +19,7 @@ import { show } from "../../model/values/show.ts"
 import { isView } from "../../model/variables/collection-view.ts"
 import { type Budget, budget } from "../faults/budget.ts"
 import type { Tagged } from "../process/process.ts"
+import { absenceTest } from "./absence-tests.ts"
 import { type Breakable, type LinkBudget, linkBudget } from "./breakable.ts"
 import { type Ticks, ticks } from "./ticks.ts"
 
@@ -321,9 +322,10 @@ const areEmpty = (channels: Traffic["channels"] = {}): boolean =>
  * @category Networks
  */
 export const isQuiet = (state: Traffic): boolean =>
-  (!("network" in state) || isEmpty(state.network)) &&
-  (!("channels" in state) || areEmpty(state.channels)) &&
-  (!("broken" in state) || isEmpty(state.broken))
+  absenceTest("quiet", state, () =>
+    (!("network" in state) || isEmpty(state.network)) &&
+    (!("channels" in state) || areEmpty(state.channels)) &&
+    (!("broken" in state) || isEmpty(state.broken)))
 
 /**
  * The Schema of a channel: the one-way link from one process to another.

@@ -34,6 +34,7 @@ const servers = model({ name: "servers", initial: state, actions: {} })
 const selected = (model: Model<any>, show: Expressions = {}): Selected => ({
   suite: "s",
   configuration: "c",
+  target: "",
   constants: {},
   expected: { verdict: "holds" },
   model,

@@ -1,0 +1,85 @@
+/**
+ * Confirms the findings of a search without dead messages. That search over-approximates the model, so a counterexample
+ * or a witness counts only once a behaviour of the unreduced model decides the same property.
+ *
+ * @module
+ */
+import type { AnyState } from "../../../src/model/actions/action.ts"
+import { isModelError } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { Messaging } from "../../../src/model/reduction/messaging.ts"
+import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
+import type { Found } from "../check/checks.ts"
+import { progressKinds } from "../check/predicates.ts"
+import { Concretization, type Goal } from "../reduce/dead-messages/concretization.ts"
+import { permutedTrace } from "../reduce/permuted-trace.ts"
+import { abstractionOf } from "../step/evaluator.ts"
+import type { Exploration } from "./exploration.ts"
+
+const lastStates = ({ steps }: Trace, count: 1 | 2): ReadonlyArray<PlainState> =>
+  steps.slice(-count).map(({ state }) => state)
+
+/** The real traces of one exploration's findings. */
+export class Confirmation {
+  readonly #model: Model<any>
+  readonly #exploration: Exploration
+  readonly #concretization: Concretization
+  readonly #traces = new WeakMap<Found, Trace | undefined>()
+
+  constructor(model: Model<any>, messaging: Messaging<unknown>, exploration: Exploration) {
+    this.#model = model
+    this.#exploration = exploration
+    this.#concretization = new Concretization(model, messaging)
+  }
+
+  /** A behaviour of the model that decides a property as the search has, if one is found. */
+  trace(name: string): Trace | undefined {
+    const found = this.#exploration.checks.found.get(name)!
+    if (!this.#traces.has(found)) this.#traces.set(found, this.#replay(name, found))
+    return this.#traces.get(found)
+  }
+
+  #replay(name: string, { instance, parameters, renaming, state }: Found): Trace | undefined {
+    const { names, paths } = this.#exploration
+    const renamed = (trace: Trace): Trace =>
+      renaming === undefined ? trace : permutedTrace(this.#model, names!, Int32Array.from(renaming), 0, trace)
+    try {
+      const reduced = paths.to(state, instance)
+      const goal = this.#goal(name, parameters, reduced)
+      const real = this.#concretization.of(reduced, (trace, kinds) => goal(() => renamed(trace()), kinds))
+      return real && renamed(real)
+    } catch (error) {
+      // The unreduced search reports the error, with its trace.
+      if (isModelError(error)) return undefined
+      throw error
+    }
+  }
+
+  #goal(name: string, parameters: Found["parameters"], reduced: Trace): Goal {
+    const property = this.#model.properties[name]!
+    const decides = (states: ReadonlyArray<PlainState>, holds: (before: AnyState, after: AnyState) => boolean) =>
+      this.#concretization.evaluate(name, states, holds) === (property.sought === "example")
+    switch (property.about) {
+      case "states":
+        return (trace) => decides(lastStates(trace(), 1), (s) => property.holds(s, parameters))
+      case "steps":
+        return (trace) => {
+          const states = lastStates(trace(), 2)
+          return !isSameValue(states[0], states[1]) &&
+            decides(states, (before, after) => property.holds(before, after, parameters))
+        }
+      case "ends":
+        return (trace, kinds) =>
+          (kinds() & progressKinds(property)) === 0 &&
+          decides(lastStates(trace(), 1), (s) => this.#model.goesOn?.(s) === true || property.mayEnd(s))
+      case "behaviours": {
+        const abstraction = abstractionOf(this.#model, property)
+        const forbidden = lastStates(reduced, 2).map(abstraction)
+        return (trace) => isSameValue(lastStates(trace(), 2).map(abstraction), forbidden)
+      }
+      default:
+        throw new Error(`internal error: ${name} needs the whole state graph`)
+    }
+  }
+}

@@ -1,0 +1,248 @@
+/**
+ * A search that removes dead messages: those that can no longer change any process. The guide to the engine has the
+ * argument for its soundness.
+ *
+ * It infers them from the steps taken so far, so a later step can refute a removal. It then searches again, in another
+ * *round*, which keeps the local graphs and the decision trees. Only a round without a refutation proves anything.
+ *
+ * @module
+ */
+import { isModelError, type ModelCall } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
+import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import { LocalGraphs } from "../reduce/dead-messages/local-graphs.ts"
+import { MessageIndex } from "../reduce/dead-messages/message-index.ts"
+import { MessageReaders } from "../reduce/dead-messages/message-readers.ts"
+import { MessageRemoval } from "../reduce/dead-messages/message-removal.ts"
+import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
+import { withRemarks } from "../remarks.ts"
+import type { Progress, PropertyResult, Report, Stopped, Vacuous } from "../report.ts"
+import { ChunkedTraceStore } from "../state/trace-store.ts"
+import { ExactSet, FingerprintSet } from "../state/visited-set.ts"
+import { SCOUT_GROWTH, SCOUT_STATES } from "../thresholds.ts"
+import { Confirmation } from "./confirmation.ts"
+import { DeadMessageReduction } from "./dead-message-reduction.ts"
+import type { Sample } from "./depth-samples.ts"
+import { ExplicitSearch } from "./explicit-search.ts"
+import { Fallback } from "./fallback.ts"
+import { type Faults, NO_FAULTS } from "./minimal-faults.ts"
+import { inMemory, type Parts, type Reducible, type Reduction } from "./parts.ts"
+import type { SearchOptions } from "./search-options.ts"
+import type { Search } from "./search.ts"
+
+/** Why the definition of a model rules out the removal of dead messages, if it does. */
+export const deadMessageObstacle = (model: Model<any>): string | undefined => {
+  const messaging = model.messaging?.(model) ?? "the model is not a system of processes"
+  return typeof messaging === "string" ? messaging : undefined
+}
+
+/** A check for refutations reads all verdicts of the round, so it waits until the round has grown by this factor. */
+const REVIEW_GROWTH = 1.125
+
+/** @throws Fallback if there is a dependence. */
+const assertNone = (dependences: ReadonlyArray<Dependence>): void => {
+  if (dependences.length === 0) return
+  const general = dependences.find(({ property }) => property === undefined)
+  if (general !== undefined) throw new Fallback({ feature: "reduce", text: general.text })
+  const text = dependences.map(({ text }) => text).join("; ")
+  throw new Fallback({ feature: "reduce", text, properties: dependences.map(({ property }) => property!) })
+}
+
+const isCounterexample = ({ trace, verdict }: PropertyResult): boolean => verdict === "violated" && trace !== undefined
+
+/** One search of a model for which {@link deadMessageObstacle} finds nothing. */
+export class DeadMessageSearch implements Search {
+  readonly #model: Model<any>
+  readonly #messaging: Messaging<Model<any>>
+  readonly #stutters: Stutters
+  readonly #search: ExplicitSearch
+  readonly #confirmation: Confirmation
+  readonly #stores: Array<{ clear(): void }> = []
+  #readers!: MessageReaders
+  #graphs!: LocalGraphs
+  #reduction!: DeadMessageReduction
+  /** The confirmed violations of refuted rounds, in case a limit stops the last round before it gets there. */
+  readonly #violations = new Map<string, PropertyResult>()
+  /** The number of states at which the round is next checked for a refutation; after one, at which it ends. */
+  #reviewAt = 0
+  #isStopped = false
+  #isOver = false
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, options: SearchOptions, parts: Parts = {}) {
+    this.#model = model
+    this.#messaging = model.messaging!(model) as Messaging<Model<any>>
+    const { model: searched, stutters } = withStutterInvariants(this.#messaging.model)
+    this.#stutters = stutters
+    const cleared = <S extends { clear(): void }>(store: S): S => {
+      this.#stores.push(store)
+      return store
+    }
+    this.#search = new ExplicitSearch(isOrderIndependent(model) ? orderIndependent(searched) : searched, options, {
+      ...parts,
+      stores: {
+        ...inMemory,
+        visited: (layout, exact) => cleared(exact ? new ExactSet(layout) : new FingerprintSet(layout.memory, false)),
+        traces: (memory) => cleared(new ChunkedTraceStore(memory)),
+      },
+      reduction: (reducible) => this.#reductionOf(reducible, options.exact === true),
+      // `report` fills in the confirmed traces.
+      trace: () => ({ steps: [] }),
+    })
+    this.#confirmation = new Confirmation(model, this.#messaging, this.#search.exploration)
+  }
+
+  /** @throws Fallback if a verdict may depend on the reduction. */
+  run(milliseconds: number): boolean {
+    const until = performance.now() + milliseconds
+    while (!this.#isOver && this.#finishesRound(Math.max(0, until - performance.now()))) {
+      this.#isOver = this.#isConclusive()
+      if (!this.#isOver) this.#startRound()
+      if (performance.now() >= until) break
+    }
+    return this.#isOver
+  }
+
+  stop(reason: Stopped): void {
+    this.#isStopped = true
+    this.#search.stop(reason)
+  }
+
+  end(): void {}
+
+  progress(): Progress {
+    return this.#search.progress()
+  }
+
+  report(): Report {
+    const report = withoutStutterInvariants(this.#search.report(), this.#stutters)
+    const properties = report.properties.map((result): PropertyResult => {
+      const { kind, name } = result
+      const trace = result.trace && this.#confirmation.trace(name)
+      if (trace !== undefined) return { ...result, trace }
+      const earlier = report.stopped === "violation" ? undefined : this.#violations.get(name)
+      return earlier ?? (result.trace === undefined ? result : { name, kind, verdict: "incomplete" })
+    })
+    const isViolated = properties.some(({ verdict }) => verdict === "violated")
+    const verdict = isViolated ? "violated" : report.verdict === "holds" ? "holds" : "incomplete"
+    const remarks = this.#remarks(properties).map((text) => ({ kind: "reduction", text }) as const)
+    return withRemarks({ ...report, ...this.#exercised(report), properties, verdict }, ...remarks)
+  }
+
+  samples(): ReadonlyArray<Sample> {
+    return this.#search.samples()
+  }
+
+  faults(): Faults {
+    return NO_FAULTS
+  }
+
+  #reductionOf(reducible: Reducible, isExact: boolean): Reduction {
+    const { transitions, transitions: { layout, questions } } = reducible
+    const index = new MessageIndex(layout, this.#messaging)
+    this.#readers = new MessageReaders(questions, this.#messaging, index, (reader) => this.#propertyOf(reader))
+    this.#graphs = new LocalGraphs(questions, this.#messaging, index, this.#readers.fields)
+    const removal = new MessageRemoval(transitions, index, this.#graphs)
+    const isSet = layout.slots[index.slot]?.kind === "set"
+    return this.#reduction = new DeadMessageReduction(reducible, removal, {
+      isSet,
+      isExact,
+      afterBatch: () => this.#review(),
+    })
+  }
+
+  #propertyOf({ kind, name }: Pick<ModelCall, "kind" | "name">): string | undefined {
+    if (kind === "property") return this.#stutters.get(name) ?? name
+    return Object.keys(this.#model.properties).find((one) => kind === "mapping" && name.startsWith(`${one} of `))
+  }
+
+  /** Runs the round for a slice, and returns whether it is over. */
+  #finishesRound(milliseconds: number): boolean {
+    try {
+      return this.#search.run(milliseconds)
+    } catch (error) {
+      if (!isModelError(error)) throw error
+      // The state may be unreachable. If it is not, the unreduced search finds the error, with a real trace.
+      this.#search.exploration.memory.lift()
+      if (this.#graphs.isRefuted()) return true
+      throw new Fallback({ feature: "reduce", text: `the reduced search failed with ${error._tag}` })
+    }
+  }
+
+  /** Runs after each batch. */
+  #review(): void {
+    const { counts } = this.#search.exploration
+    // A confirmed witness stands whatever its property reads, so that can wait until the end.
+    assertNone(this.#dependences.filter(({ property }) => this.#model.properties[property!]?.sought !== "example"))
+    if (counts.distinct < this.#reviewAt) return
+    if (this.#reduction.isScouting) counts.stopped ??= "max-states"
+    const isRefuted = this.#reduction.isScouting ||= this.#graphs.isRefuted()
+    this.#reviewAt = isRefuted ? SCOUT_GROWTH * counts.distinct + SCOUT_STATES : REVIEW_GROWTH * counts.distinct
+  }
+
+  /**
+   * Whether the round that has just ended is the last.
+   *
+   * @throws Fallback
+   */
+  #isConclusive(): boolean {
+    const { exploration: { memory }, found, stopped } = this.#search
+    if (this.#isStopped || stopped === "memory") return true
+    memory.lift()
+    if (this.#graphs.isRefuted()) return false
+    if (stopped !== undefined && found.keys().some((name) => this.#isViolated(name))) return true
+    const unconfirmed = [...found.keys()].flatMap((name): ReadonlyArray<Dependence> => {
+      const step = this.#stutters.get(name)
+      if (step !== undefined) return [{ property: step, text: `${step} can observe the delivery of a dead message` }]
+      if (this.#confirmation.trace(name) !== undefined) return []
+      return [{ property: name, text: `a trace for ${name} could not be replayed with its dead messages` }]
+    })
+    assertNone([...this.#dependences.filter(({ property }) => !found.has(property!)), ...unconfirmed])
+    return true
+  }
+
+  get #dependences(): ReadonlyArray<Dependence> {
+    return [...this.#messaging.dependences, ...this.#readers.dependences]
+  }
+
+  /** Whether the finding for a property is a confirmed counterexample. */
+  #isViolated(name: string): boolean {
+    return this.#model.properties[name]?.sought === "counterexample" && this.#confirmation.trace(name) !== undefined
+  }
+
+  #startRound(): void {
+    if (this.#search.found.keys().some((name) => this.#isViolated(name))) {
+      for (const result of this.report().properties.filter(isCounterexample)) this.#violations.set(result.name, result)
+    }
+    this.#reviewAt = 0
+    this.#reduction.startRound()
+    for (const store of this.#stores) store.clear()
+    this.#search.exploration.reset()
+    this.#search.restart(0)
+  }
+
+  /** Counts the steps that dead messages could take as exercised, since the search has skipped them. */
+  #exercised({ reached, vacuous }: Report): Pick<Report, "reached" | "vacuous"> {
+    if (reached === undefined || vacuous === undefined || this.#graphs.removed === 0) return {}
+    const { milestones } = this.#graphs
+    const isSkipped = ({ kind, name }: Vacuous): boolean =>
+      kind === "milestone" ? milestones.has(name) : kind === "action" && this.#messaging.consumers.includes(name)
+    const skipped = vacuous.filter((one) => one.kind === "milestone" && isSkipped(one)).map(({ name }) => name)
+    return { reached: [...reached, ...skipped], vacuous: vacuous.filter((one) => !isSkipped(one)) }
+  }
+
+  #remarks(properties: ReadonlyArray<PropertyResult>): ReadonlyArray<string> {
+    const { removed } = this.#graphs
+    const { names } = this.#readers
+    return [
+      removed === 0
+        ? "no dead message was found"
+        : `dead messages were removed (${removed} distinct), so the counts are those of the reduced state space`,
+      ...names.size > 0 ? [`messages are kept if these read them: ${[...names].toSorted().join(", ")}`] : [],
+      ...(removed > 0 || this.#violations.size > 0) && properties.some(isCounterexample)
+        ? ["the counterexample was replayed on the unreduced model, and may not be the shortest"]
+        : [],
+    ]
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Turns a trace without dead messages into a behaviour of the unreduced model.
+ *
+ * A dead message can block a channel, the clock or a guard. So a depth-first search inserts steps that consume such
+ * messages. It visits only states that equal a state of the given trace, except that they have more messages.
+ *
+ * @module
+ */
+import type { AnyState } from "../../../../src/model/actions/action.ts"
+import type { Model } from "../../../../src/model/model.ts"
+import type { Messaging } from "../../../../src/model/reduction/messaging.ts"
+import type { PlainState, Trace } from "../../../../src/model/trace.ts"
+import { isSameValue } from "../../../../src/model/values/encoding.ts"
+import { CompiledModel, type CompiledState, type CompiledStep } from "../../step/compiled-model.ts"
+import { kindOf } from "../../step/step-kind.ts"
+import { MessageIndex } from "./message-index.ts"
+
+/** The states that one attempt may visit, per step of the trace. */
+const EFFORT = 100
+
+/** Tests a candidate behaviour. `kinds` returns the kinds of the steps that are enabled in its last state. */
+export type Goal = (trace: () => Trace, kinds: () => number) => boolean
+
+/** A state of the search, which matches the trace's state at `position`. */
+interface Node {
+  readonly position: number
+  readonly state: CompiledState
+  readonly via?: { readonly step: CompiledStep; readonly parent: Node }
+}
+
+/** Replays traces on one unreduced model. */
+export class Concretization {
+  readonly #compiled: CompiledModel
+  readonly #index: MessageIndex
+  readonly #consumers: ReadonlySet<string>
+
+  constructor(model: Model<any>, messaging: Messaging<unknown>) {
+    this.#compiled = new CompiledModel(model)
+    this.#index = new MessageIndex(this.#compiled.layout, messaging)
+    this.#consumers = new Set(messaging.consumers)
+  }
+
+  /**
+   * A behaviour that takes the steps of a reduced trace and meets the goal, if one is found.
+   *
+   * @throws a ModelError.
+   */
+  of(reduced: Trace, goal: Goal): Trace | undefined {
+    // Consuming late gives shorter traces. Consuming early still works if the receiver crashes or is partitioned later.
+    return this.#search(reduced, goal, "late") ?? this.#search(reduced, goal, "early")
+  }
+
+  /** Calls a property's predicate on one state, or on the two states of a step. */
+  evaluate(name: string, states: ReadonlyArray<PlainState>, holds: (s: AnyState, after: AnyState) => boolean): boolean {
+    const { questions, questions: { recorder } } = this.#compiled.transitions
+    const compiled = states.map((state) => this.#compiled.state(state))
+    compiled.forEach((state, side) => recorder.load(side === 0 ? 0 : 1, this.#compiled.pack(state), 0))
+    recorder.begin(false)
+    return questions.run({ kind: "property", name, parameters: {} }, () => holds(...recorder.views))
+  }
+
+  #search({ steps }: Trace, goal: Goal, consume: "early" | "late"): Trace | undefined {
+    const compiled = this.#compiled
+    const targets = steps.map(({ state }) => compiled.state(state))
+    const visited = new Set<string>()
+    const stack: Array<Iterator<Node>> = [[{ position: 0, state: compiled.initial() }].values()]
+    while (stack.length > 0 && visited.size < EFFORT * steps.length) {
+      const next = stack.at(-1)!.next()
+      if (next.done) {
+        stack.pop()
+        continue
+      }
+      const node = next.value
+      const key = `${node.position} ${compiled.fingerprint(node.state)}`
+      if (visited.has(key) || !this.#covers(node.state, targets[node.position]!)) continue
+      visited.add(key)
+      const step = steps[node.position + 1]
+      if (step === undefined && goal(() => this.#trace(node), () => this.#kinds(node.state))) return this.#trace(node)
+      stack.push(this.#successors(node, step, consume))
+    }
+    return undefined
+  }
+
+  *#successors(parent: Node, next: Trace["steps"][number] | undefined, consume: "early" | "late"): Iterator<Node> {
+    if (consume === "early") yield* this.#consuming(parent, next?.parameters)
+    const state = next && this.#compiled.step(parent.state, next.action!, next.parameters)
+    if (next !== undefined && state !== undefined) {
+      const step = { action: next.action!, parameters: next.parameters, state }
+      yield { position: parent.position + 1, state, via: { step, parent } }
+    }
+    if (consume === "late") yield* this.#consuming(parent, next?.parameters)
+  }
+
+  /** The steps that consume a message: first those on the channel that the trace uses next, and faults last. */
+  #consuming(parent: Node, wanted: unknown): ReadonlyArray<Node> {
+    const rank = ({ isFault, parameters }: CompiledStep) =>
+      2 * Number(!isSameValue(parameters, wanted ?? null)) + Number(isFault)
+    return this.#compiled.enabled(parent.state, (action) => this.#consumers.has(action) && action !== "redeliver")
+      .toSorted((one, other) => rank(one) - rank(other))
+      .map((step) => ({ position: parent.position, state: step.state, via: { step, parent } }))
+  }
+
+  /** Whether a state equals the target, except that it may have more messages. */
+  #covers(state: CompiledState, target: CompiledState): boolean {
+    for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
+      const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]
+      if (actual === wanted) continue
+      const carrier = this.#index.carrier(field)
+      if (carrier === undefined || (!carrier.isQueue && actual < wanted)) return false
+      const { messages } = this.#index.contents(carrier, wanted)
+      let matched = 0
+      for (const message of this.#index.contents(carrier, actual).messages) if (message === messages[matched]) matched++
+      if (matched < messages.length) return false
+    }
+    return true
+  }
+
+  #kinds(state: CompiledState): number {
+    const own = this.#compiled.fingerprint(state)
+    return this.#compiled.enabled(state)
+      .reduce((kinds, step) => kinds | kindOf(this.#compiled.fingerprint(step.state) !== own, step.isFault === true), 0)
+  }
+
+  #trace(last: Node): Trace {
+    const steps: Array<CompiledStep> = []
+    let node = last
+    for (; node.via !== undefined; node = node.via.parent) steps.push(node.via.step)
+    return this.#compiled.trace(node.state, steps.toReversed())
+  }
+}

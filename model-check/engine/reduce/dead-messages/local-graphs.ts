@@ -1,0 +1,271 @@
+/**
+ * The local state graphs of a system's processes, as far as a search has taken their steps, and the messages that are
+ * dead according to them.
+ *
+ * The *future* of a message in a local state is live, or else the set of replies that it can cause in any local state
+ * reachable from there. Futures are the least fixed point of a backward data-flow analysis, computed on demand and
+ * updated as edges appear. Under symmetry a future also includes those of its images, since the search explores only
+ * one state per orbit.
+ *
+ * @module
+ */
+import type { ModelCall } from "../../../../src/model/errors.ts"
+import type { InertDelivery, Messaging } from "../../../../src/model/reduction/messaging.ts"
+import { NumberLists } from "../../../../src/model/values/number-lists.ts"
+import type { CallCache } from "../../memo/call-cache.ts"
+import { LimitReached } from "../../memory.ts"
+import type { Permutation } from "../../state/symmetric-names.ts"
+import { FactPermutation } from "../fact-permutation.ts"
+import { slotAt } from "../obsolete-messages.ts"
+import type { Message, MessageIndex } from "./message-index.ts"
+
+/** The bytes of a local state or a future, and of an edge, a link or a verdict. */
+const NODE = 300
+const LINK = 50
+
+/** The longest chain of replies that a dead message may cause. A cycle of replies is therefore live. */
+const MAX_ECHOES = 2
+
+/** The values of a process's state and ghosts. */
+interface LocalState {
+  readonly id: number
+  readonly process: number
+  readonly numbers: ReadonlyArray<number>
+  readonly successors: Set<LocalState>
+  /** By the column of the message; without gaps. */
+  readonly futures: Array<Future | undefined>
+}
+
+interface Future {
+  readonly local: LocalState
+  readonly message: Message
+  /** Undefined if the message is live. */
+  replies: ReadonlyArray<Message> | undefined
+  /** The milestones of the delivery in this local state. */
+  readonly milestones: ReadonlyArray<string>
+  /** The futures that include this one, possibly under a transposition. */
+  readonly dependents: Array<readonly [Future, Permutation | undefined]>
+  /** The answers of `isDead` in this round, by the local state of the sender. */
+  verdicts: Map<LocalState, boolean> | undefined
+}
+
+/** The local state graphs of one search, over all its rounds. */
+export class LocalGraphs {
+  /** Per process: the fields of its local state. */
+  readonly fields: ReadonlyArray<ReadonlyArray<number>>
+  /** The local states of all processes, by ID. */
+  readonly locals: Array<LocalState> = []
+
+  readonly #calls: CallCache
+  readonly #messaging: Messaging<unknown>
+  readonly #index: MessageIndex
+  readonly #read: ReadonlySet<number>
+  readonly #facts: FactPermutation | undefined
+  readonly #ids: NumberLists
+  /** The futures that were not live at first, those not yet linked to their successors, and those with verdicts. */
+  readonly #inert: Array<Future> = []
+  readonly #unlinked: Array<Future> = []
+  #consulted: Array<Future> = []
+
+  /** @param read - the fields of the carriers whose messages must stay. It may grow. */
+  constructor(calls: CallCache, messaging: Messaging<unknown>, index: MessageIndex, read: ReadonlySet<number>) {
+    const { layout, prover } = this.#calls = calls
+    this.#messaging = messaging
+    this.#index = index
+    this.#read = read
+    this.#facts = prover && FactPermutation.of(layout, prover.names)
+    this.#ids = new NumberLists(layout.memory)
+    this.fields = [...messaging.processes.values()]
+      .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]!))
+  }
+
+  /** The local state with these numbers in its fields. Later items of the array are overwritten. */
+  local(process: number, numbers: Array<number>): LocalState {
+    const { length } = this.fields[process]!
+    numbers[length] = process
+    const id = this.#ids.number(numbers, length + 1, this.locals.length)
+    if (id === this.locals.length) {
+      this.locals.push({ id, process, numbers: numbers.slice(0, length), successors: new Set(), futures: [] })
+      this.#calls.layout.memory.take(NODE)
+    }
+    return this.locals[id]!
+  }
+
+  /** Records a step of a process. */
+  addEdge(before: LocalState, after: LocalState): void {
+    if (before === after || before.successors.has(after)) return
+    this.#calls.layout.memory.take(LINK)
+    before.successors.add(after)
+    for (const future of before.futures) {
+      if (future?.replies !== undefined) this.#link(future, this.#future(after, future.message))
+    }
+    this.#solve()
+  }
+
+  /**
+   * Whether a message is dead. The answer stays the same throughout a round, even if it is refuted, so that paths can be
+   * rebuilt.
+   */
+  isDead(message: Message, receiver: LocalState, sender: LocalState): boolean {
+    const future = this.#future(receiver, message)
+    if (future.verdicts === undefined) {
+      if (future.replies === undefined) return false
+      future.verdicts = new Map()
+      this.#consulted.push(future)
+    }
+    let verdict = future.verdicts.get(sender)
+    if (verdict === undefined) {
+      this.#calls.layout.memory.take(LINK)
+      future.verdicts.set(sender, verdict = this.#isDeadNow(future, sender))
+    }
+    return verdict
+  }
+
+  /** Whether this round has removed a message that is not dead according to the current graphs and readers. */
+  isRefuted(): boolean {
+    // Evaluating a future can intern a reply, which a property that ranges over messages then reads.
+    for (let read = -1; read !== this.#read.size;) {
+      read = this.#read.size
+      for (const future of read === 0 ? [] : this.#inert) {
+        if (this.#read.has(future.message.carrier.field)) this.#include(future, undefined)
+      }
+      for (const future of this.#consulted) {
+        for (const [sender, isDead] of future.verdicts!) if (isDead && !this.#isDeadNow(future, sender)) return true
+      }
+    }
+    return false
+  }
+
+  /** Forgets the verdicts, for a new round. */
+  startRound(): void {
+    for (const future of this.#consulted) {
+      this.#calls.layout.memory.give(LINK * future.verdicts!.size)
+      future.verdicts = undefined
+    }
+    this.#consulted = []
+  }
+
+  /** The number of distinct messages that this round has removed. */
+  get removed(): number {
+    const dead = this.#consulted.filter(({ verdicts }) => verdicts!.values().some((isDead) => isDead))
+    return new Set(dead.map(({ message }) => message)).size
+  }
+
+  /** The milestones that the deliveries of dead messages may reach. */
+  get milestones(): ReadonlySet<string> {
+    return new Set(this.#inert.flatMap(({ milestones, replies }) => replies === undefined ? [] : milestones))
+  }
+
+  #isDeadNow(future: Future, sender: LocalState, echoes = 0): boolean {
+    this.#solve()
+    return future.replies !== undefined &&
+      future.replies.every((reply) =>
+        echoes < MAX_ECHOES && this.#isDeadNow(this.#future(sender, reply), future.local, echoes + 1)
+      )
+  }
+
+  /** A future, which covers only its own local state until `#solve` has run. */
+  #future(local: LocalState, message: Message): Future {
+    return (message.column < local.futures.length ? local.futures[message.column] : undefined) ??
+      this.#addFuture(local, message)
+  }
+
+  #addFuture(local: LocalState, message: Message): Future {
+    this.#calls.layout.memory.take(NODE + 8 * Math.max(0, message.column - local.futures.length))
+    const delivery = this.#read.has(message.carrier.field) ? undefined : attempt(() => this.#deliver(local, message))
+    const replies = delivery && attempt(() => delivery.replies.map((item) => this.#index.reply(message, item)))
+    const milestones = delivery?.milestones ?? []
+    const future: Future = { local, message, replies, milestones, dependents: [], verdicts: undefined }
+    if (replies !== undefined) {
+      this.#inert.push(future)
+      this.#unlinked.push(future)
+    }
+    while (local.futures.length < message.column) local.futures.push(undefined)
+    return local.futures[message.column] = future
+  }
+
+  #deliver({ numbers, process }: LocalState, message: Message): InertDelivery | undefined {
+    const { layout, orderAudit } = this.#calls
+    const { carrier, from, item, number, to } = message
+    const asked: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
+    const fields = [carrier.field, ...this.fields[process]!]
+    const values = [number, ...numbers].map((number, at) => layout.content(fields[at]!, number))
+    const deliver = ([stored, ...locals]: ReadonlyArray<any>) =>
+      this.#messaging.inertDelivery(locals, { from, to, item: carrier.isQueue ? stored[0] : stored })
+    const delivery = this.#calls.run(asked, () => deliver(values))
+    if (delivery === undefined || !orderAudit.isDue()) return delivery
+    const textOf = (result: InertDelivery | undefined) =>
+      result && layout.encode(layout.slotOf[carrier.field]!, result.replies)
+    orderAudit.check<number>({
+      asked,
+      result: textOf(delivery),
+      inputs: (add) => fields.forEach((field, at) => add(at, values[at], layout.location(layout.slotOf[field]!))),
+      repeat: (substitutes) => textOf(deliver(values.map((value, at) => substitutes.get(at) ?? value))),
+    })
+    return delivery
+  }
+
+  /** Links each new future to those that it includes, which may create more. */
+  #solve(): void {
+    for (let future = this.#unlinked.pop(); future !== undefined; future = this.#unlinked.pop()) {
+      const { local, message } = future
+      for (const next of local.successors) {
+        if (future.replies !== undefined) this.#link(future, this.#future(next, message))
+      }
+      for (const { transposition } of this.#facts?.names.generators ?? []) {
+        if (future.replies === undefined) break
+        const image = attempt(() => this.#imageOf(local, message, transposition))
+        if (image === undefined) this.#include(future, undefined)
+        else this.#link(future, image, transposition)
+      }
+    }
+  }
+
+  #imageOf({ numbers, process }: LocalState, message: Message, permutation: Permutation): Future {
+    const facts = this.#facts!
+    const image = this.#permuted(message, permutation)
+    const permuted: Array<number> = []
+    this.fields[process]!.forEach((field, at) => {
+      const position = this.fields[image.carrier.to]!.indexOf(facts.field(field, permutation))
+      permuted[position] = facts.number(field, numbers[at]!, permutation)
+    })
+    return this.#future(this.local(image.carrier.to, permuted), image)
+  }
+
+  #permuted({ carrier: { field }, number }: Message, permutation: Permutation): Message {
+    return this.#index.message(this.#facts!.field(field, permutation), this.#facts!.number(field, number, permutation))
+  }
+
+  #link(future: Future, included: Future, transposition?: Permutation): void {
+    this.#calls.layout.memory.take(LINK)
+    included.dependents.push([future, transposition])
+    if (included.replies?.length !== 0) this.#include(future, this.#repliesOf(included, transposition))
+  }
+
+  #repliesOf({ replies }: Future, transposition: Permutation | undefined): Future["replies"] {
+    return transposition ? attempt(() => replies?.map((reply) => this.#permuted(reply, transposition))) : replies
+  }
+
+  /** Adds replies to a future, or makes it live, and propagates the change. */
+  #include(start: Future, replies: Future["replies"]): void {
+    const pending = [[start, replies] as const]
+    for (const [future, more] of pending) {
+      const known = future.replies
+      if (known === undefined || more?.every((reply) => known.includes(reply))) continue
+      future.replies = more && [...new Set([...known, ...more])]
+      for (const [dependent, transposition] of future.dependents) {
+        pending.push([dependent, this.#repliesOf(future, transposition)])
+      }
+    }
+  }
+}
+
+/** A hypothetical delivery may be unreachable, so an error in it only keeps the message. */
+const attempt = <A>(run: () => A): A | undefined => {
+  try {
+    return run()
+  } catch (error) {
+    if (error instanceof LimitReached) throw error
+    return undefined
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Locates a system's messages in its layout, and gives both kinds of network one form.
+ *
+ * A *carrier* is a field that holds messages from one process to another: an element of an unordered network, or a
+ * channel. A message is identified by the number that its carrier has when it holds only that message.
+ *
+ * @module
+ */
+import type { Messaging, StoredMessage } from "../../../../src/model/reduction/messaging.ts"
+import type { Layout } from "../../state/layout.ts"
+import { slotAt } from "../obsolete-messages.ts"
+
+/** The bytes of a message, and of the contents of a carrier. */
+const ENTRY = 200
+
+/** A field that holds messages. Processes are given by their positions. */
+export interface Carrier {
+  readonly field: number
+  readonly from: number
+  readonly to: number
+  readonly isQueue: boolean
+  /** By the number in the field; without gaps. */
+  readonly contents: Array<Contents | undefined>
+}
+
+/** The messages in a carrier. Copies in a bag count as one. */
+interface Contents {
+  readonly messages: ReadonlyArray<Message>
+  /** Per position: the carrier's number without that message. */
+  readonly without: Array<number>
+}
+
+/** A distinct message between two processes. */
+export interface Message extends StoredMessage {
+  readonly carrier: Carrier
+  readonly number: number
+  /** Its position among the messages to its receiver. */
+  readonly column: number
+}
+
+/** The carriers and messages of one layout. */
+export class MessageIndex {
+  /** The slot of an unordered network, or -1. */
+  readonly slot: number
+
+  readonly #layout: Layout
+  readonly #names: ReadonlyArray<string>
+  /** By field; without gaps. */
+  readonly #carriers: Array<Carrier | undefined> = []
+  /** Per process: the channels from and to it, each with its number when it is empty. */
+  readonly #queues: ReadonlyArray<ReadonlyArray<{ readonly carrier: Carrier; readonly empty: number }>>
+  /** Per receiver: the number of its messages. */
+  readonly #columns: Array<number>
+  /** Per process and word: the bits of its envelopes. Per bit: its field. Valid until the layout settles again. */
+  #masks = new Int32Array(0)
+  #fields = new Int32Array(0)
+  #settled = -1
+
+  constructor(layout: Layout, { channels, network, processes }: Messaging<unknown>) {
+    this.#layout = layout
+    this.#names = [...processes.keys()]
+    this.#columns = this.#names.map(() => 0)
+    const queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)]!, channel, true))
+      .map((carrier) => ({ carrier, empty: layout.number(carrier.field, []) }))
+    this.#queues = this.#names.map((_, at) => queues.filter(({ carrier: { from, to } }) => from === at || to === at))
+    this.slot = network === undefined ? -1 : slotAt(layout, network)
+    const add = (field: number) => this.#add(field, layout.elementOf(field) as StoredMessage, false)
+    layout.elementFields[this.slot]?.forEach(add)
+    layout.onElement((slot, field) => slot === this.slot && add(field))
+  }
+
+  /** The carrier in a field, if it is one. */
+  carrier(field: number): Carrier | undefined {
+    return field < this.#carriers.length ? this.#carriers[field] : undefined
+  }
+
+  /** The messages in a carrier that has this number. */
+  contents(carrier: Carrier, number: number): Contents {
+    return (number < carrier.contents.length ? carrier.contents[number] : undefined) ?? this.#unpack(carrier, number)
+  }
+
+  /** The number of a carrier after one of its messages is removed. */
+  without(carrier: Carrier, number: number, position: number): number {
+    if (!carrier.isQueue) return 0
+    return this.contents(carrier, number).without[position] ??= this.#layout.number(
+      carrier.field,
+      this.#items(carrier, number).toSpliced(position, 1),
+    )
+  }
+
+  /** The message that a field holds if it has this number. */
+  message(field: number, number: number): Message {
+    return this.contents(this.carrier(field)!, number).messages[0]!
+  }
+
+  /** A reply to a message, given its stored form. */
+  reply({ carrier }: Message, item: unknown): Message {
+    if (!carrier.isQueue) return this.message(this.#layout.element(this.slot, item), 1)
+    const { field } = this.#queues[carrier.to]!.map((queue) => queue.carrier)
+      .find(({ from, to }) => from === carrier.to && to === carrier.from)!
+    return this.message(field, this.#layout.number(field, [item]))
+  }
+
+  /** Lists the non-empty carriers from and to a process in the state at `words[base]`, and returns their number. */
+  occupied(words: Int32Array, base: number, process: number, found: Array<Carrier>): number {
+    const layout = this.#layout
+    let count = 0
+    if (this.slot < 0) {
+      for (const { carrier, empty } of this.#queues[process]!) {
+        if (layout.get(words, base, carrier.field) !== empty) found[count++] = carrier
+      }
+      return count
+    }
+    if (this.#settled !== layout.settled) this.#locate()
+    const { mask, shift, stride } = layout
+    for (let word = 0; word < stride; word++) {
+      for (let bits = words[base + word]! & this.#masks[process * stride + word]!; bits !== 0;) {
+        const field = this.#fields[(word << 5) + 31 - Math.clz32(bits)]!
+        bits &= ~(mask[field]! << shift[field]!)
+        found[count++] = this.#carriers[field]!
+      }
+    }
+    return count
+  }
+
+  #locate(): void {
+    const { elementFields, mask, memory, settled, shift, stride, word } = this.#layout
+    this.#masks = memory.grown(this.#masks, this.#names.length * stride).fill(0)
+    this.#fields = memory.grown(this.#fields, 32 * stride)
+    for (const field of elementFields[this.slot]!) {
+      const first = (word[field]! << 5) + shift[field]!
+      const { from, to } = this.#carriers[field]!
+      // A property may look for an envelope of an unknown process.
+      if (from < 0 || to < 0) continue
+      for (const end of [from, to]) this.#masks[end * stride + word[field]!]! |= mask[field]! << shift[field]!
+      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
+    }
+    this.#settled = settled
+  }
+
+  #add(field: number, ends: Omit<StoredMessage, "item">, isQueue: boolean): Carrier {
+    while (this.#carriers.length < field) this.#carriers.push(undefined)
+    const [from, to] = [this.#names.indexOf(ends.from), this.#names.indexOf(ends.to)]
+    return this.#carriers[field] = { field, from, to, isQueue, contents: [] }
+  }
+
+  #items({ field, isQueue }: Carrier, number: number): ReadonlyArray<unknown> {
+    if (isQueue) return this.#layout.value(field, number) as ReadonlyArray<unknown>
+    return number === 0 ? [] : [this.#layout.elementOf(field)]
+  }
+
+  #unpack(carrier: Carrier, number: number): Contents {
+    const { contents, field, from, isQueue, to } = carrier
+    this.#layout.memory.take(ENTRY)
+    const messages = this.#items(carrier, number).map((item): Message => {
+      const alone = isQueue ? this.#layout.number(field, [item]) : 1
+      if (alone !== number) return this.message(field, alone)
+      return { from: this.#names[from]!, to: this.#names[to]!, item, carrier, number, column: this.#columns[to]!++ }
+    })
+    while (contents.length < number) contents.push(undefined)
+    return contents[number] = { messages, without: [] }
+  }
+}

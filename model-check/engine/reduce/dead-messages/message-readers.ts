@@ -1,0 +1,106 @@
+/**
+ * Finds the messages that a model's properties, guards and constraint read. Those are never removed.
+ *
+ * @module
+ */
+import type { DependentParameters } from "../../../../src/model/actions/action.ts"
+import type { ModelCall } from "../../../../src/model/errors.ts"
+import type { Model } from "../../../../src/model/model.ts"
+import type { Dependence, Messaging } from "../../../../src/model/reduction/messaging.ts"
+import { isEach } from "../../../../src/model/validation/definition.ts"
+import type { CallCache } from "../../memo/call-cache.ts"
+import type { Watcher } from "../../memo/recorder.ts"
+import { bind } from "../../step/bindings.ts"
+import { slotAt } from "../obsolete-messages.ts"
+import type { MessageIndex } from "./message-index.ts"
+
+type Reader = Pick<ModelCall, "kind" | "name">
+
+const matchesAll = (pattern: unknown): boolean => Object.keys(Object(pattern)).every((key) => key === "_tag")
+
+/** The reads of messages in one search. */
+export class MessageReaders implements Watcher {
+  /** The fields of the carriers that have been read. */
+  readonly fields = new Set<number>()
+  /** Their readers, for the report. */
+  readonly names = new Set<string>()
+  /** The reads that no dead message may be removed under. */
+  readonly dependences: Array<Dependence> = []
+
+  readonly #calls: CallCache
+  readonly #messaging: Messaging<Model<any>>
+  readonly #index: MessageIndex
+  readonly #tainted: ReadonlySet<number>
+  readonly #searches = new Set<number>()
+  readonly #propertyOf: (reader: Reader) => string | undefined
+
+  /** @param propertyOf - the property that a function belongs to, if any. */
+  constructor(
+    calls: CallCache,
+    messaging: Messaging<Model<any>>,
+    index: MessageIndex,
+    propertyOf: (reader: Reader) => string | undefined,
+  ) {
+    const { layout, recorder } = this.#calls = calls
+    this.#messaging = messaging
+    this.#index = index
+    this.#propertyOf = propertyOf
+    this.#tainted = new Set(messaging.tainted.map((path) => slotAt(layout, path)))
+    recorder.watcher = this
+    // A search also reads the absence of every matching message that is sent later.
+    layout.onElement((slot, field, element) => {
+      if (slot !== index.slot) return
+      if (this.#searches.values().some((search) => recorder.searches[search]!.matches(element))) this.fields.add(field)
+    })
+    const { actions, properties } = messaging.model
+    for (const [name, { parameters }] of Object.entries(actions)) {
+      if (!messaging.consumers.includes(name)) this.#watch(parameters, { kind: "action", name })
+    }
+    for (const [name, property] of Object.entries(properties)) {
+      if ("parameters" in property) this.#watch(property.parameters, { kind: "property", name })
+    }
+  }
+
+  read(field: number): void {
+    const reader = this.#calls.running!
+    if (!this.#messaging.isTrusted(reader.kind === "action")) this.#read(field, reader)
+  }
+
+  search(search: number): void {
+    const reader = this.#calls.running!
+    const { fields, pattern, slot } = this.#calls.recorder.searches[search]!
+    if (slot !== this.#index.slot || this.#messaging.isTrusted(reader.kind === "action")) return
+    if (this.#tainted.has(slot) || matchesAll(pattern)) return this.#depend(reader, slot)
+    this.names.add(this.#nameOf(reader))
+    if (this.#searches.has(search)) return
+    this.#searches.add(search)
+    for (const field of fields) this.fields.add(field)
+  }
+
+  /** An instance that ranges over a message reads it, although it never runs if that message is removed. */
+  #watch(parameters: DependentParameters, reader: Reader): void {
+    if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
+    bind(this.#calls.layout, `${reader.kind} ${reader.name}`, parameters, (_, members) => {
+      for (const field of members) this.#read(field, reader)
+    })
+  }
+
+  #read(field: number, reader: Reader): void {
+    const slot = this.#calls.layout.slotOf[field]!
+    if (this.#tainted.has(slot)) this.#depend(reader, slot)
+    else if (this.#index.carrier(field) !== undefined) {
+      this.fields.add(field)
+      this.names.add(this.#nameOf(reader))
+    }
+  }
+
+  #depend(reader: Reader, slot: number): void {
+    const text = `${this.#nameOf(reader)} reads s.${this.#calls.layout.slots[slot]!.path.join(".")}`
+    if (this.dependences.some((known) => known.text === text)) return
+    this.dependences.push({ property: this.#propertyOf(reader), text })
+  }
+
+  #nameOf(reader: Reader): string {
+    return this.#propertyOf(reader) ?? (reader.kind === "action" ? `the guard of ${reader.name}` : `the ${reader.kind}`)
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * What a system tells the checker about its messages, so that the checker can remove the dead ones.
+ *
+ * @module
+ */
+
+/** The keys that lead to a variable. */
+type Path = ReadonlyArray<string>
+
+/** A message in flight. `item` is its form in the state: an element of the network, or an item of a channel. */
+export interface StoredMessage {
+  readonly from: string
+  readonly to: string
+  readonly item: unknown
+}
+
+/** A delivery that changes nothing, except that it may send replies to the message's sender. */
+export interface InertDelivery {
+  /** The replies, in their stored form. */
+  readonly replies: ReadonlyArray<unknown>
+  readonly milestones: ReadonlyArray<string>
+}
+
+/** A function of a model whose result may depend on a dead message. */
+export interface Dependence {
+  /** The property that it belongs to, if any. */
+  readonly property?: string | undefined
+  readonly text: string
+}
+
+/** The messages of one system, for one search. `M` is the type of models. */
+export interface Messaging<M> {
+  /** The model to search. It behaves like the given one, and audits its guards and predicates. */
+  readonly model: M
+  /** The dependences that these audits have found so far. */
+  readonly dependences: ReadonlyArray<Dependence>
+  /** Per process: the variables that its deliveries read, which are its state and its ghosts. */
+  readonly processes: ReadonlyMap<string, ReadonlyArray<Path>>
+  /** The set or bag of envelopes, in an unordered network. */
+  readonly network: Path | undefined
+  /** The queues of an ordered network. */
+  readonly channels: ReadonlyArray<{ readonly from: string; readonly to: string; readonly path: Path }>
+  /** The variables that any dead message can change. */
+  readonly tainted: ReadonlyArray<Path>
+  /** The actions that take one message out of flight, or deliver a copy of it. */
+  readonly consumers: ReadonlyArray<string>
+  /** Whether the code that is running now is the system's own, whose reads of dead messages are harmless. */
+  readonly isTrusted: (isAction: boolean) => boolean
+  /**
+   * Runs the receiver's handler. Returns undefined unless the delivery is inert. It throws what the handler throws.
+   *
+   * @param locals - the values of the receiver's variables.
+   */
+  readonly inertDelivery: (locals: ReadonlyArray<unknown>, message: StoredMessage) => InertDelivery | undefined
+}

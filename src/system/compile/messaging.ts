@@ -1,0 +1,148 @@
+/**
+ * Describes a system's messages to the search that removes dead ones, and checks the conditions of that reduction that
+ * follow from the system's definition. The guide to the engine has the argument for its soundness.
+ *
+ * @module
+ */
+import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
+import type { Model } from "../../model/model.ts"
+import type { InertDelivery, Messaging, StoredMessage } from "../../model/reduction/messaging.ts"
+import { isSameValue } from "../../model/values/encoding.ts"
+import type { Blueprint } from "../blueprint.ts"
+import { retainsDelivered } from "../environment/delivery-tracking.ts"
+import { posted, queued, unqueued } from "../environment/in-flight.ts"
+import { channelName, type Envelope } from "../environment/network.ts"
+import { watching } from "../process/discarded-commands.ts"
+import type { Tagged } from "../process/process.ts"
+import { react } from "../process/reaction.ts"
+import { reachedBy, sentBy } from "./coverage-goals.ts"
+import { effectsOf } from "./effects.ts"
+import { MonotonicityAudit } from "./monotonicity-audit.ts"
+import { channelsOf } from "./variables.ts"
+
+const CONSUMER = /^((re)?deliver(AndCrash|AndStop)?|lose|loseUnsent)$/
+
+/** The actions that unblock deliveries. */
+const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink", "closed"]
+
+const IGNORED: InertDelivery = { replies: [], milestones: [] }
+
+/** A system as it was compiled, before any variant. */
+interface Compiled {
+  readonly blueprint: Blueprint
+  readonly actions: Actions<any>
+  readonly initial: unknown
+}
+
+const isOwn = ({ actions }: Compiled, model: Model<any>, name: string): boolean =>
+  (["run", "parameters", "fault"] as const).every((part) => actions[name]?.[part] === model.actions[name]?.[part])
+
+/** Whether steps that are no faults can always take a dead message out of flight, unless a deferred one precedes it. */
+const drains = (compiled: Compiled, model: Model<any>): boolean => {
+  const { network } = compiled.blueprint.definition
+  return !retainsDelivered(network) && network.ignored === "dropped" && (network.delay?.min ?? 0) === 0 &&
+    RECOVERIES.every((name) => isOwn(compiled, model, name))
+}
+
+/** The finite budgets that can be spent on a dead message. */
+const messageBudgets = ({ definition: { network } }: Blueprint): ReadonlyArray<string> =>
+  (["loss", "duplication"] as const).filter((fault) => network[fault] !== 0 && network[fault] !== "unbounded")
+
+const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined => {
+  const { actions, blueprint, initial } = compiled
+  if (blueprint.remembersArrivals) {
+    return "under unbounded duplication, liveness and deadlock freedom depend on which messages have been delivered"
+  }
+  if (model.initial.some((state) => state !== initial)) return "a variant changes the initial state"
+  // No function can be audited on a dead message, since no explored state has one.
+  const changed = Object.keys({ ...actions, ...model.actions }).find((name) =>
+    CONSUMER.test(name) ? !isOwn(compiled, model, name) : !Object.hasOwn(actions, name)
+  )
+  if (changed !== undefined) return `a variant defines the action ${changed}`
+  return blueprint.detector?.kind === "failStop" && !drains(compiled, model)
+    ? "the failStop detector can wait forever for a dead message"
+    : undefined
+}
+
+/** @param echoes - whether a handler that returns `next` can be inert. */
+const inertDelivery = (
+  { clock, definition: { network, recording }, ghosts, processes }: Blueprint,
+  echoes: boolean,
+  [state, ...ghostValues]: ReadonlyArray<unknown>,
+  { from, item, to }: StoredMessage,
+): InertDelivery | undefined => {
+  const isOrdered = network.order !== "unordered"
+  const { message } = isOrdered ? unqueued(network, { _tag: "Channel", from, to }, item as Tagged) : item as Envelope
+  const event = { _tag: "Message", message } as const
+  let readsTime = false
+  const context = {
+    from,
+    get now() {
+      readsTime = true
+      return 0
+    },
+    isDue: () => {
+      readsTime ||= clock !== undefined
+      return false
+    },
+  }
+  // A real delivery must warn of a discarded command.
+  const discarded: Array<string> = []
+  const reaction = watching(() => react(to, processes.get(to)!, state, event, context), discarded)
+  if (readsTime || discarded.length > 0 || reaction._tag === "Deferred") return undefined
+  if (reaction._tag === "Ignored") return IGNORED
+  const onlyReplies = reaction.commands.every((command) => command._tag === "Send" && command.to === from)
+  if (!echoes || !onlyReplies || !isSameValue(state, reaction.state)) return undefined
+  const { observations, sent } = effectsOf(processes, to, reaction.commands)
+  const isRecorded = [{ _tag: "Delivered", from, to, message } as const, ...observations]
+    .some((observation) => (recording?.invocation(observation) ?? recording?.response(observation)) !== undefined)
+  const changesGhost = ghosts.get(to)!
+    .some(({ next }, at) => !isSameValue(ghostValues[at], next(ghostValues[at], { before: state, event, reaction })))
+  if (isRecorded || changesGhost) return undefined
+  return {
+    replies: sent.map((reply) => isOrdered ? queued(network, reply.message) : posted(network, reply)),
+    milestones: [...reachedBy(to, event), ...sentBy(sent)],
+  }
+}
+
+const audited = (compiled: Compiled, model: Model<any>, audit: MonotonicityAudit): Model<any> => {
+  const { actions, goesOn, properties } = model
+  return {
+    ...model,
+    actions: Object.fromEntries(
+      Object.entries<Action<any>>(actions)
+        .map(([name, action]) => [name, isOwn(compiled, model, name) ? action : audit.guard(name, action)]),
+    ),
+    properties: Object.fromEntries(Object.entries(properties).map(([name, one]) => [name, audit.property(name, one)])),
+    ...goesOn !== undefined && { goesOn: (s: AnyState) => audit.trusting(() => goesOn(s)) },
+  }
+}
+
+/** The messages of a model that derives from a system, or the reason why none of them may be removed. */
+export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Model<any>> | string => {
+  const obstacle = obstacleIn(compiled, model)
+  if (obstacle !== undefined) return obstacle
+  const { actions, blueprint } = compiled
+  const { definition: { network }, ghosts, names } = blueprint
+  const isOrdered = network.order !== "unordered"
+  const budgets = messageBudgets(blueprint)
+  const audit = new MonotonicityAudit(drains(compiled, model))
+  for (const [name, property] of Object.entries(model.properties)) {
+    if (budgets.length === 0 || property.about !== "ends" || property.faults !== "allowed") continue
+    audit.dependences.push({ property: name, text: `${name} depends on the remaining budget for ${budgets[0]}` })
+  }
+  // A process can crash in the middle of an inert delivery, and then `crash` must have the same effect.
+  const echoes = isOwn(compiled, model, "crash")
+  return {
+    model: audited(compiled, model, audit),
+    dependences: audit.dependences,
+    processes: new Map(names.map((of) => [of, [["state", of], ...ghosts.get(of)!.map(({ name }) => [name, of])]])),
+    network: isOrdered ? undefined : ["network"],
+    channels: isOrdered ? channelsOf(names).map((one) => ({ ...one, path: ["channels", channelName(one)] })) : [],
+    // An envelope that ages becomes another element, so keeping only the elements that are read would not be enough.
+    tainted: [...budgets.map((fault) => ["left", fault]), ...!isOrdered && network.delay ? [["network"]] : []],
+    consumers: Object.keys(actions).filter((name) => CONSUMER.test(name)),
+    isTrusted: (isAction) => audit.isTrusted ?? isAction,
+    inertDelivery: (locals, message) => inertDelivery(blueprint, echoes, locals, message),
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * The option `reduce`, on systems that each isolate one of its conditions.
+ */
+import { Effect, Schema } from "effect"
+import { describe, expect, it } from "vitest"
+import { check, type CheckOptions } from "../../../../../model-check/check/check.ts"
+import {
+  type AnyNetwork,
+  fifo,
+  ignore,
+  isQuiet,
+  machine,
+  type Model,
+  named,
+  system,
+  timersWhen,
+  unordered,
+  variant,
+} from "../../../../../src/index.ts"
+
+const Ballot = Schema.TaggedStruct("Ballot", { n: Schema.Int })
+const { next, process, send, setTimer } = machine({ durable: { n: Schema.Int }, messages: Ballot, timers: ["t"] })
+
+/** p sends these ballots, and counts its one timeout. a adopts each ballot that it accepts. */
+const ballots = (
+  network: AnyNetwork,
+  sent: ReadonlyArray<number>,
+  accepts = (own: number, n: number) => n > own,
+): any => {
+  const p = process({
+    initial: { n: 0 },
+    start: (state) => next(state, ...sent.map((n) => send("a", Ballot.make({ n }))), setTimer("t")),
+    timers: { t: () => next({ n: 1 }) },
+  })
+  const a = process({
+    initial: { n: 0 },
+    timers: { t: () => ignore },
+    receive: { Ballot: (own, { n }) => accepts(own.n, n) ? next({ n }) : ignore },
+  })
+  return system({ name: "ballots", processes: [named("p", p), named("a", a)], network })
+}
+
+const reduced = (model: Model<any>, options: CheckOptions = {}) =>
+  Effect.runSync(check(model, { reduce: true, ...options }))
+
+const actionsOf = (model: Model<any>) => reduced(model).properties[0]!.trace!.steps.slice(1).map(({ action }) => action)
+
+it("removes the messages that their receiver ignores forever", () => {
+  const { model } = ballots(unordered(), [1, 2, 3, 4])
+  expect(reduced(model(), { reduce: false }).distinct).toBe(32)
+  expect(reduced(model())).toMatchObject({
+    distinct: 10,
+    verdict: "holds",
+    remarks: ["dead messages were removed (3 distinct), so the counts are those of the reduced state space"],
+  })
+})
+
+it("searches again if a removed message was only early", () => {
+  const { always, model } = ballots(fifo(), [1, 2, 3, 4], (own, n) => n === own + 1)
+  expect(actionsOf(model({ low: always((s: any) => s.state.a.n < 4) }))).toHaveLength(4)
+})
+
+it("reports the error of a handler as the unreduced search does", () => {
+  const { model } = ballots(fifo(), [2, 1, 3], (own, n) => own === 2 && n === 3 ? JSON.parse("{") : n > own)
+  const { reason } = Effect.runSync(Effect.flip(check(model(), { reduce: true })))
+  expect(reason).toMatchObject({ _tag: "FunctionThrew", trace: { steps: { length: 3 } } })
+})
+
+describe("a trace", () => {
+  const { always, deadlockFree, model } = ballots(fifo(), [2, 1, 3, 1])
+
+  it("delivers the dead messages that block a channel", () => {
+    const low = model({ low: always((s: any) => s.state.a.n < 3) })
+    expect(actionsOf(low)).toEqual(["deliver", "deliver", "deliver"])
+    expect(reduced(low).remarks).toContain(
+      "the counterexample was replayed on the unreduced model, and may not be the shortest",
+    )
+  })
+
+  it("delivers those that a guard waits for", () => {
+    const guarded = timersWhen(model({ waits: always((s: any) => s.state.p.n === 0) }), "quiet", (s: any) => isQuiet(s))
+    expect(actionsOf(guarded)).toEqual(["deliver", "deliver", "deliver", "deliver", "timeout"])
+    expect(reduced(guarded).distinct).toBe(4)
+  })
+
+  it("ends in a real deadlock", () => {
+    expect(actionsOf(model({ runs: deadlockFree() }))).toHaveLength(5)
+  })
+
+  it("is discarded if only the reduced model has it", () => {
+    const kept = ballots(unordered({ ignored: "kept" }), [1, 1])
+    expect(reduced(kept.model({ quiet: kept.reachable(isQuiet) }))).toMatchObject({
+      verdict: "violated",
+      remarks: ["dead messages are not removed: a trace for quiet could not be replayed with its dead messages"],
+    })
+  })
+})
+
+describe("a function that can observe a dead message", () => {
+  const { always, deadlockFree, each, model, step } = ballots(unordered({ loss: 1 }), [1, 2, 3])
+  const isLast = (s: any): boolean => s.state.a.n === 3
+  const first = { message: { _tag: "Ballot", n: 1 } }
+
+  it.each([
+    ["messages are kept if these read them: seen", always((s: any) => !isLast(s) || !s.network.some(first))],
+    ["messages are kept if these read them: seen", always({ e: each("network", first) }, (s: any) => !isLast(s))],
+    ["seen reads s.network", always((s: any) => !isLast(s) || s.network.size === 0)],
+    ["any message in flight can decide seen", always((s: any) => !isLast(s) || isQuiet(s))],
+    ["seen reads s.left.loss", step((s: any, t: any) => !isLast(s) || s.left.loss === t.left.loss)],
+    ["seen can observe the delivery of a dead message", step((s: any, t: any) => !isLast(s) || t.state.p.n === 1)],
+    ["seen depends on the remaining budget for loss", deadlockFree(isLast, { faults: "allowed" })],
+  ])("keeps its verdict: %s", (remark, seen) => {
+    const { remarks, verdict } = reduced(model({ seen }))
+    expect(verdict).toBe("violated")
+    expect(remarks).toContainEqual(expect.stringContaining(remark))
+  })
+
+  it("leaves the reduction to the other properties", () => {
+    const both = model({ few: always((s: any) => s.network.size < 4), low: always((s: any) => s.state.a.n < 4) })
+    expect(reduced(both, { maxStates: 24 }).properties.map(({ verdict }) => verdict)).toEqual(["incomplete", "holds"])
+  })
+
+  const plain: Model<any> = model()
+  const wrapping = (name: string, change: (update: any) => any) => {
+    const action = plain.actions[name]!
+    return variant(plain, "wrapped", () => ({
+      actions: { [name]: { ...action, run: (s: any, args: any) => change(action.run(s, args)) } },
+    }))
+  }
+
+  it.each([
+    ["a message in flight can enable the action timeout", timersWhen(plain, "busy", (s: any) => !isQuiet(s))],
+    ["the action timeout does more than guard a step of the system", wrapping("timeout", (one) => one && { ...one })],
+    ["a variant defines the action deliver", wrapping("deliver", (update) => update)],
+    ["the constraint reads s.network", model({}, (s: any) => s.network.size < 4)],
+  ])("turns the reduction off: %s", (reason, observing) => {
+    expect(reduced(observing)).toMatchObject({
+      distinct: reduced(observing, { reduce: false }).distinct,
+      remarks: [`dead messages are not removed: ${reason}`],
+    })
+  })
+})

@@ -1,0 +1,85 @@
+/**
+ * The removal of dead messages against the unreduced search, on random systems.
+ */
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import {
+  deadMessageObstacle,
+  DeadMessageSearch,
+} from "../../../../../model-check/engine/explore/dead-message-search.ts"
+import { ExplicitSearch } from "../../../../../model-check/engine/explore/explicit-search.ts"
+import { Fallback } from "../../../../../model-check/engine/explore/fallback.ts"
+import type { Report } from "../../../../../model-check/engine/report.ts"
+import { CompiledModel } from "../../../../../model-check/engine/step/compiled-model.ts"
+import type { Model, Trace } from "../../../../../src/index.ts"
+import { inFull, models, replay } from "../../../../support/replay.ts"
+import { randomProtocol } from "./random-protocol.ts"
+
+/** Larger systems are skipped. */
+const MAX_STATES = 200
+
+/** The report on the properties that the reduction supports, if it supports the model. */
+const reduced = (model: Model<any>, search: (model: Model<any>) => Report): Report | undefined => {
+  try {
+    return deadMessageObstacle(model) === undefined ? search(model) : undefined
+  } catch (error) {
+    if (!(error instanceof Fallback)) throw error
+    const { properties, text } = error.obstacle
+    expect(text).not.toMatch(/failed with/)
+    const others = Object.entries(model.properties).filter(([name]) => !properties?.includes(name))
+    return properties && reduced({ ...model, properties: Object.fromEntries(others) }, search)
+  }
+}
+
+const expectBehaviour = (model: Model<any>, { steps }: Trace): void => {
+  const compiled = new CompiledModel(model)
+  let state = compiled.initial()
+  for (const { action, parameters } of steps.slice(1)) state = compiled.step(state, action!, parameters)!
+  expect(compiled.plain(state)).toEqual(steps.at(-1)!.state)
+}
+
+it("finds the verdicts, local states, steps and deadlocks of the unreduced search", () => {
+  const counts = new Map<string, number>()
+  const count = (what: string) => void counts.set(what, 1 + (counts.get(what) ?? 0))
+  fc.assert(
+    fc.property(fc.noShrink(fc.noBias(fc.integer())), (seed) => {
+      let seen = new Set<string>()
+      const { hasTwins, kind, model, pick } = randomProtocol(seed, (text) => void seen.add(text))
+      const unreduced = new ExplicitSearch(model, { keepGoing: true, symmetry: hasTwins, maxStates: MAX_STATES })
+      unreduced.run(Infinity)
+      fc.pre(unreduced.stopped === undefined)
+      const [full, expected] = [unreduced.report(), seen]
+      const options = {
+        keepGoing: true,
+        symmetry: hasTwins,
+        exact: !hasTwins && pick(false, true),
+        search: pick("bfs", "bfs", "dfs"),
+      }
+      const [parts, slice] = [pick({}, {}, {}, { batch: 1 }, { kernel: 0 }), pick(0, Infinity)]
+      const report = reduced(model, (supported) => {
+        seen = new Set()
+        const search = new DeadMessageSearch(supported, options, parts)
+        while (!search.run(slice));
+        return search.report()
+      })
+      count("all")
+      if (report === undefined) return count("off")
+      for (const { name, trace, verdict } of report.properties) {
+        expect([name, verdict]).toEqual([name, full.properties.find((one) => one.name === name)!.verdict])
+        if (trace !== undefined) expectBehaviour(model, trace)
+      }
+      const dropped = new Set(Object.keys(model.properties)).difference(
+        new Set(report.properties.map(({ name }) => name)),
+      )
+      expect([...expected.difference(seen)].filter((text) => !dropped.has(text.split(" ")[0]!))).toEqual([])
+      const unexercised = ({ vacuous = [] }: Report) => vacuous.filter(({ kind }) => kind !== "property")
+      expect(unexercised(full)).toEqual(expect.arrayContaining(unexercised(report)))
+      if (report.distinct >= full.distinct) return
+      for (const what of ["fewer", kind, report.verdict, ...hasTwins ? ["symmetric"] : []]) count(what)
+    }),
+    { ...replay, numRuns: models(600) },
+  )
+  expect(counts.get("fewer")).toBeGreaterThan(counts.get("all")! / 3)
+  const cases = ["bag", "set", "fifo", "connections", "symmetric", "holds", "violated", "off"]
+  expect(cases.filter((what) => (counts.get(what) ?? 0) <= inFull(30))).toEqual([])
+}, 3_600_000)
