@@ -30,9 +30,7 @@ const plain = (warn: Transport["warn"]): Fetch => async (url, options) => {
 /** As much of `fetch` as Effect's RPC client uses. */
 const secure = (tls: TlsSettings, agent: Agent, warn: Transport["warn"]): Fetch => (url, options = {}) =>
   new Promise((resolve, reject) => {
-    const target = new URL(String(url).replace(/^http:/, "https:"))
-    // In an https URL, port 80 must be explicit.
-    target.port = new URL(String(url)).port || "80"
+    const target = new URL(String(url))
     const { body, headers, method, signal } = options
     const sent = request(target, { agent, method, headers: { ...headers as object }, ...(signal && { signal }) })
     let phase: "connecting" | "handshake" | "new" | "used" = "connecting"

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { Effect, FiberSet, Option, References, type Scope } from "effect"
+import { Effect, FiberSet, References, Schedule, type Scope } from "effect"
 import { randomUUID } from "node:crypto"
 import { isIPv6 } from "node:net"
 import { deserialize, serialize } from "node:v8"
@@ -16,7 +16,7 @@ import { show } from "../../src/model/values/show.ts"
 import { SECURITY_OPTIONS, type SecurityOptions, tlsSettings } from "../../src/runtime/tls.ts"
 import { ClusterFailed, type Runners, ViewChanged } from "../engine/cluster/runners.ts"
 import { type Address, MAX_MESSAGE_BYTES, type Transport } from "./http-server.ts"
-import { type ExchangeMessage, openMailbox } from "./mailbox.ts"
+import { type ExchangeMessage, HEARTBEAT_INTERVAL, openMailbox } from "./mailbox.ts"
 
 /**
  * The options of {@link joinCluster}.
@@ -44,12 +44,6 @@ export interface ClusterOptions extends SecurityOptions {
    */
   readonly onNotice?: (sentence: string) => void
 }
-
-/** The interval and the timeout of the heartbeats that poll the other runners' incarnations, in milliseconds. */
-const [HEARTBEAT_INTERVAL, HEARTBEAT_TIMEOUT] = [500, 5_000]
-
-/** Milliseconds after which an unacknowledged message is resent: its connection may lead to a dead machine. */
-const RESEND_TIMEOUT = 60_000
 
 /** How long a runner that has its result waits for unresponsive runners, in milliseconds. */
 const LINGER = 10_000
@@ -170,7 +164,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const { given, onNotice = () => {}, runners: names } = options
   const self = names.indexOf(options.self)
   const [inbox, identity] = [new Inbox(), { incarnation: randomUUID(), runners: names, finished: "" }]
-  const mailboxOf = yield* openMailbox(
+  const { deliver, identify } = yield* openMailbox(
     addresses,
     addresses[self] as Address,
     transport,
@@ -180,31 +174,20 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const run = yield* FiberSet.makeRuntimePromise()
   const concurrently = { concurrency: "unbounded" } as const
 
-  /** Retries a request until it succeeds, with a timeout for each attempt. */
-  const retrying = <A, E>(request: Effect.Effect<A, E>, milliseconds: number, onFailure = () => {}) =>
-    Effect.timeout(request, milliseconds).pipe(
-      Effect.sandbox,
-      Effect.tapError(() => Effect.andThen(Effect.sync(onFailure), Effect.sleep(HEARTBEAT_INTERVAL))),
-      Effect.eventually,
-    )
-
   const unreachable = new Set<string>()
-  /** How many times each runner has become reachable again. */
-  const reconnections = new Map<string, number>()
   const notePresence = (name: string, isReachable: boolean): void => {
     if (!isReachable) {
       if (!unreachable.has(name)) onNotice(`waiting for ${name}, which is not responding`)
       unreachable.add(name)
     } else if (unreachable.delete(name)) {
       onNotice(`${name} is reachable`)
-      reconnections.set(name, (reconnections.get(name) ?? 0) + 1)
     }
   }
   const incarnationOf = Effect.fnUntraced(function*(name: string) {
-    const { incarnation, runners } = name === options.self ?
-      identity :
-      yield* retrying(mailboxOf(name).Who(), HEARTBEAT_TIMEOUT, () => notePresence(name, false))
-    notePresence(name, true)
+    const { incarnation, runners } = name === options.self ? identity : yield* identify(name).pipe(
+      Effect.tap((answer) => Effect.sync(() => notePresence(name, answer !== undefined))),
+      Effect.repeat({ schedule: Schedule.spaced(HEARTBEAT_INTERVAL), until: (answer) => answer !== undefined }),
+    )
     return runners.join() === names.join() ? incarnation : yield* Effect.fail(
       new ClusterFailed(
         `${name} has the runners ${runners.join(", ")}; all runners need the same list, in the same order`,
@@ -229,18 +212,6 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
     while ((yield* currentView) === view)
     return yield* regroup(view)
   })
-
-  /** Fails a while after a runner becomes reachable again: a message still unacknowledged is on a dead connection. */
-  const reconnected = Effect.fnUntraced(function*(name: string) {
-    const before = reconnections.get(name)
-    do yield* Effect.sleep(HEARTBEAT_INTERVAL)
-    while (reconnections.get(name) === before)
-    yield* Effect.sleep(HEARTBEAT_TIMEOUT)
-    return yield* Effect.fail("reconnected")
-  })
-
-  const deliver = (name: string, message: typeof ExchangeMessage.Type) =>
-    retrying(Effect.raceFirst(mailboxOf(name).Leave(message), reconnected(name)), RESEND_TIMEOUT)
 
   const nextExchange = Effect.gen(function*() {
     known ??= { view: yield* currentView, exchanges: 0 }
@@ -281,11 +252,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
         Effect.promise(() => inbox.read({ view, exchange, from: runner }).then(() => haveResult.add(runner))),
       ], concurrently)
     const poll = ([runner, name]: readonly [number, string]) =>
-      mailboxOf(name).Who().pipe(
-        Effect.timeout(HEARTBEAT_TIMEOUT),
-        Effect.sandbox,
-        Effect.option,
-        Effect.map(Option.getOrUndefined),
+      identify(name).pipe(
         Effect.map((answer) => ({ runner, name, answer, isSame: answer?.incarnation === incarnations[runner] })),
       )
     const watch = Effect.gen(function*() {

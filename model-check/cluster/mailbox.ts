@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Effect, Layer, Option, Schema } from "effect"
+import { Context, Effect, Layer, Option, Schedule, Schema } from "effect"
 import {
   ClusterSchema,
   Entity,
@@ -16,6 +16,7 @@ import {
   Runner,
   RunnerAddress,
   RunnerHealth,
+  Runners,
   RunnerStorage,
   ShardingConfig,
 } from "effect/cluster"
@@ -39,6 +40,14 @@ export const ExchangeMessage = Schema.Struct({
   from: Schema.Int,
   bytes: Schema.Uint8Array,
 })
+
+/** The interval of the heartbeats with which a waiting runner polls the others, in milliseconds. */
+export const HEARTBEAT_INTERVAL = 500
+const HEARTBEAT_TIMEOUT = 5_000
+const HEARTBEATS = Schedule.spaced(HEARTBEAT_INTERVAL)
+
+/** Milliseconds after which an unacknowledged message is resent: its connection may lead to a dead machine. */
+const RESEND_TIMEOUT = 60_000
 
 const groupOf = (name: string): string => encodeURIComponent(name)
 
@@ -68,7 +77,8 @@ const staticRunners = (runners: ReadonlyArray<Address>, self: Address) =>
 /**
  * Opens the mailbox of a runner until the scope ends.
  *
- * @returns a client for each runner's mailbox, by name.
+ * @returns the requests to other runners, by name. Effect Cluster retries a request whose connection fails, but has no
+ *   timeout for one whose connection is silent.
  */
 export const openMailbox = Effect.fnUntraced(function*(
   runners: ReadonlyArray<Address>,
@@ -84,7 +94,11 @@ export const openMailbox = Effect.fnUntraced(function*(
   const fetch = yield* fetchFor(transport)
   const services = yield* Layer.build(own.pipe(
     Layer.provideMerge(HttpRunner.layerClient),
-    Layer.provide([HttpRunner.layerClientProtocolHttpDefault, staticRunners(runners, self), RunnerHealth.layerNoop]),
+    Layer.provide([
+      HttpRunner.layerClientProtocolHttp({ path: "/", https: transport.tls !== undefined }),
+      staticRunners(runners, self),
+      RunnerHealth.layerNoop,
+    ]),
     Layer.provideMerge(
       Layer.mergeAll(MessageStorage.layerNoop, RpcSerialization.layerSchemaBinary({ maxFrameSize: MAX_MESSAGE_BYTES })),
     ),
@@ -101,5 +115,31 @@ export const openMailbox = Effect.fnUntraced(function*(
   ))
   const handler = yield* Effect.provideContext(HttpRunner.toHttpEffect, services)
   yield* serve(transport, HttpEffect.toWebHandler(handler))
-  return yield* Effect.provideContext(Mailbox.client, services)
+  const mailboxOf = yield* Effect.provideContext(Mailbox.client, services)
+  const { ping } = Context.get(services, Runners.Runners)
+
+  /** Fails a while after a runner is back from an outage: a message still unacknowledged is on a dead connection. */
+  const reconnected = Effect.fnUntraced(function*(name: string) {
+    yield* Effect.sleep(HEARTBEAT_INTERVAL)
+    const { host, port } = runners.find((runner) => runner.name === name)!
+    const heartbeat = Effect.timeout(ping(RunnerAddress.make(host, port)), HEARTBEAT_TIMEOUT)
+    const outage = yield* Effect.flip(Effect.repeat(heartbeat, HEARTBEATS))
+    yield* Effect.retry(heartbeat, HEARTBEATS)
+    return yield* Effect.delay(Effect.fail(outage), HEARTBEAT_TIMEOUT)
+  })
+
+  return {
+    /** The identity of a runner, or `undefined` if it does not respond in time. */
+    identify: (name: string): Effect.Effect<typeof Identity.Type | undefined> =>
+      mailboxOf(name).Who().pipe(Effect.timeout(HEARTBEAT_TIMEOUT), Effect.catchCause(() => Effect.undefined)),
+    /** Delivers a message at least once. */
+    deliver: (name: string, message: typeof ExchangeMessage.Type): Effect.Effect<void> =>
+      mailboxOf(name).Leave(message).pipe(
+        Effect.raceFirst(reconnected(name)),
+        Effect.timeout(RESEND_TIMEOUT),
+        Effect.sandbox,
+        Effect.retry(HEARTBEATS),
+        Effect.orDie,
+      ),
+  }
 })

@@ -137,6 +137,21 @@ it("closes a connection to a silent peer, and reconnects", async () => {
   mute.close()
 })
 
+long("resends a message whose connection went silent in an outage", async () => {
+  const runners = await addresses(2)
+  const both = await Promise.all(runners.map((self) => joined({ runners, self })))
+  const { fetch } = globalThis
+  let [attempts, isDown] = [0, false]
+  vi.spyOn(globalThis, "fetch").mockImplementation((url, options) => {
+    if (Buffer.from(options?.body as Uint8Array ?? []).includes("delayed") && ++attempts === 1) isDown = true
+    return isDown ? new Promise(() => {}) : fetch(url, options)
+  })
+  const exchanges = Promise.all([both[0]!.exchange(["own", "delayed"]), both[1]!.exchange(["other", "own"])])
+  await notices(both[0]!, "which is not responding")
+  isDown = false
+  expect([await exchanges, attempts]).toEqual([[["own", "other"], ["delayed", "own"]], 2])
+})
+
 describe("a runner that dies at the end", () => {
   long("can be replaced if its last message reached only one of the others", async () => {
     const runners = await addresses(3)
