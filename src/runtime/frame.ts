@@ -6,6 +6,7 @@
  * @module
  */
 import { Option, Schema } from "effect"
+import * as SchemaJITCompiler from "effect/schema/SchemaJITCompiler"
 import { show } from "../model/values/show.ts"
 import { Count, Objection, Stamp } from "./incarnation.ts"
 
@@ -49,7 +50,9 @@ const Frame = Schema.Union([
 /** The unit that a transport carries. */
 export type Frame = typeof Frame.Type
 
-const decode = Schema.decodeUnknownOption(Schema.fromJsonString(Frame))
+SchemaJITCompiler.enable(Frame.ast)
+const decode = Schema.decodeUnknownOption(Frame)
+const parse = Option.liftThrowable(JSON.parse)
 
 /** Whether a JSON text nests arrays and objects deeper than {@link MAX_DEPTH}. */
 const isTooDeep = (text: string): boolean => {
@@ -70,8 +73,8 @@ export const writeFrame = (frame: Frame): string => JSON.stringify(frame)
 
 /** Parses a frame, or returns the reason why the text is invalid. Never throws. */
 export const readFrame = (text: string): Frame | string => {
-  if (isTooDeep(text)) return `a message is nested more than ${MAX_DEPTH} levels deep`
-  const frame = Option.getOrUndefined(decode(text))
+  if (text.length > MAX_DEPTH && isTooDeep(text)) return `a message is nested more than ${MAX_DEPTH} levels deep`
+  const frame = Option.getOrUndefined(Option.flatMap(parse(text), decode))
   if (frame === undefined) return `${show(text)} is not a message`
   return (frame._tag === "Message" ? invalidName(frame.instance) : undefined) ?? frame
 }

@@ -322,6 +322,11 @@ export class Instances {
     this.#persist(name, instance, false)
   }
 
+  /** Whether an alarm has been neither cancelled nor replaced. */
+  isSet(name: string, timer: string, alarm: Alarm): boolean {
+    return this.#known.get(name)?.timers.get(timer) === alarm
+  }
+
   /** A timer fires, unless it was cancelled or set again meanwhile. */
   fire(name: string, timer: string, alarm: Alarm): void {
     const instance = this.#known.get(name)

@@ -208,7 +208,12 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         yield* Effect.sleep(yield* timing.wait(timer, ticks))
         yield* Queue.offer(inbox, () => instances.fire(instance, timer, alarm))
       })
-      journal.afterwards(FiberMap.run(alarms, alarmOf(instance, timer), fires))
+      // Many steps of a batch may reset the same timer, and only the last needs a fiber.
+      journal.afterwards(
+        Effect.suspend(() =>
+          instances.isSet(instance, timer, alarm) ? FiberMap.run(alarms, alarmOf(instance, timer), fires) : Effect.void
+        ),
+      )
     },
     deadline: (timer) => {
       const milliseconds = timing.deadlines.get(timer)
@@ -288,21 +293,32 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     yield* backpressure(instances.size)
   }))
 
+  /** The application's pending calls. Racing each against `stopped` would cost it two fibers. */
+  const calls = new Set<Deferred.Deferred<any, any>>()
+  const stop = Effect.fnUntraced(function*(error: NodeStopped) {
+    yield* Deferred.fail(stopped, error)
+    for (const done of calls) yield* Deferred.fail(done, error)
+    // Releases the callers that wait for room.
+    yield* Queue.shutdown(inbox)
+  }, Effect.uninterruptible)
+
   /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
   const live = Effect.catchCause(Effect.raceFirst(work, channels.retransmit), (failure) => {
     const cause = Cause.squash(failure)
     const error = new NodeStopped({ node: name, reason: String(cause), cause })
-    return Effect.andThen(Effect.logError(error.message), Deferred.fail(stopped, error))
+    return Effect.andThen(Effect.logError(error.message), stop(error))
   })
 
   /** Runs a callback on the event queue, between steps. Waits until `done` is completed, or the node stops. */
   const betweenSteps = <A, E = never>(
-    task: (done: Deferred.Deferred<A, E>) => void,
+    task: (done: Deferred.Deferred<A, any>) => void,
   ): Effect.Effect<A, E | NodeStopped> =>
-    Effect.gen(function*() {
-      const done = yield* Deferred.make<A, E>()
+    Effect.suspend(() => {
+      if (Deferred.isDoneUnsafe(stopped)) return Deferred.await(stopped)
+      const done = Deferred.makeUnsafe<A, E | NodeStopped>()
+      calls.add(done)
       const result = Effect.andThen(Queue.offer(inbox, () => task(done)), Deferred.await(done))
-      return yield* Effect.raceFirst(result, Deferred.await(stopped))
+      return Effect.ensuring(result, Effect.sync(() => calls.delete(done)))
     })
   const validateInput = (input: string, args: unknown, instance: string) =>
     attempt<InvalidDefinition>()(() => {
@@ -355,8 +371,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
   }
   yield* journal.commit(instances.written)
+  // Finalizers run in reverse order, so the worker has ended before its queue shuts down.
+  yield* Effect.addFinalizer(() => stop(new NodeStopped({ node: name, reason: "it was closed" })))
   yield* Effect.forkScoped(live)
-  yield* Effect.addFinalizer(() => Deferred.fail(stopped, new NodeStopped({ node: name, reason: "it was closed" })))
 
   return {
     name,

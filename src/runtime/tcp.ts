@@ -127,15 +127,15 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
 
   return Layer.effect(Transport)(Effect.gen(function*() {
     const log = yield* FiberSet.makeRuntime<never>()
-    /** By greeting; `undefined` for a process without an address. */
+    /** By sender and receiver; `undefined` for a process without an address. */
     const senders = new Map<string, Sender | undefined>()
     yield* Effect.addFinalizer(() => Effect.sync(() => senders.forEach((sender) => sender?.close())))
-    const newSender = (from: string, to: string, greeting: string): Sender | undefined => {
+    const newSender = (from: string, to: string): Sender | undefined => {
       const address = addresses.get(to)
       if (address === undefined) {
         return void log(Effect.logWarning(`${from} cannot reach ${to}: peers has no address for it`))
       }
-      return new Sender({ address, tls, timeout }, greeting, MAX_BUFFERED * messageBytes, {
+      return new Sender({ address, tls, timeout }, writeGreeting({ system, from, to }), MAX_BUFFERED * messageBytes, {
         failed: (reason) => log(unreachable(from, to, reason)),
         recovered: () => log(Effect.logInfo(`${from} reaches ${to} again`)),
       })
@@ -146,9 +146,9 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
       messageBytes,
       send: (from, to, text) =>
         Effect.sync(() => {
-          const greeting = writeGreeting({ system, from, to })
-          if (!senders.has(greeting)) senders.set(greeting, newSender(from, to, greeting))
-          senders.get(greeting)?.send(text)
+          const key = `${from.length} ${from}${to}`
+          if (!senders.has(key)) senders.set(key, newSender(from, to))
+          senders.get(key)?.send(text)
         }),
     }
   }))

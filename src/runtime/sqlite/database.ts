@@ -78,6 +78,8 @@ export class Database {
   /** Absent until the first write, so that reading a store changes nothing in it. */
   #marker: Marker | undefined
   #writes = 0
+  /** Whether the last write set `PRAGMA synchronous` to fsync. */
+  #isSynchronous: boolean | undefined
 
   /**
    * @param acceptsLoss - whether to open a store that is readable but has lost writes.
@@ -180,13 +182,15 @@ export class Database {
     const database = this.#database
     try {
       if (this.#marker === undefined && isPath(this.#file)) this.#markOpen()
-      database.exec(`PRAGMA synchronous = ${isForced ? "FULL" : "NORMAL"}; BEGIN`)
+      if (isForced !== this.#isSynchronous) database.exec(`PRAGMA synchronous = ${isForced ? "FULL" : "NORMAL"}`)
+      this.#isSynchronous = isForced
+      this.#statement("BEGIN").run()
       for (const [key, text] of changes) {
         if (text === null) this.#statement("DELETE FROM kept WHERE key = ?").run(key)
         else this.#statement("INSERT OR REPLACE INTO kept VALUES (?, ?)").run(key, text)
       }
       if (isForced && this.#marker !== undefined) this.#statement("UPDATE health SET writes = ?").run(this.#writes + 1)
-      database.exec("COMMIT")
+      this.#statement("COMMIT").run()
     } catch (cause) {
       if (database.isTransaction) database.exec("ROLLBACK")
       throw cause

@@ -39,6 +39,8 @@ export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitial
 const BACK_OFF = 100
 /** The maximum length of a line from a server, in bytes. */
 const MAX_LINE_BYTES = 2 ** 16
+/** The length from which pending lines are written without waiting for more. */
+const MAX_COALESCED = 2 ** 16
 
 /** Opens a connection and sends its greeting. `ended` is called exactly once. */
 export const openConnection = (
@@ -127,6 +129,8 @@ export class Sender {
   /** The failures that were reported since the peer last accepted a connection. */
   readonly #reported = new Set<string>()
   #socket: Socket | undefined
+  /** The lines of one group commit leave in one system call, so that the receiver commits them as a group too. */
+  #pending = ""
   #retryAt = 0
   #isClosed = false
 
@@ -143,12 +147,22 @@ export class Sender {
     if (this.#isClosed) return
     if (this.#socket === undefined && performance.now() >= this.#retryAt) this.#connect()
     if (this.#socket === undefined) return
-    if (this.#socket.writableLength < this.#maxBuffered) this.#socket.write(`${text}\n`)
-    else this.#fail("the peer does not keep up, so messages are dropped")
+    if (this.#socket.writableLength + this.#pending.length >= this.#maxBuffered) {
+      return this.#fail("the peer does not keep up, so messages are dropped")
+    }
+    if (this.#pending === "") queueMicrotask(this.#flush)
+    this.#pending += `${text}\n`
+    if (this.#pending.length >= Math.min(MAX_COALESCED, this.#maxBuffered / 2)) this.#flush()
+  }
+
+  readonly #flush = (): void => {
+    if (this.#pending !== "") this.#socket?.write(this.#pending)
+    this.#pending = ""
   }
 
   close(): void {
     this.#isClosed = true
+    this.#flush()
     this.#socket?.destroy()
   }
 

@@ -51,6 +51,17 @@ it("does not deadlock on a backlog of callbacks that wait for the node", () =>
     yield* until(Effect.sync(() => done === 1_500))
   })))
 
+it("fails all calls when a waiting node is closed, also those beyond the capacity of its queue", () =>
+  simulated(Effect.gen(function*() {
+    const node = yield* started({ reply: () => Effect.never })
+    yield* bursts(node, 3)
+    const call = Effect.map(Effect.flip(node.begin()), ({ message }) => message)
+    const pending = yield* Effect.forkChild(Effect.replicateEffect(call, 1_100, { concurrency: "unbounded" }))
+    yield* turns(5)
+    yield* node.crash
+    expect(new Set([...yield* Fiber.join(pending), yield* call])).toEqual(new Set(["a has stopped: it was closed"]))
+  })))
+
 it("retries a callback that dies", () =>
   simulated(
     Effect.gen(function*() {
