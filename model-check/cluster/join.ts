@@ -186,7 +186,9 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const incarnationOf = Effect.fnUntraced(function*(name: string) {
     const { incarnation, runners } = name === options.self ? identity : yield* identify(name).pipe(
       Effect.tap((answer) => Effect.sync(() => notePresence(name, answer !== undefined))),
-      Effect.repeat({ schedule: Schedule.spaced(HEARTBEAT_INTERVAL), until: (answer) => answer !== undefined }),
+      Effect.flatMap(Effect.fromNullishOr),
+      Effect.retry(Schedule.spaced(HEARTBEAT_INTERVAL)),
+      Effect.orDie,
     )
     return runners.join() === names.join() ? incarnation : yield* Effect.fail(
       new ClusterFailed(
