@@ -39,7 +39,7 @@ interface Rule {
 const UNMERGEABLE: ReadonlyArray<Trait> = ["dfid", "symbolic", "walk", "bounded dfs", "view", "liveness", "graph"]
 
 /** Threads, runners and resumed searches share only fingerprints, level by level. These need more than that. */
-const INDIVISIBLE: ReadonlyArray<Trait> = ["exact", "dfs", "bounded dfs", "dfid", "symbolic", "walk", "graph"]
+const INDIVISIBLE: ReadonlyArray<Trait> = ["exact", "dfs", "dfid", "symbolic", "walk", "graph"]
 
 /** The rule of each feature. */
 export const RULES: { readonly [feature in Feature]: Rule } = {

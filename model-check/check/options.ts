@@ -104,8 +104,7 @@ export interface CheckOptions
   readonly threads?: ThreadOptions
   /**
    * Whether states count as one if they differ only in messages that their receivers declare `obsolete`. Default: true.
-   * It applies to `bfs` and `dfs` without checkpoints or a cluster, and the search then uses one thread. The report says
-   * why if it does not apply.
+   * The search then uses one thread. The report says why if the reduction does not apply.
    */
   readonly obsolete?: boolean
   /**

@@ -42,7 +42,7 @@ export const mergedReport = (
   }
 }
 
-/** Nobody misses threads that are only a default, or expects a model's declarations to reduce random walks. */
+/** Whether a feature's absence needs a remark. Default threads do not, nor do declared reductions in random walks. */
 const isExpected = (feature: Feature, options: CheckOptions): boolean =>
   feature === "threads" ? options.threads?.isDefault !== true : options.search !== "walk" || options[feature] === true
 

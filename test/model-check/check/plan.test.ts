@@ -1,0 +1,101 @@
+import { Effect, Stream } from "effect"
+import { afterEach, describe, expect, it, vi } from "vitest"
+import { checkStream } from "../../../model-check/check/check-stream.ts"
+import { check, type CheckOptions } from "../../../model-check/check/check.ts"
+import { plan } from "../../../model-check/check/plan.ts"
+import type { Model } from "../../../src/index.ts"
+import { ballots, isStale } from "./ballots.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+const { always, live, model, safe } = ballots(3, isStale)
+const few = always((s) => s.network.size <= 6)
+const threads = { count: 2, module: new URL("ballots.ts", import.meta.url) }
+
+const checked = (subject: Model<any>, options: CheckOptions) => {
+  const report = Effect.runSync(check(subject, options))
+  return { ...report, verdicts: report.properties.map(({ verdict }) => verdict) }
+}
+
+describe("a plan", () => {
+  it("gives a feature back when the one that displaced it meets an obstacle", () => {
+    expect(plan(model(), { threads }).full.off.get("threads")?.kind).toBe("obsolete")
+    const { off, on } = plan(model(), { threads }, [{ feature: "obsolete", text: "observed" }]).full
+    expect([[...on], [...off]]).toEqual([["threads"], [["obsolete", { kind: "fallback", text: "observed" }]]])
+  })
+
+  it("never resumes the checkpoint of a symmetric safety phase without symmetry", () => {
+    const safetyOf = (options: CheckOptions) =>
+      plan(model({ safe, live }), { symmetry: true, threads, ...options }, [{ feature: "symmetry", text: "" }]).safety
+    expect(safetyOf({})).toBeDefined()
+    expect(safetyOf({ checkpoint: { folder: "unused" } })).toBeUndefined()
+  })
+
+  it("explains unused threads, unless they are only the command's default", () => {
+    const remarksWith = (isDefault: boolean) =>
+      checked(ballots(1).model(), { search: "dfs", threads: { ...threads, isDefault } }).remarks
+    expect(remarksWith(false)).toEqual(["the search ran on a single thread: search is \"dfs\", not \"bfs\""])
+    expect(remarksWith(true)).toBeUndefined()
+  })
+})
+
+describe("the safety phase, at a limit that only a reduced search stays within", () => {
+  const maxStates = 40
+
+  it.each([{}, { reduce: true }, { reduce: true, symmetry: true }])("decides an invariant with %j", (options) => {
+    const { remarks, stopped, verdicts } = checked(model({ safe, live }), { maxStates, ...options })
+    expect([stopped, verdicts]).toEqual(["max-states", ["holds", "incomplete"]])
+    expect(remarks?.join()).toContain("messages are " + (options.reduce ? "removed only in" : "dropped only in"))
+  })
+
+  it("leaves a property that observes dead messages to the full phase", () => {
+    expect(checked(model({ safe, few }), { reduce: true, maxStates }).verdicts).toEqual(["holds", "incomplete"])
+    expect(checked(model({ safe, few }), { reduce: true })).toMatchObject({ verdict: "holds", distinct: 64 })
+  })
+
+  it("ends the check at a violation, before the full phase starts", () => {
+    const low = always((s) => s.state.a.promised + s.state.b.promised < 6)
+    expect(checked(ballots(3).model({ low, few }), { reduce: true, threads }))
+      .toMatchObject({ verdict: "violated", stopped: "violation", verdicts: ["violated", "incomplete"] })
+  })
+
+  it.each([
+    ["a property observes an obsolete message", model({ few, live })],
+    ["the declaration is wrong", ballots(3, () => true).model({ safe, live })],
+  ])("decides nothing if %s", (_, subject) => {
+    expect(checked(subject, { maxStates })).toMatchObject({
+      verdicts: ["incomplete", "incomplete"],
+      remarks: [expect.stringMatching(/^obsolete messages are not dropped: (?!live)/)],
+    })
+  })
+})
+
+describe("the time limit", () => {
+  /** Replaces the clock with one that advances by a second at each `tick`. */
+  const fakeClock = () => {
+    const clock = { seconds: 0, tick: () => void clock.seconds++ }
+    vi.spyOn(performance, "now").mockImplementation(() => 1000 * clock.seconds)
+    return clock
+  }
+
+  it.each<readonly [string, Model<any>, CheckOptions]>([
+    ["a fallback", model({ few }), {}],
+    ["two phases", model({ safe, live }), { maxStates: 40 }],
+    ["iterative deepening", model({ safe }), { search: "dfid" }],
+    ["random walks", model({ safe }), { search: "walk", walks: 2 }],
+  ])("covers all of a check with %s", (_, subject, options) => {
+    const clock = fakeClock()
+    const within = (maxSeconds: number) => checked(subject, { ...options, maxSeconds, onCall: clock.tick }).stopped
+    const unlimited = within(Infinity)
+    const needed = clock.seconds
+    expect([within(needed + 1), within(needed - 1)]).toEqual([unlimited, "max-seconds"])
+  })
+
+  it("includes onProgress, but not the consumer of a stream", () => {
+    const { tick } = fakeClock()
+    const options = { search: "walk", walks: 5, slice: 0, maxSeconds: 2 } as const
+    expect(checked(model({ safe }), { ...options, onProgress: tick }).stopped).toBe("max-seconds")
+    const stream = Stream.tap(checkStream(model({ safe }), options), () => Effect.sync(tick))
+    expect(Effect.runSync(Stream.runCollect(stream)).at(-1)).toMatchObject({ stopped: "max-walks" })
+  })
+})
