@@ -6,13 +6,16 @@
  */
 import type { Model } from "../../../src/model/model.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
-import type { Batch, VisitedSet } from "../state/visited-set.ts"
+import type { Batch, FingerprintSet } from "../state/visited-set.ts"
 import { Sampler } from "./audit-sample.ts"
 import { audit, type Audited } from "./audit.ts"
 import { type CheckpointedSearch, type CheckpointId, CheckpointWriter } from "./checkpoint-writer.ts"
 import type { Part, RunFolder } from "./checkpoint.ts"
 import { resume, samplesOf, verifyPath } from "./resume.ts"
 import type { Suspension } from "./suspension.ts"
+
+/** A visited set that needs no vectors. */
+type Fingerprints = Pick<FingerprintSet, "count" | "insert">
 
 /** The search that a driver serves. */
 interface Driven {
@@ -51,7 +54,7 @@ export class CheckpointDriver {
   }
 
   /** Wraps a visited set, so that its new states are journalled. */
-  journalled(set: VisitedSet): VisitedSet {
+  journalled(set: Fingerprints): Fingerprints {
     return {
       get count() {
         return set.count
@@ -70,7 +73,7 @@ export class CheckpointDriver {
    * @param visited - the unwrapped set.
    * @param restore - restores the attachments of the checkpoint.
    */
-  load(parts: ReadonlyArray<Part>, visited: VisitedSet, restore?: (audited: Audited) => void): void {
+  load(parts: ReadonlyArray<Part>, visited: Fingerprints, restore?: (audited: Audited) => void): void {
     const { model, options, sizes } = this.#driven
     const [search, startedAt] = [this.#driven.search(), performance.now()]
     const { exploration, frontier, traces } = search
