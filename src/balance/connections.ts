@@ -25,7 +25,12 @@ export const Connections = Schema.Record(Schema.String, Schema.Int)
  *
  * @category Balancers
  */
-export const CountingState = Schema.Struct({ members: Schema.Array(Schema.String), connections: Connections })
+export const CountingState = Schema.Struct({
+  /** The backends. */
+  members: Schema.Array(Schema.String),
+  /** The active requests of each backend. */
+  connections: Connections,
+})
 
 /**
  * The state of a balancer that counts connections.

@@ -48,8 +48,11 @@ const Point = Schema.Struct({ at: Schema.Int, backend: Schema.String })
  * @category Hashing
  */
 export const ConsistentHashingState = Schema.Struct({
+  /** The backends. */
   members: Schema.Array(Schema.String),
+  /** The active requests of each backend. */
   connections: Connections,
+  /** The ring: the points of all members, clockwise. */
   circle: Schema.Array(Point),
 })
 
@@ -111,13 +114,21 @@ export const consistentHashing = (
     name: percent === undefined ? "consistent hashing" : "consistent hashing with bounded loads",
     ignoresWeights: true,
     state: ConsistentHashingState,
+    /** Hash each member to `points` positions on the ring. */
     start: (members) => ({ ...idle(members), circle: ringOf(members) }),
+    /** Add the backend and its points. */
     join: (state, backend) => ({ ...countJoin(state, backend), circle: ringOf([...state.members, backend]) }),
+    /** Remove the backend and its points. Its active requests stay counted until they end. */
     leave: (state, backend) => ({
       ...countLeave(state, backend),
       circle: state.circle.filter((point) => point.backend !== backend),
     }),
+    /** Decrement the backend's `connections`. */
     release: (state, backend) => ({ ...countRelease(state, backend), circle: state.circle }),
+    /**
+     * Go clockwise from the key's hash to the first point of a candidate, and count the request there. With bounded
+     * loads, skip candidates that have reached `percent` % of the average load, rounded up and including this request.
+     */
     choose: (state, { candidates, key }) => {
       const { circle, connections } = state
       const load = (backend: string): number => connections[backend] as number

@@ -39,11 +39,13 @@ import { type Backend, type Balancer, balancer, type RoutedRequest } from "./bal
  * @category Round robin
  */
 export const HaproxyRoundRobinState = Schema.Struct({
+  /** The backends. */
   members: Schema.Array(Schema.String),
   /** The number of requests per unit of weight in a round. */
   scale: Schema.Int,
-  /** The requests so far in this round, and the round's length. */
+  /** The requests so far in this round. */
   now: Schema.Int,
+  /** The number of requests in this round. */
   length: Schema.Int,
   /** The backends that have had no request in this round, heaviest first. */
   waiting: Schema.Array(Schema.String),
@@ -122,6 +124,7 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
   balancer<State>({
     name: "HAProxy's round robin",
     state: HaproxyRoundRobinState,
+    /** Put all members in `over`, so that the first request starts a round. */
     start: (members) => ({
       members,
       scale,
@@ -132,11 +135,13 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
       over: members,
       rest: Object.fromEntries(members.map((member) => [member, 0])),
     }),
+    /** Add the backend. It is scheduled when it first is a candidate. */
     join: (state, backend) => ({
       ...state,
       members: [...state.members, backend],
       rest: { ...state.rest, [backend]: 0 },
     }),
+    /** Remove the backend from the members and the schedule. */
     leave: (state, backend) => {
       const { [backend]: _, ...rest } = state.rest
       const others = (names: ReadonlyArray<string>) => names.filter((name) => name !== backend)
@@ -149,6 +154,11 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
         rest,
       }
     },
+    /**
+     * Schedule new candidates, and start a round if no backend is `waiting` or `due`. Take the first `due` backend if
+     * its time has come or none is `waiting`, and otherwise the heaviest waiting one. It is due again after the total
+     * weight divided by its own, carrying the remainder in `rest`; past the round's end, it moves to `over`.
+     */
     choose: (before, request) => {
       const state = withRound(withCandidates(before, request), request)
       const { due: [first, ...due], now, rest, waiting: [heaviest, ...waiting] } = state

@@ -85,7 +85,9 @@ export const jumpHashing = balancer<Membership>({
   name: "jump hash",
   ignoresWeights: true,
   state: MembersOnly,
+  /** Number the members in the given order. */
   start: (members) => ({ members }),
+  /** Take the member at the jump hash of the key. If it is not a candidate, repeat with the next hash seed. */
   choose: (state, { candidates, key }) => {
     const isCandidate = (member: string): boolean => candidates.some(({ name }) => name === member)
     // Each attempt rehashes the key with a new seed, so one eventually reaches a candidate.

@@ -52,6 +52,7 @@ export const leastConnections = balancer<CountingState, string>({
   join: countJoin,
   leave: countLeave,
   release: countRelease,
+  /** Draw uniformly from the candidates with the fewest `connections` per unit of weight. */
   chances: ({ connections }, { candidates }) => {
     const of = ({ name }: Backend): number => connections[name] as number
     /** Whether `one` has fewer requests per unit of weight. Cross-multiplied to avoid division. */
@@ -59,5 +60,6 @@ export const leastConnections = balancer<CountingState, string>({
     const least = candidates.filter((one) => !candidates.some((other) => hasFewer(other, one)))
     return equallyLikely(least.map(({ name }) => name))
   },
+  /** Take the drawn backend, and increment its `connections`. */
   choose: (state, _, choice) => ({ state: countRequest(state, choice), backend: choice }),
 })

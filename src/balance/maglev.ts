@@ -47,8 +47,11 @@ import { hashOf } from "./hash.ts"
  * @category Hashing
  */
 export const MaglevState = Schema.Struct({
+  /** The backends. */
   members: Schema.Array(Schema.String),
+  /** The candidates for which `table` was built, sorted. */
   candidates: Schema.Array(Schema.String),
+  /** The owner of each slot. */
   table: Schema.Array(Schema.String),
 })
 
@@ -193,7 +196,9 @@ export const maglev = (size = 65_537): Balancer<State, null> => {
     name: "Maglev hashing",
     ignoresWeights: true,
     state: MaglevState,
+    /** Fill `table`: the members take turns, each claiming the next free slot in its own permutation of the slots. */
     start: (members) => ({ members, candidates: members.toSorted(), table: maglevTable(members, size) }),
+    /** Rebuild `table` if the candidates have changed. Take the owner of the slot at the key's hash, modulo `size`. */
     choose: (state, request) => {
       const candidates = request.candidates.map(({ name }) => name).toSorted()
       const isSame = candidates.length === state.candidates.length &&

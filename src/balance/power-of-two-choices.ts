@@ -54,8 +54,10 @@ export const powerOfTwoChoices = balancer<CountingState, readonly [string, strin
   join: countJoin,
   leave: countLeave,
   release: countRelease,
+  /** Draw two candidates uniformly and independently. They may be the same. */
   chances: (_, { candidates }) =>
     equallyLikely(candidates.flatMap(({ name: one }) => candidates.map(({ name: other }) => [one, other] as const))),
+  /** Take the one with fewer `connections`, or the first on a tie, and increment its count. */
   choose: (state, _, [one, other]) => {
     const backend = (state.connections[other] as number) < (state.connections[one] as number) ? other : one
     return { state: countRequest(state, backend), backend }

@@ -54,7 +54,9 @@ export const rendezvous = balancer<Membership>({
   name: "rendezvous hashing",
   ignoresWeights: true,
   state: MembersOnly,
+  /** Record the members. */
   start: (members) => ({ members }),
+  /** Score each candidate by a hash of its name and the key, and take the highest. */
   choose: (state, { candidates, key }) => {
     const hash = hashOf(key)
     // Ties are broken by name, so the order of the candidates does not affect the choice.

@@ -30,7 +30,12 @@ import { balancer, type RoutedRequest } from "./balancer.ts"
  *
  * @category Round robin
  */
-export const RoundRobinState = Schema.Struct({ members: Schema.Array(Schema.String), next: Schema.Int })
+export const RoundRobinState = Schema.Struct({
+  /** The backends, in the order of the rotation. */
+  members: Schema.Array(Schema.String),
+  /** The index of the member whose turn it is. */
+  next: Schema.Int,
+})
 
 type State = typeof RoundRobinState.Type
 
@@ -57,13 +62,15 @@ export const roundRobin = balancer<State>({
   name: "round robin",
   ignoresWeights: true,
   state: RoundRobinState,
+  /** Start at the first member. */
   start: (members) => ({ members, next: 0 }),
-  /** The backends after the one that leaves move up by one position. */
+  /** Remove the backend. If it came before `next`, decrement `next`, so that no backend loses its turn. */
   leave: ({ members, next }, backend) => {
     const left = members.filter((member) => member !== backend)
     const moved = members.indexOf(backend) < next ? next - 1 : next
     return { members: left, next: moved === left.length ? 0 : moved }
   },
+  /** Take the first candidate at or after `next`, wrapping around, and move `next` past it. */
   choose: ({ members, next }, request) => {
     const inTurn = [...members.slice(next), ...members.slice(0, next)]
     const backend = inTurn.find((member) => isCandidate(request, member)) as string

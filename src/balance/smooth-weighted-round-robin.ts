@@ -46,7 +46,9 @@ import { balancer } from "./balancer.ts"
  * @category Round robin
  */
 export const SmoothWeightedState = Schema.Struct({
+  /** The backends. */
   members: Schema.Array(Schema.String),
+  /** The current weight of each backend. */
   current: Schema.Record(Schema.String, Schema.Int),
 })
 
@@ -69,12 +71,19 @@ type State = typeof SmoothWeightedState.Type
 export const smoothWeightedRoundRobin = balancer<State>({
   name: "smooth weighted round robin",
   state: SmoothWeightedState,
+  /** Set every `current` weight to 0. */
   start: (members) => ({ members, current: Object.fromEntries(members.map((member) => [member, 0])) }),
+  /** Add the backend with a `current` weight of 0. */
   join: ({ current, members }, backend) => ({ members: [...members, backend], current: { ...current, [backend]: 0 } }),
+  /** Remove the backend and its `current` weight. */
   leave: ({ current, members }, backend) => {
     const { [backend]: _, ...others } = current
     return { members: members.filter((member) => member !== backend), current: others }
   },
+  /**
+   * Add each candidate's weight to its `current` weight. Take the greatest, or the first on a tie, and subtract the
+   * candidates' total weight from it.
+   */
   choose: ({ current, members }, { candidates }) => {
     const raised = candidates.map(({ name, weight }) => ({ name, owed: (current[name] as number) + weight }))
     // Ties go to the first backend.

@@ -30,7 +30,10 @@ import { balancer, equallyLikely, type Membership } from "./balancer.ts"
  *
  * @category Random selection
  */
-export const MembersOnly = Schema.Struct({ members: Schema.Array(Schema.String) })
+export const MembersOnly = Schema.Struct({
+  /** The backends, in the order of joining. */
+  members: Schema.Array(Schema.String),
+})
 
 /**
  * Uniform random. The choice is the name of a candidate.
@@ -50,7 +53,10 @@ export const uniformRandom = balancer<Membership, string>({
   name: "uniform random",
   ignoresWeights: true,
   state: MembersOnly,
+  /** Record the members. */
   start: (members) => ({ members }),
+  /** Draw uniformly from the candidates. */
   chances: (_, { candidates }) => equallyLikely(candidates.map(({ name }) => name)),
+  /** Take the drawn backend. */
   choose: (state, _, choice) => ({ state, backend: choice }),
 })

@@ -40,10 +40,13 @@ import { MembersOnly } from "./uniform-random.ts"
 export const weightedRandom = balancer<Membership, string>({
   name: "weighted random",
   state: MembersOnly,
+  /** Record the members. */
   start: (members) => ({ members }),
+  /** Draw a candidate with a probability proportional to its weight. */
   chances: (_, { candidates }) => {
     const denominator = candidates.reduce((sum, { weight }) => sum + weight, 0)
     return candidates.map(({ name, weight }) => ({ choice: name, probability: { numerator: weight, denominator } }))
   },
+  /** Take the drawn backend. */
   choose: (state, _, choice) => ({ state, backend: choice }),
 })

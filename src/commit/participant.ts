@@ -14,7 +14,12 @@ import { andThen, type Command, ignore, type Tagged } from "../system/process/pr
 import { Decision, type TransactionOutcome, Vote } from "./decision.ts"
 
 /** The durable state of a participant. */
-export const participantLog = { vote: Vote, decision: Decision } as const
+export const participantLog = {
+  /** Its vote. After a yes, it must be able to commit, even after a crash. */
+  vote: Vote,
+  /** The outcome of the transaction. It never changes once it is set. */
+  decision: Decision,
+} as const
 
 /** The volatile state of a participant. */
 export const participantMemory = {
@@ -75,8 +80,13 @@ export const participantBehaviour = <M extends Tagged>(
 
   const behaviour = {
     initial: { vote: "none", decision: "none", asked: false, decisionRequests: 0 },
+    /** Set the timer, to wait for `Prepare`. */
     start: (state) => next(state, setTimer(waitsFor)),
     inputs: {
+      /**
+       * If it is `asked`, and has neither voted nor decided, log the vote and send it. After a yes, set the timer to
+       * wait for the decision. After a no, abort.
+       */
       vote: due(input({ yes: [true, false] }, (state, { yes }) => {
         if (!state.asked || state.vote !== "none" || state.decision !== "none") return ignore
         return yes
@@ -85,8 +95,17 @@ export const participantBehaviour = <M extends Tagged>(
       })),
     },
     timers: {
+      /**
+       * If it has not voted, abort and send a no vote. If it voted yes, it must not decide alone: send
+       * `DecisionRequest` and set the timer again, up to `maxDecisionRequests` times. Two-phase commit asks the
+       * coordinator and all other participants; Paxos Commit asks the leaders.
+       */
       [waitsFor]: (state: State) => state.vote === "yes" ? requestDecision(state) : abort(state),
     },
+    /**
+     * Without a logged yes vote, abort and send a no vote. With one but no decision, resend the vote, and request the
+     * decision as on a timeout.
+     */
     restart: (state) => {
       // The participant may have crashed between logging its vote and sending it.
       if (state.vote !== "yes") return abort(state)
@@ -97,11 +116,14 @@ export const participantBehaviour = <M extends Tagged>(
     observed: ["asked", "vote", "decision"],
   } as const satisfies Partial<Behaviour<State, M, string, "asked" | "vote" | "decision">>
   const receive = {
+    /** If it has neither voted nor decided, set `asked` and cancel the timer. The application may now vote. */
     Prepare: (state: State) =>
       state.decision === "none" && state.vote === "none" && !state.asked
         ? next({ ...state, asked: true }, cancelTimer(waitsFor))
         : ignore,
+    /** If undecided, log `decision` as committed, and cancel the timer. */
     Commit: (state: State) => learn(state, "committed"),
+    /** If undecided, log `decision` as aborted, and cancel the timer. */
     Abort: (state: State) => learn(state, "aborted"),
   }
   return { abort, behaviour, receive }

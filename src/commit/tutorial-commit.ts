@@ -50,11 +50,15 @@ import { Decision, TransactionOutcome, Vote } from "./decision.ts"
 export const TutorialCommitMessage = Schema.TaggedUnion({
   /** A participant is asked whether it can commit. */
   Prepare: {},
+  /** The participant agrees. */
   Yes: {},
+  /** The participant declines. */
   No: {},
   /** A participant throws an exception, so it neither prepares nor votes. */
   Exception: {},
+  /** The decision is to commit. */
   Commit: {},
+  /** The decision is to abort. */
   Rollback: {},
 })
 
@@ -144,13 +148,24 @@ export const tutorialCoordinator = (
 
   return process({
     initial: { gathers: "votes", awaited: participants, refused: false },
+    /** Send `Prepare` to all participants. Set the timer, unless `timeout` is `none`. */
     start: (state) => next(state, callAll("Prepare"), timeout === "none" ? [] : setTimer("answers")),
     receive: {
+      /**
+       * Stop awaiting the sender. After the last vote, roll back if any was a no, and otherwise commit as the option
+       * `commit` says. After the last response to `Commit`, reply to the client.
+       */
       Yes: (state, _, { from }) => gather(state, from, false),
+      /** Set `refused`, and continue as for `Yes`. */
       No: (state, _, { from }) => gather(state, from, true),
+      /** Count it as a no. If `exception` is `escapes`, stop without telling any process. */
       Exception: (state, _, { from }) => exception === "escapes" ? end(state) : gather(state, from, true),
     },
-    timers: { answers: rollBack },
+    timers: {
+      /** Send `Rollback` to all participants, unless `rollback` is `notAwaited`, and reply *aborted*. */
+      answers: rollBack,
+    },
+    /** Stop: it has no log to recover from. */
     restart: (state) => end(state),
   })
 }
@@ -161,9 +176,11 @@ const participant = machine({
     coordinator: Schema.NullOr(Schema.String),
     /** Whether it has been asked to prepare. */
     asked: Schema.Boolean,
+    /** Its vote. */
     vote: Vote,
     /** Whether it has received a `Commit` that it may still reject. */
     isAskedAgain: Schema.Boolean,
+    /** The outcome that it has applied. */
     decision: Decision,
   },
   messages: TutorialCommitMessage,
@@ -201,15 +218,25 @@ export const tutorialParticipant = (options: TutorialCommitRules = {}) => {
   return process({
     initial: { coordinator: null, asked: false, vote: "none", isAskedAgain: false, decision: "none" },
     receive: {
+      /** If already `asked`, respond `No`. Otherwise record the sender as `coordinator`. */
       Prepare: (state, _, { from }) =>
         state.asked ? next(state, send(from, { _tag: "No" })) : next({ ...state, coordinator: from, asked: true }),
+      /**
+       * Commit, or only set `isAskedAgain` if `commit` is `asksAgain`. Obey only its own `coordinator`, unless
+       * `identifier` is `none`.
+       */
       Commit: (state, _, { from }) => {
         if (!obeys(state, from)) return ignore
         return next(commit === "asksAgain" ? { ...state, isAskedAgain: true } : { ...state, decision: "committed" })
       },
+      /** Abort. Obey only its own `coordinator`, unless `identifier` is `none`. */
       Rollback: (state, _, { from }) => obeys(state, from) ? next({ ...state, decision: "aborted" }) : ignore,
     },
     inputs: {
+      /**
+       * If undecided and a response is outstanding, send it. `No` and `Exception` abort. `Yes` is its vote, or commits
+       * if it was asked again.
+       */
       answer: due(input({ answer: ["Yes", "No", "Exception"] }, (state, { answer }) => {
         const { coordinator, decision, isAskedAgain, vote } = state
         if (coordinator === null || decision !== "none" || (vote === "yes" && !isAskedAgain)) return ignore

@@ -78,8 +78,9 @@ import { participantBehaviour, participantLog, participantMemory } from "./parti
  */
 export const TwoPhaseCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
-  /** A participant votes. */
+  /** The participant has prepared, and can commit. */
   Yes: {},
+  /** The participant has aborted. */
   No: {},
 })
 
@@ -108,8 +109,12 @@ export const TwoPhaseCommitMessage = Schema.TaggedUnion({
  */
 export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
   const coordinator = machine({
-    durable: { committed: Schema.Boolean },
+    durable: {
+      /** The commit record. The transaction commits when this is written. */
+      committed: Schema.Boolean,
+    },
     volatile: {
+      /** Whether it has aborted. This needs no record, since a recovery without `committed` aborts too. */
       aborted: Schema.Boolean,
       /** The participants whose vote is outstanding. */
       awaited: Schema.Array(Schema.String),
@@ -139,19 +144,31 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
     )
   return process({
     initial: { committed: false, aborted: false, awaited: participants },
+    /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) =>
       next(state, broadcast(participants, { _tag: "Prepare" }), participants.map((name) => setTimer(name))),
     receive: {
+      /**
+       * If the sender is in `awaited`, remove it and cancel its timer. If it was the last, log `committed`, send
+       * `Commit` to all participants, and reply to the client.
+       */
       Yes: (state, _, { from }) => {
         if (!state.awaited.includes(from)) return ignore
         const awaited = state.awaited.filter((name) => name !== from)
         return awaited.length === 0 ? commit(state) : next({ ...state, awaited }, cancelTimer(from))
       },
+      /**
+       * If undecided, abort: set `aborted`, clear `awaited`, cancel all timers, send `Abort` to all participants, and
+       * reply to the client.
+       */
       No: (state) => isUndecided(state) ? abort(state) : ignore,
+      /** If decided, respond `Commit` or `Abort`. */
       DecisionRequest: (state, _, { from }) =>
         isUndecided(state) ? ignore : next(state, send(from, announcement(state.committed ? "committed" : "aborted"))),
     },
+    /** When a participant's vote is overdue, abort, as for `No`. */
     timers: Object.fromEntries(participants.map((name) => [name, abort])),
+    /** If `committed` is logged, send `Commit` to all participants and reply again. Otherwise abort, as for `No`. */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
 }
@@ -198,6 +215,10 @@ export const twoPhaseParticipant = (
     ...behaviour,
     receive: {
       ...receive,
+      /**
+       * If decided, respond `Commit` or `Abort`. If it has not voted, abort, send `No` to the coordinator, and respond
+       * `Abort`. An uncertain participant, which voted yes and has no decision, does not respond.
+       */
       DecisionRequest: (state, _, { from }) => {
         if (state.decision !== "none") return next(state, send(from, announcement(state.decision)))
         if (state.vote === "yes") return ignore

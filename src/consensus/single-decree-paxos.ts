@@ -145,9 +145,13 @@ const proposer = machine({
      * could propose two values in it.
      */
     highest: Schema.Int,
+    /** The chosen value, once it knows it. */
     decided: Schema.NullOr(Schema.String),
   },
-  volatile: { phase: Phase },
+  volatile: {
+    /** Its progress in the current ballot. */
+    phase: Phase,
+  },
   messages: PaxosMessage,
   timers: ["retry"],
   replies: PaxosDecided,
@@ -180,12 +184,20 @@ export const paxosAcceptor = (definition: { readonly negativeAnswers?: boolean }
   return process({
     initial: { promised: -1, vote: null },
     receive: {
+      /**
+       * If `ballot < promised`, respond `Preempted` with `promised` (an optional nack). Otherwise, unless it has
+       * already voted in this ballot, set `promised` to `ballot`, and respond `Promise` with `vote`.
+       */
       Prepare: (state, { ballot }, { from }) => {
         if (ballot < state.promised) return nack(state, from)
         // If it has voted in this ballot, the proposer is past phase 1.
         if (ballot === state.vote?.ballot) return ignore
         return next({ ...state, promised: ballot }, send(from, { _tag: "Promise", ballot, vote: state.vote }))
       },
+      /**
+       * If `ballot < promised`, respond `Preempted` with `promised` (an optional nack). Otherwise set `promised` to
+       * `ballot` and `vote` to this ballot and value, and respond `Accepted`.
+       */
       Accept: (state, { ballot, value }, { from }) =>
         ballot < state.promised
           ? nack(state, from)
@@ -232,6 +244,10 @@ export const paxosProposer = (definition: {
   const { broadcast, cancelTimer, next, process, reply, setTimer } = proposer
   type State = MachineState<typeof proposer>
 
+  /**
+   * Take its lowest ballot above `highest`: proposer i of n owns i, i + n, i + 2n, …. Store it in `highest`, enter
+   * `Preparing`, send `Prepare` to all acceptors, and set `retry`. Start at most `rounds` ballots.
+   */
   const startBallot = (state: State): Next<State> => {
     if (state.begun >= maxRounds) return next({ ...state, phase: { _tag: "Idle" } })
     const ballot = index + Math.ceil((state.highest + 1 - index) / proposers) * proposers
@@ -247,6 +263,11 @@ export const paxosProposer = (definition: {
     initial: { begun: 0, highest: -1, decided: null, phase: { _tag: "Idle" } },
     start: startBallot,
     receive: {
+      /**
+       * If `Preparing` this ballot, count the sender once, and keep the reported vote with the highest ballot. With a
+       * phase 1 quorum, such as a majority, enter `Proposing` and send `Accept` to all acceptors: with the value of
+       * that vote, or with its own value if no vote was reported.
+       */
       Promise: (state, { ballot, vote }, { from }) => {
         const { phase } = state
         if (phase._tag !== "Preparing" || phase.ballot !== ballot || phase.promised.includes(from)) return ignore
@@ -272,6 +293,10 @@ export const paxosProposer = (definition: {
           broadcast(quorums.members, { _tag: "Accept", ballot, value }),
         )
       },
+      /**
+       * If `Proposing` in this ballot, count the sender once. With a phase 2 quorum, such as a majority, the value is
+       * chosen: store it in `decided`, become `Idle`, cancel `retry`, and reply to the client.
+       */
       Accepted: (state, { ballot }, { from }) => {
         const { phase } = state
         if (phase._tag !== "Proposing" || phase.ballot !== ballot || phase.accepted.includes(from)) return ignore
@@ -283,14 +308,14 @@ export const paxosProposer = (definition: {
           reply({ _tag: "Decided", value: phase.value }),
         )
       },
-      /** Abandons the ballot, which may no longer be able to reach a quorum. */
+      /** If not `Idle` and `ballot > highest`, set `highest` to it, and stay `Idle` until `retry` fires. */
       Preempted: (state, { ballot }) =>
         state.phase._tag === "Idle" || ballot <= state.highest
           ? ignore
           : next({ ...state, highest: ballot, phase: { _tag: "Idle" } }),
     },
     timers: { retry: startBallot },
-    // It repeats its decision, because it may have crashed before the reply was sent.
+    /** If it has `decided`, reply again, since the crash may have lost the reply. Otherwise start a new ballot. */
     restart: (state) =>
       state.decided === null
         ? startBallot(state)

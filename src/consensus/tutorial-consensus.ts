@@ -80,6 +80,10 @@ export const tutorialVoter = (options: { readonly changes?: boolean | undefined 
   return process({
     initial: { vote: null },
     receive: {
+      /**
+       * Vote for the value and respond `Accepted`, unless it has voted for another: then respond `Refused`. With
+       * `changes`, always vote.
+       */
       Accept: ({ vote }, { value }, { from }) =>
         vote === null || vote === value || changes === true
           ? next({ vote: value }, send(from, { _tag: "Accepted" }))
@@ -89,7 +93,10 @@ export const tutorialVoter = (options: { readonly changes?: boolean | undefined 
 }
 
 const proposer = machine({
-  durable: { decided: Schema.NullOr(Schema.String) },
+  durable: {
+    /** Its value, once a quorum has accepted it. */
+    decided: Schema.NullOr(Schema.String),
+  },
   volatile: {
     /** The voters that have accepted its value. */
     accepted: Schema.Array(Schema.String),
@@ -117,18 +124,20 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
   const { broadcast, next, process, reply } = proposer
   return process({
     initial: { decided: null, accepted: [] },
+    /** Send `Accept` with its value to all voters. If it has already `decided`, reply again instead. */
     start: (state) =>
       state.decided === null
         ? next(state, broadcast(members, { _tag: "Accept", value }))
         : next(state, reply({ _tag: "Decided", value: state.decided })),
     receive: {
+      /** If undecided, count the sender. With a quorum, decide its own value and reply to the client. */
       Accepted: (state, _, { from }) => {
         if (state.decided !== null) return ignore
         const accepted = [...new Set([...state.accepted, from])].toSorted()
         if (!hasQuorum(phase2, accepted)) return next({ ...state, accepted })
         return next({ decided: value, accepted }, reply({ _tag: "Decided", value }))
       },
-      /** A rejection does not reveal whether another value was decided. */
+      /** Do nothing: a rejection does not reveal whether another value was decided. */
       Refused: () => ignore,
     },
     observed: ["decided"],

@@ -106,11 +106,17 @@ export const DatabaseLockMessage = Schema.TaggedUnion({
  * ```
  */
 export const lockingDatabase = (lock: DatabaseLock) => {
-  /** The client that holds the lock. An inserted row is durable, whereas a session's lock is lost in a crash. */
-  const owner = { owner: Schema.NullOr(Schema.String) }
+  const owner = {
+    /** The client that holds the lock. An inserted row is durable, whereas a session's lock is lost in a crash. */
+    owner: Schema.NullOr(Schema.String),
+  }
   const isRow = lock === "uniqueRow"
   const database = machine({
-    durable: { value: Schema.Int, ...isRow ? owner : {} as typeof owner },
+    durable: {
+      /** The number that the lock protects. */
+      value: Schema.Int,
+      ...isRow ? owner : {} as typeof owner,
+    },
     volatile: {
       ...isRow ? {} as typeof owner : owner,
       /** The clients that are waiting for the lock, in FIFO order. */
@@ -130,16 +136,21 @@ export const lockingDatabase = (lock: DatabaseLock) => {
   return process({
     initial: { value: 0, owner: null, queue: [] },
     receive: {
+      /**
+       * If the lock is free, make the sender the `owner`, and respond `Locked` with `value`. Otherwise append it to
+       * `queue`. If `lock` is `none`, always respond.
+       */
       LockAndRead: (state, _, { from }) => {
         if (lock === "none") return next(state, locked(from, state))
         return state.owner === null
           ? next({ ...state, owner: from }, locked(from, state))
           : next({ ...state, queue: [...state.queue, from] })
       },
-      // Without a lock, no client waits.
+      /** Store the value, respond `Committed`, and pass the lock to the head of `queue`, if any. */
       WriteAndRelease: (state, { value }, { from }) =>
         andThen(next({ ...state, value }, send(from, { _tag: "Committed" })), release),
     },
+    /** Remove the client from `queue`. If it is the `owner`, pass the lock on, unless the lock is a `uniqueRow`. */
     closed: (state, { from }) => {
       const waiting = { ...state, queue: state.queue.filter((client) => client !== from) }
       return isRow || state.owner !== from ? next(waiting) : release(waiting)
@@ -170,6 +181,7 @@ export const lockingDatabase = (lock: DatabaseLock) => {
 export const databaseLockClient = (database: string, entries: number) => {
   const { due, input, next, process, send } = machine({
     volatile: {
+      /** Its own view of the lock. */
       phase: LockPhase,
       /** The number that it read, while it holds the lock. */
       read: Schema.NullOr(Schema.Int),
@@ -185,11 +197,13 @@ export const databaseLockClient = (database: string, entries: number) => {
   return process({
     initial: { phase: "idle", read: null, entries, committed: 0, uncertain: 0 },
     inputs: {
+      /** If idle with `entries` left, send `LockAndRead` and wait. */
       acquire: input((state) =>
         state.phase === "idle" && state.entries > 0
           ? next({ ...state, phase: "waiting", entries: state.entries - 1 }, send(database, { _tag: "LockAndRead" }))
           : ignore
       ),
+      /** If it holds the lock, send `WriteAndRelease` with `read + 1`. */
       release: due(input((state) =>
         state.read === null ? ignore : next(
           { ...state, phase: "releasing", read: null },
@@ -198,9 +212,12 @@ export const databaseLockClient = (database: string, entries: number) => {
       )),
     },
     receive: {
+      /** Hold the lock, and store the value in `read`. */
       Locked: (state, { value }) => next({ ...state, phase: "holding", read: value }),
+      /** Count the write, and become idle. */
       Committed: (state) => next({ ...state, phase: "idle", committed: state.committed + 1 }),
     },
+    /** If the connection was to the database, become idle. Count a write that was in flight as `uncertain`. */
     closed: (state, { from }) => {
       // Clients also have connections to each other, which are unused.
       if (from !== database || state.phase === "idle") return ignore

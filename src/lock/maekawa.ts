@@ -63,6 +63,7 @@ import { LockPhase } from "./phase.ts"
  * @category Locks without a server
  */
 export const MaekawaMessage = Schema.TaggedUnion({
+  /** A node asks a member for its permission. */
   Request: { number: Schema.Int },
   /** A member grants its permission. */
   Locked: {},
@@ -72,6 +73,7 @@ export const MaekawaMessage = Schema.TaggedUnion({
   Inquire: {},
   /** A node returns the permission. */
   Relinquish: {},
+  /** A node has left the critical section. */
   Release: {},
 })
 
@@ -117,6 +119,7 @@ const inOrder = (requests: ReadonlyArray<MaekawaRequest>): ReadonlyArray<Maekawa
 export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) => {
   const node = machine({
     volatile: {
+      /** Its own view of the lock. */
       phase: LockPhase,
       /** The remaining requests. */
       entries: Schema.Int,
@@ -173,6 +176,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
       inquires: false,
     },
     inputs: {
+      /** If idle with `entries` left, increment `highest`, and send `Request` with it to the request set. */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.entries === 0) return ignore
         const number = state.highest + 1
@@ -181,6 +185,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
           broadcast(requestSet, { _tag: "Request", number }),
         )
       }),
+      /** If holding, become idle, clear `locked`, and send `Release` to the request set. */
       release: due(input((state) =>
         state.phase === "holding"
           ? next({ ...state, phase: "idle", locked: [] }, broadcast(requestSet, { _tag: "Release" }))
@@ -188,12 +193,20 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
       )),
     },
     receive: {
+      /** Add the sender to `locked`, and remove it from `failed`. With all permissions, enter and clear `inquired`. */
       Locked: (state, _, { from }) => {
         const locked = including(state.locked, from)
         const given = { ...state, locked, failed: without(state.failed, from) }
         return locked.length < requestSet.length ? next(given) : next({ ...given, phase: "holding", inquired: [] })
       },
+      /**
+       * Add the sender to `failed`. Send `Relinquish` to all of `inquired`, and move them from `locked` to `failed`.
+       */
       Failed: (state, _, { from }) => relinquish({ ...state, failed: including(state.failed, from) }, state.inquired),
+      /**
+       * If waiting with the sender's permission, relinquish it if any member has `failed`, and otherwise add the sender
+       * to `inquired`.
+       */
       Inquire: (state, _, { from }) => {
         // A node that holds the lock answers the inquiry with its release, which it may already have sent.
         if (state.phase !== "waiting" || !state.locked.includes(from)) return ignore
@@ -201,6 +214,11 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
           ? relinquish(state, [from])
           : next({ ...state, inquired: including(state.inquired, from) })
       },
+      /**
+       * Raise `highest`. If its permission is free, respond `Locked`. Otherwise queue the request by number and name.
+       * If it is not the earliest, counting `lockedFor`, respond `Failed`. If it is, send `Failed` to the previous head
+       * of the queue, and `Inquire` to the permission's holder, unless it already `inquires`.
+       */
       Request: (state, { number }, { from }) => {
         const request = { number, from }
         const updated = { ...state, highest: Math.max(state.highest, number) }
@@ -216,7 +234,9 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
           state.inquires ? [] : [send(lockedFor.from, { _tag: "Inquire" })],
         )
       },
+      /** Put `lockedFor` back in the queue, and send `Locked` to the earliest request. */
       Relinquish: (state) => state.lockedFor === null ? ignore : lockEarliest(state, [...state.queue, state.lockedFor]),
+      /** Free the permission, and send `Locked` to the earliest queued request, if any. */
       Release: (state) => lockEarliest(state, state.queue),
     },
     observed: ["phase", "lockedFor"],

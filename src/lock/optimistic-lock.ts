@@ -72,6 +72,7 @@ export type OptimisticComparison = typeof OptimisticComparison.Type
  * @category Database locks
  */
 export const OptimisticLockMessage = Schema.TaggedUnion({
+  /** Requests the record. */
   Read: {},
   /** The current content of the record. */
   Current: { value: Schema.Int, version: Schema.Int },
@@ -112,13 +113,23 @@ export const OptimisticLockMessage = Schema.TaggedUnion({
  */
 export const optimisticStore = (compares: OptimisticComparison) => {
   const { next, process, send } = machine({
-    durable: { value: Schema.Int, version: Schema.Int },
+    durable: {
+      /** The content of the record. */
+      value: Schema.Int,
+      /** The number of writes. */
+      version: Schema.Int,
+    },
     messages: OptimisticLockMessage,
   })
   return process({
     initial: { value: 0, version: 0 },
     receive: {
+      /** Respond `Current` with the record. */
       Read: (record, _, { from }) => next(record, send(from, { _tag: "Current", ...record })),
+      /**
+       * If the field that it `compares` is still as the client read it, store the value, increment `version`, and
+       * respond `Written`. Otherwise respond `Refused` with the record.
+       */
       CompareAndSet: (record, { attempt, read, value }, { from }) =>
         compares === "nothing" || read[compares] === record[compares]
           ? next({ value, version: record.version + 1 }, send(from, { _tag: "Written", attempt }))
@@ -164,6 +175,7 @@ export type OptimisticPhase = typeof OptimisticPhase.Type
 export const optimisticClient = (store: string, update: number, maxAttempts: number) => {
   const { next, process, send } = machine({
     volatile: {
+      /** The progress or the outcome of its update. */
       phase: OptimisticPhase,
       /** The number of its rejected writes, which is also the current attempt number. */
       refusals: Schema.Int,
@@ -174,12 +186,16 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
     send(store, { _tag: "CompareAndSet", attempt, read: { value, version }, value: value + update })
   return process({
     initial: { phase: "reading", refusals: 0 },
+    /** Send `Read`. */
     start: (state) => next(state, send(store, { _tag: "Read" })),
     receive: {
+      /** If reading, send `CompareAndSet` with the record as read and the updated value. */
       Current: (state, record) =>
         state.phase === "reading" ? next({ ...state, phase: "writing" }, write(state.refusals, record)) : ignore,
+      /** If this is the current attempt, finish as `updated`. */
       Written: (state, { attempt }) =>
         state.phase === "writing" && attempt === state.refusals ? next({ ...state, phase: "updated" }) : ignore,
+      /** If this is the current attempt, retry on the returned record, or give up after `maxAttempts`. */
       Refused: (state, { attempt, value, version }) => {
         if (state.phase !== "writing" || attempt !== state.refusals) return ignore
         const refusals = state.refusals + 1
@@ -188,6 +204,7 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
           : next({ phase: "givenUp", refusals })
       },
     },
+    /** Stop: it cannot know whether its write took effect. */
     restart: (state) => next({ ...state, phase: "unknown" }),
     observed: ["phase", "refusals"],
   })

@@ -89,6 +89,7 @@ export type AdvisoryLock = typeof AdvisoryLock.Type
 export const PooledLockMessage = Schema.TaggedUnion({
   /** `pg_advisory_lock`, or the start of a transaction with `pg_advisory_xact_lock`. */
   Lock: {},
+  /** The lock is granted. */
   Locked: {},
   /** `pg_advisory_unlock`; or the end of the transaction. */
   Unlock: {},
@@ -184,6 +185,11 @@ export const pooledDatabase = (
   return process({
     initial: { free: names("s", sessions), kept: [], owner: null, holds: 0, queue: [] },
     receive: {
+      /**
+       * Take the client's pinned session, or wait for a free one. If another session is the `owner`, join `queue`.
+       * Otherwise acquire the lock, reentrantly, and respond `Locked`. Unless the pooling mode pins the session, return
+       * it to the pool, which ends a transaction-scoped lock.
+       */
       Lock: (state, _, { from }) => {
         const one = assignSession(state, from)
         if (one === undefined) return defer
@@ -191,6 +197,10 @@ export const pooledDatabase = (
         if (state.owner !== null && state.owner !== one.session) return next({ ...used, queue: [...state.queue, one] })
         return locked(used, one)
       },
+      /**
+       * Take a session as for `Lock`, return it to the pool, and respond `Unlocked`. Only if that session is the
+       * `owner`, decrement `holds`, and at 0 pass the lock to the head of `queue`.
+       */
       Unlock: (state, _, { from }) => {
         const one = assignSession(state, from)
         if (one === undefined) return defer
@@ -230,6 +240,7 @@ export const pooledDatabase = (
 export const pooledClient = (database: string, entries: number) => {
   const { due, input, next, process, send } = machine({
     volatile: {
+      /** Its own view of the lock. */
       phase: LockPhase,
       /** The remaining acquisitions. */
       entries: Schema.Int,
@@ -239,11 +250,13 @@ export const pooledClient = (database: string, entries: number) => {
   return process({
     initial: { phase: "idle", entries },
     inputs: {
+      /** If idle with `entries` left, send `Lock` and wait. */
       acquire: input((state) =>
         state.phase === "idle" && state.entries > 0
           ? next({ phase: "waiting", entries: state.entries - 1 }, send(database, { _tag: "Lock" }))
           : ignore
       ),
+      /** If holding, send `Unlock`. */
       release: due(input((state) =>
         state.phase === "holding"
           ? next({ ...state, phase: "releasing" }, send(database, { _tag: "Unlock" }))
@@ -251,7 +264,9 @@ export const pooledClient = (database: string, entries: number) => {
       )),
     },
     receive: {
+      /** Hold the lock. */
       Locked: (state) => next({ ...state, phase: "holding" }),
+      /** Become idle, whether or not the session held the lock. */
       Unlocked: (state) => next({ ...state, phase: "idle" }),
     },
     observed: ["phase"],

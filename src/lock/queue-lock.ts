@@ -94,16 +94,23 @@ export type QueueNode = typeof QueueNode.Type
 export const QueueLockMessage = Schema.TaggedUnion({
   /** Creates an ephemeral sequential node. */
   Create: { identifier: Schema.String },
+  /** The sequence number of the new node. */
   Created: { number: Schema.Int },
+  /** Lists the nodes. */
   GetChildren: {},
+  /** All nodes, in sequence order. */
   Children: { nodes: Schema.Array(QueueNode) },
   /** Checks whether a node exists, and watches it if so. */
   Exists: { number: Schema.Int },
+  /** The node exists, and is now watched. */
   Present: {},
+  /** The node does not exist. */
   Absent: {},
   /** A watched node was deleted. */
   NodeDeleted: {},
+  /** Deletes a node. */
   Delete: { number: Schema.Int },
+  /** The node no longer exists. */
   Deleted: {},
   /** The session has expired: its nodes are deleted. */
   Expired: {},
@@ -174,9 +181,15 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   }
   return process({
     initial: { nodes: [], created: 0, watches: [], expired: [] },
+    /** Set a session timer for each client. */
     start: (state) => next(state, clients.map((name) => setTimer(name))),
+    /** Set the timer of each session that has not expired. */
     restart: (state) => next(state, clients.filter((name) => !isExpired(state, name)).map((name) => setTimer(name))),
     receive: {
+      /**
+       * Append a node with the next number, owned by the sender's session, and respond `Created`. This and every other
+       * request of an expired session gets only `Expired`.
+       */
       Create: (state, { identifier }, { from }) => {
         if (isExpired(state, from)) return expired(state, from)
         const number = state.created + 1
@@ -185,6 +198,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
           send(from, { _tag: "Created", number }),
         )
       },
+      /** Respond `Children` with all nodes, in order. */
       GetChildren: (state, _, { from }) =>
         isExpired(state, from) ? expired(state, from) : next(
           state,
@@ -193,18 +207,21 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
             nodes: state.nodes.map(({ identifier, number }) => ({ number, identifier })),
           }),
         ),
+      /** If the node exists, move the sender's watch to it and respond `Present`; otherwise `Absent`. */
       Exists: (state, { number }, { from }) => {
         if (isExpired(state, from)) return expired(state, from)
         if (!state.nodes.some((node) => node.number === number)) return next(state, send(from, { _tag: "Absent" }))
         const others = state.watches.filter(({ watcher }) => watcher !== from)
         return next({ ...state, watches: [...others, { watcher: from, number }] }, send(from, { _tag: "Present" }))
       },
+      /** Delete the node, send `NodeDeleted` to its watchers, drop their watches, and respond `Deleted`. */
       Delete: (state, { number }, { from }) => {
         if (isExpired(state, from)) return expired(state, from)
         const { notifications, state: after } = deleting(state, (node) => node.number === number)
         return next(after, notifications, send(from, { _tag: "Deleted" }))
       },
     },
+    /** Expire the client's session: drop its watch, delete its nodes, notify their watchers, and send it `Expired`. */
     timers: Object.fromEntries(clients.map((name) => [name, expire(name)])),
   })
 }
@@ -238,6 +255,7 @@ export const queueClient = (
   const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies"])
   const client = machine({
     volatile: {
+      /** Its own view of the lock. */
       phase: QueueLockPhase,
       /** Whether it watches the node before its own. */
       watches: Schema.Boolean,
@@ -259,17 +277,24 @@ export const queueClient = (
   return process({
     initial: { phase: "idle", watches: false, number: null, entries },
     inputs: {
+      /** If idle with `entries` left, send `Create` and wait. With `identifies`, the node gets a unique identifier. */
       acquire: input((state) =>
         state.phase === "idle" && state.entries > 0
           ? create({ ...state, phase: "waiting", entries: state.entries - 1 })
           : ignore
       ),
+      /** If holding, send `Delete` for its node. */
       release: due(
         input((state) => state.phase === "holding" && state.number !== null ? remove(state, state.number) : ignore),
       ),
     },
     receive: {
+      /** Store `number`, and send `GetChildren`. */
       Created: (state, { number }) => list({ ...state, number }),
+      /**
+       * If `number` is unknown, find its node by the identifier, or else send `Create` again. If no node precedes its
+       * own, hold the lock. Otherwise send `Exists` for the one just before it.
+       */
       Children: (state, { nodes }) => {
         const number = state.number ?? nodes.find((node) => node.identifier === identifier(state))?.number
         if (number === undefined) return create(state)
@@ -278,12 +303,21 @@ export const queueClient = (
           ? next({ ...state, phase: "holding", number })
           : next({ ...state, number }, send(ensemble, { _tag: "Exists", number: before.number }))
       },
+      /** Set `watches`, and wait. */
       Present: (state) => next({ ...state, watches: true }),
+      /** Send `GetChildren` again. */
       Absent: (state) => list(state),
+      /** If it `watches`, stop, and send `GetChildren` again: the deleted node need not have been the holder's. */
       NodeDeleted: (state) => state.watches ? list(state) : ignore,
+      /** Become idle. */
       Deleted: (state) => next({ ...state, phase: "idle", number: null }),
+      /** Become idle, and make no further request. */
       Expired: () => next({ phase: "idle", watches: false, number: null, entries: 0 }),
     },
+    /**
+     * If releasing, resend `Delete`. If holding, become `suspended` and send `GetChildren`. If waiting, send
+     * `GetChildren`; but with neither a `number` nor an identifier, send `Create` again.
+     */
     closed: (state, { from }) => {
       // Clients also have connections to each other, which are unused.
       if (from !== ensemble) return ignore

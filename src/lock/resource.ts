@@ -66,6 +66,7 @@ export type Fencing = "none" | "writes" | "all"
 export const resource = (fencing: Fencing) => {
   const { next, process, send } = machine({
     durable: {
+      /** The number that the lock protects. */
       value: Schema.Int,
       /** The highest token that it has seen. */
       token: Schema.Int,
@@ -75,12 +76,20 @@ export const resource = (fencing: Fencing) => {
   return process({
     initial: { value: 0, token: 0 },
     receive: {
+      /**
+       * If the token is lower than the stored `token`, respond `Stale`. Otherwise store it, and respond `Value`. Reads
+       * are checked, and their tokens stored, only if `fencing` is `all`.
+       */
       Read: (state, { token }, { from }) => {
         if (fencing !== "all") return next(state, send(from, { _tag: "Value", token, value: state.value }))
         return token < state.token
           ? next(state, send(from, { _tag: "Stale", token }))
           : next({ ...state, token }, send(from, { _tag: "Value", token, value: state.value }))
       },
+      /**
+       * If the token is lower than the stored `token`, respond `Stale`. Otherwise store the token and the value
+       * atomically, and respond `Written`. If `fencing` is `none`, always write.
+       */
       Write: (state, { token, value }, { from }) => {
         if (fencing === "none") return next({ ...state, value }, send(from, { _tag: "Written", token }))
         return token < state.token

@@ -87,6 +87,7 @@ export const RicartAgrawalaMessage = Schema.TaggedUnion({
 export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, entries: number) => {
   const node = machine({
     volatile: {
+      /** Its own view of the lock. */
       phase: LockPhase,
       /** The number of its last request. */
       number: Schema.Int,
@@ -109,6 +110,7 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
   return process({
     initial: { phase: "idle", number: 0, highest: 0, awaited: [], deferred: [], entries },
     inputs: {
+      /** If idle with `entries` left, take `highest + 1` as `number`, send `Request` to all others, and await them. */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.entries === 0) return ignore
         const number = state.highest + 1
@@ -117,6 +119,7 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
           broadcast(others, { _tag: "Request", number }),
         )
       }),
+      /** If holding, become idle, send `Reply` to all of `deferred`, and clear it. */
       release: due(input((state) =>
         state.phase === "holding"
           ? next({ ...state, phase: "idle", deferred: [] }, broadcast(state.deferred, { _tag: "Reply" }))
@@ -124,12 +127,17 @@ export const ricartAgrawalaNode = (self: string, others: ReadonlyArray<string>, 
       )),
     },
     receive: {
+      /**
+       * Raise `highest`. If it is not idle and its own request is earlier, by number and then by name, add the sender
+       * to `deferred`. Otherwise respond `Reply`.
+       */
       Request: (state, { number }, { from }) => {
         const updated = { ...state, highest: Math.max(state.highest, number) }
         return state.phase !== "idle" && isEarlier(state, number, from)
           ? next({ ...updated, deferred: [...state.deferred, from].toSorted() })
           : next(updated, send(from, { _tag: "Reply" }))
       },
+      /** Stop awaiting the sender. After the last one, enter the critical section. */
       Reply: (state, _, { from }) => {
         if (!state.awaited.includes(from)) return ignore
         const awaited = state.awaited.filter((name) => name !== from)

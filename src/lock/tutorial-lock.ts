@@ -95,24 +95,34 @@ export const tutorialLockServer = (options: TutorialLockRules, lease: number) =>
   const { del, set } = knownOptions("tutorialLockServer", options, ["set", "del", "answer"])
   wholeTicks("the lease of a lock", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
-    /** The client that set the key. */
-    volatile: { owner: Schema.NullOr(Schema.String) },
+    volatile: {
+      /** The client that set the key. */
+      owner: Schema.NullOr(Schema.String),
+    },
     messages: TutorialLockMessage,
     timers: ["expire"],
   })
   return process({
     initial: { owner: null },
     receive: {
+      /**
+       * If the key exists and `set` is `ifAbsent`, respond `Nil`. Otherwise make the sender the `owner`, respond `Ok`,
+       * and set `expire` to `lease` ticks.
+       */
       Set: (state, _, { from }) =>
         set === "ifAbsent" && state.owner !== null
           ? next(state, send(from, { _tag: "Nil" }))
           : next({ owner: from }, send(from, { _tag: "Ok" }), setTimer("expire", lease)),
+      /** Delete the key and cancel `expire`; if `del` is `ifOwner`, only for the `owner`. Respond `Deleted`. */
       Del: (state, _, { from }) =>
         state.owner === null || (del === "ifOwner" && state.owner !== from)
           ? next(state, send(from, { _tag: "Deleted", keys: 0 }))
           : next({ owner: null }, send(from, { _tag: "Deleted", keys: 1 }), cancelTimer("expire")),
     },
-    timers: { expire: () => next({ owner: null }) },
+    timers: {
+      /** Delete the key. */
+      expire: () => next({ owner: null }),
+    },
     observed: ["owner"],
   })
 }
@@ -144,7 +154,10 @@ export const tutorialLockClient = (
 ) => {
   wholeTicks("the work of a client", work, 0)
   const { input, next, process, send, setTimer } = machine({
-    volatile: { phase: LockPhase },
+    volatile: {
+      /** Its own view of the lock, which may be out of date. */
+      phase: LockPhase,
+    },
     messages: TutorialLockMessage,
     timers: ["done"],
   })
@@ -152,14 +165,21 @@ export const tutorialLockClient = (
   return process({
     initial: { phase: "idle" },
     inputs: {
+      /** If idle, send `Set` and wait. */
       lock: input(({ phase }) => phase === "idle" ? next({ phase: "waiting" }, send(server, { _tag: "Set" })) : ignore),
     },
     receive: {
+      /** Hold the lock, and work for `work` ticks. */
       Ok: works,
+      /** Become idle. If `answer` is `ignored`, start working anyway. */
       Nil: () => answer === "ignored" ? works() : next({ phase: "idle" }),
+      /** Become idle. */
       Deleted: () => next({ phase: "idle" }),
     },
-    timers: { done: () => next({ phase: "releasing" }, send(server, { _tag: "Del" })) },
+    timers: {
+      /** Stop working, and send `Del`. */
+      done: () => next({ phase: "releasing" }, send(server, { _tag: "Del" })),
+    },
     observed: ["phase"],
   })
 }

@@ -139,8 +139,10 @@ export const abdReplica = (initial: Schema.Json) => {
   return process({
     initial: { version: { number: 0, writer: "", value: initial } },
     receive: {
+      /** Respond `Queried` with `version`. */
       Query: (state, { operation }, { from }) =>
         next(state, send(from, { _tag: "Queried", operation, version: state.version })),
+      /** Keep the version if it is later than its own, by number and then by writer. Always respond `Stored`. */
       Store: (state, { operation, version }, { from }) =>
         next(isLaterVersion(version, state.version) ? { version } : state, send(from, { _tag: "Stored", operation })),
     },
@@ -168,7 +170,10 @@ const client = machine({
     /** The number of the latest version that it has created. */
     written: Schema.Int,
   },
-  volatile: { phase: Phase },
+  volatile: {
+    /** The progress of its current operation. */
+    phase: Phase,
+  },
   messages: AbdMessage,
   replies: Schema.Union([ReadOk, WriteOk]),
 })
@@ -238,6 +243,7 @@ export const abdClient = (definition: {
   return process({
     initial: { operations: 0, written: 0, phase: { _tag: "Idle" } },
     inputs: {
+      /** If idle, increment `operations`, and send `Query` to all replicas. A sole writer's write skips to `Store`. */
       ask: input({ operation: operations }, (state, { operation: asked }) => {
         if (state.phase._tag !== "Idle" || state.operations >= maxRequests) return ignore
         const started = { ...state, operations: state.operations + 1 }
@@ -249,6 +255,11 @@ export const abdClient = (definition: {
       }),
     },
     receive: {
+      /**
+       * If `Querying` for this operation, count the sender once, and keep the latest version. With a quorum, send
+       * `Store` to all replicas. A read stores that version; a write stores its value, numbered above both that version
+       * and `written`.
+       */
       Queried: (state, { operation, version }, { from }) => {
         const { phase } = state
         if (operation !== state.operations || phase._tag !== "Querying" || phase.answered.includes(from)) return ignore
@@ -259,6 +270,7 @@ export const abdClient = (definition: {
           ? writeBack(state, latest)
           : write(state, phase.asked.value as Schema.Json, latest.number)
       },
+      /** If `Storing` for this operation, count the sender once. With a quorum, return the result and become idle. */
       Stored: (state, { operation }, { from }) => {
         const { phase } = state
         if (operation !== state.operations || phase._tag !== "Storing" || phase.answered.includes(from)) return ignore

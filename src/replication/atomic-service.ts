@@ -22,7 +22,10 @@ import { applyOnce, latestResponse, noSessions, type SessionLimit, Sessions } fr
 import { firstView, ViewMessage } from "./view-service.ts"
 
 const server = machine({
-  durable: { sessions: Sessions },
+  durable: {
+    /** The object, with its client sessions. */
+    sessions: Sessions,
+  },
   messages: Schema.Union([ServiceMessage, ViewMessage]),
 })
 
@@ -49,6 +52,7 @@ export const atomicServer = (object: SequentialObject<any, any, any>, options: S
   return process({
     initial: { sessions: noSessions(object, maxSessions) },
     receive: {
+      /** Apply the operation unless it is a duplicate, and send the client's latest response. */
       Request: (state, { operation, sequence }, { from }) => {
         const sessions = applyOnce(object, state.sessions, { client: from, sequence, operation })
         return next({ sessions }, send(from, latestResponse(sessions, from)))

@@ -38,7 +38,10 @@ import { replicaSet } from "./replica-set.ts"
  *
  * @category Failure detection
  */
-export const HeartbeatMessage = Schema.TaggedUnion({ Heartbeat: {} })
+export const HeartbeatMessage = Schema.TaggedUnion({
+  /** The sender is up. */
+  Heartbeat: {},
+})
 
 /**
  * The interval between heartbeats, in ticks of the sender's clock, and the timeout, in ticks of the monitor's clock.
@@ -146,6 +149,7 @@ const sender = machine({ messages: HeartbeatMessage, timers: ["beat"] })
  */
 export const heartbeatSender = (watcher: string, period: number) => {
   const { next, process, send, setTimer } = sender
+  /** Send `Heartbeat` to the watcher, and set `beat` to `period` ticks. */
   const beat = (state: MachineState<typeof sender>) =>
     next(state, send(watcher, { _tag: "Heartbeat" }), setTimer("beat", period))
   return process({ initial: {}, start: beat, timers: { beat } })
@@ -168,7 +172,10 @@ export const heartbeatSender = (watcher: string, period: number) => {
  */
 export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number) => {
   const watcher = machine({
-    volatile: { suspected: Schema.Array(Schema.String) },
+    volatile: {
+      /** The servers whose heartbeat is overdue. */
+      suspected: Schema.Array(Schema.String),
+    },
     messages: HeartbeatMessage,
     timers: servers,
   })
@@ -176,11 +183,14 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
   type State = MachineState<typeof watcher>
   return process({
     initial: { suspected: [] },
+    /** Set each server's timer to `timeout` ticks. */
     start: (state) => next(state, servers.map((server) => setTimer(server, timeout))),
     receive: {
+      /** Remove the sender from `suspected`, and restart its timer. */
       Heartbeat: ({ suspected }, _, { from }) =>
         next({ suspected: suspected.filter((server) => server !== from) }, setTimer(from, timeout)),
     },
+    /** Add the silent server to `suspected`. */
     timers: Object.fromEntries(
       servers.map((server) => [
         server,

@@ -84,6 +84,7 @@ export const taskService = () => {
     durable: {
       /** The number of times that it has performed the task. */
       performed: Schema.Int,
+      /** The keys of the requests that it has performed. */
       keys: Schema.Array(Schema.String),
     },
     messages: TaskMessage,
@@ -91,6 +92,7 @@ export const taskService = () => {
   return process({
     initial: { performed: 0, keys: [] },
     receive: {
+      /** Unless the key is in `keys`, perform the task and store the key atomically. Always respond `Performed`. */
       Perform: (state, { key }, { from }) => {
         const response = send(from, { _tag: "Performed" })
         if (key !== null && state.keys.includes(key)) return next(state, response)
@@ -106,6 +108,7 @@ const worker = machine({
   durable: {
     /** The number of times that it was started. */
     attempts: Schema.Int,
+    /** Whether the service has confirmed the task. */
     isDone: Schema.Boolean,
   },
   messages: TaskMessage,
@@ -150,6 +153,10 @@ export const supervisedWorker = (
   const { cancelTimer, next, process, send, setTimer } = worker
   type State = MachineState<typeof worker>
 
+  /**
+   * Unless it is done or out of attempts, send `Perform` with the key that `keyOf` selects. If another attempt is left,
+   * set the timer with back-off.
+   */
   const startAttempt = (state: State) => {
     if (state.isDone || state.attempts >= maxAttempts) return next(state)
     const attempt = state.attempts + 1
@@ -165,6 +172,7 @@ export const supervisedWorker = (
     initial: { attempts: 0, isDone: false },
     start: startAttempt,
     receive: {
+      /** Set `isDone`, and cancel the timer. */
       Performed: (state) => state.isDone ? ignore : next({ ...state, isDone: true }, cancelTimer("restart")),
     },
     timers: { restart: startAttempt },

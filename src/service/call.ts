@@ -19,7 +19,9 @@ const call = { caller: Schema.String, id: Schema.Int }
  * @category Calls
  */
 export const CallMessage = Schema.TaggedUnion({
+  /** A request to a service. */
   Call: { ...call, request: Schema.Json },
+  /** The call succeeded. */
   Answer: { ...call, result: Schema.Json },
   /** There is no result, but the request may have been executed. */
   Failed: call,
@@ -85,6 +87,7 @@ const calling = machine({
   volatile: {
     /** The id of its latest call. */
     id: Schema.Int,
+    /** Whether its latest call is outstanding. */
     waits: Schema.Boolean,
   },
   messages: CallMessage,
@@ -137,6 +140,7 @@ export const caller = (
     const id = state.id + 1
     return next({ ...state, id, waits: true }, send(to, { _tag: "Call", caller: self, id, request }))
   })
+  /** If it waits for this call, stop waiting and return the outcome. */
   const end = (state: State, outcome: CallOutcome) =>
     state.waits && outcome.id === state.id
       ? next(
@@ -146,9 +150,13 @@ export const caller = (
       : ignore
   return process({
     initial: { id: 0, waits: false },
+    /** Increment `restarts`, and move to a new range of ids. */
     restart: ({ restarts = 0 }) =>
       next({ restarts: restarts + 1, id: (restarts + 1) * IDS_PER_INCARNATION, waits: false }),
-    inputs: { call: isDue ? due(call) : call },
+    inputs: {
+      /** Unless it `waits` or has no calls left, increment `id`, send `Call`, and wait. */
+      call: isDue ? due(call) : call,
+    },
     receive: { Answer: end, Failed: end, Refused: end },
     exhausted: (state) => isDue && !state.waits && isSpent(state),
     observed: ["waits"],
@@ -187,12 +195,18 @@ export const fallibleService = (definition: {
   ])
   const limit = atMost("outages", outageBudget)
   const { due, input, next, process, send } = machine({
-    durable: { isWell: Schema.Boolean, outages: Schema.Int },
+    durable: {
+      /** Whether it is healthy. */
+      isWell: Schema.Boolean,
+      /** The number of outages so far. */
+      outages: Schema.Int,
+    },
     messages: CallMessage,
   })
   return process({
     initial: { isWell: true, outages: 0 },
     receive: {
+      /** Respond `Answer` if healthy, and `Failed` otherwise. */
       Call: (state, { caller, id, request }, { from }) =>
         next(
           state,
@@ -203,9 +217,11 @@ export const fallibleService = (definition: {
         ),
     },
     inputs: {
+      /** If healthy, start an outage, as long as the budget allows. */
       fail: input(({ isWell, outages }) =>
         isWell && outages < limit ? next({ isWell: false, outages: outages + 1 }) : ignore
       ),
+      /** End the outage. */
       recover: due(input((state) => state.isWell ? ignore : next({ ...state, isWell: true }))),
     },
     observed: ["isWell"],

@@ -115,12 +115,25 @@ export const choreographedParticipant = (definition: {
   const initiated = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
   return process({
     initial: { kept: keeps, steps: {} },
-    // Republish all events, since a crash may have lost them.
+    /** Publish the status of every logged step again, since a crash may have lost the events. */
     start: (log) => andThen(next(log), ...publishAll),
     ...initiated.length > 0 &&
-      { inputs: { begin: input({ saga: initiated }, (log, { saga }) => change(log, saga, 0, doStep)) } },
+      {
+        inputs: {
+          /** Execute the saga's first step, and publish its status, as for `StepDone`. */
+          begin: input({ saga: initiated }, (log, { saga }) => change(log, saga, 0, doStep)),
+        },
+      },
     receive: {
+      /**
+       * Execute the following step, unless it is logged. On success, send `StepDone` to the next step's service; on
+       * rejection, `StepUndone` to the previous one's. At either end of the saga, reply to the client instead.
+       */
       StepDone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) + 1, doStep),
+      /**
+       * Compensate the preceding step, once. Send `StepUndone` further back, or after the first step reply to the
+       * client.
+       */
       StepUndone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) - 1, undoStep),
     },
     observed: ["kept", "steps"],

@@ -71,6 +71,7 @@ export interface BreakerThresholds {
 const breakerOf = (callers: ReadonlyArray<string>) =>
   machine({
     volatile: {
+      /** Whether it forwards all calls, none, or one probe. */
       circuit: Schema.Literals(["closed", "open", "half-open"]),
       /** The number of consecutive failures while closed. */
       failures: Schema.Int,
@@ -156,7 +157,11 @@ export const circuitBreaker = (
       ? next(transition("open", state), setTimer("rest", rest))
       : next({ ...state, failures: state.failures + 1 })
 
-  /** Forwards a call's outcome to its sender, and records the success or failure if the call still counts. */
+  /**
+   * If the call is outstanding, forward the outcome and cancel its timer. If it still `counts`, a success resets
+   * `failures` and closes a half-open circuit. A failure increments them; at the threshold, or if half-open, it opens
+   * the circuit and sets `rest`.
+   */
   const end = (state: BreakerState, outcome: CallOutcome) => {
     const { caller, id } = outcome
     const { [caller]: call, ...underWay } = state.underWay
@@ -168,6 +173,10 @@ export const circuitBreaker = (
   return process({
     initial: { circuit: "closed", failures: 0, underWay: {} },
     receive: {
+      /**
+       * If open, or half-open with a probe in flight, respond `Refused`. Otherwise record the call, forward it, and set
+       * its timer to `timeout` ticks.
+       */
       Call: (state, call, { from }) => {
         const { caller, id } = call
         const isProbed = Object.values(state.underWay).some(({ counts }) => counts)
@@ -181,7 +190,9 @@ export const circuitBreaker = (
       Failed: end,
     },
     timers: {
+      /** Become half-open. */
       rest: (state: BreakerState) => next(transition("half-open", state)),
+      /** Treat the overdue call as `Failed`. */
       ...Object.fromEntries(
         callers.map((caller) => [
           callTimer(caller),

@@ -87,7 +87,10 @@ export class TimeoutTooLong extends Data.TaggedError("TimeoutTooLong")<{
 export const minAllowance = ({ max }: Ticks): number => max + 1
 
 const waiting = machine({
-  volatile: { outcome: Schema.Literals(["free", "waits", "answered", "failed", "gone"]) },
+  volatile: {
+    /** The progress or the outcome of its call. */
+    outcome: Schema.Literals(["free", "waits", "answered", "failed", "gone"]),
+  },
   messages: DeadlineMessage,
   timers: ["timeout"],
 })
@@ -135,12 +138,21 @@ export const impatientCaller = (definition: {
   return process({
     initial: { outcome: "free" },
     inputs: {
+      /** Once: send `TimedCall` with `timeout - allowance` ticks left, and set the timer to `timeout`. */
       call: input(({ outcome }) =>
         outcome === "free" ? next({ outcome: "waits" }, send(to, call), setTimer("timeout", timeout)) : ignore
       ),
     },
-    receive: { Answer: end("answered"), Failed: end("failed") },
-    timers: { timeout: end("gone") },
+    receive: {
+      /** If waiting, record the success and cancel the timer. */
+      Answer: end("answered"),
+      /** If waiting, record the failure and cancel the timer. */
+      Failed: end("failed"),
+    },
+    timers: {
+      /** If waiting, give up. */
+      timeout: end("gone"),
+    },
     observed: ["outcome"],
   })
 }
@@ -207,6 +219,7 @@ export const timedService = (definition: {
   if (timeout !== Infinity) wholeTicks("the timeout of a service", timeout, 1)
   const { cancelTimer, due, input, next, process, send, setTimer } = serverOf(callers)
 
+  /** If the call is outstanding, forward the outcome to its sender, forget it, and cancel its timer. */
   const end = (
     state: TimedServiceState,
     outcome: typeof CallMessage.cases.Answer.Type | typeof CallMessage.cases.Failed.Type,
@@ -220,6 +233,7 @@ export const timedService = (definition: {
   return process({
     initial: { underWay: {} },
     receive: {
+      /** Record the call with the deadline `now + left`, and set its timer to `left` ticks. */
       TimedCall: ({ underWay }, call, { from, now }) => {
         const { caller, left } = call
         const pending = { call, from, until: now + left, isPassedOn: false }
@@ -229,6 +243,11 @@ export const timedService = (definition: {
       Failed: end,
     },
     inputs: {
+      /**
+       * Finish the local work on a call. The last service responds `Answer`. Any other forwards the call with the
+       * remaining time less `allowance`, at most `timeout`, or responds `Failed` if none is left. With `mayOutlive`, it
+       * always passes on `timeout`.
+       */
       work: due(input({ caller: callers }, (state, { caller }, { now }) => {
         const done = state.underWay[caller]
         if (done === undefined || done.isPassedOn) return ignore
@@ -240,6 +259,7 @@ export const timedService = (definition: {
         return next({ underWay }, send(following, { ...call, left }))
       })),
     },
+    /** At a call's deadline, abandon it and respond `Failed`. */
     timers: Object.fromEntries(
       callers.map((caller) => [
         callTimer(caller),

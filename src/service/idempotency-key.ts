@@ -159,7 +159,9 @@ export const keyedService = (
   const isScoped = isPerClient(keyScope)
   const service = machine({
     durable: {
+      /** The application's data. */
       object: Schema.Json,
+      /** The completed requests, with their keys and results. */
       done: Schema.Array(Done),
     },
     volatile: {
@@ -193,6 +195,11 @@ export const keyedService = (
   return process({
     initial: { object: object.initial, done: [], working: [] },
     receive: {
+      /**
+       * Look the key up in `working` and the unexpired part of `done`, by default per client. If it is new, claim it
+       * and set `work`; with `atOnce`, execute immediately. If it belongs to another request, respond `KeyReused`.
+       * Otherwise respond `Completed` with the stored result, or `InProgress`.
+       */
       KeyedRequest: (state, { key, request }, context) => {
         const { from } = context
         const known = [...unexpired(state, context), ...state.working].find(({ client = from, key: own }) =>
@@ -215,6 +222,10 @@ export const keyedService = (
       },
     },
     timers: {
+      /**
+       * Execute the oldest claim, and store its effect, key and result atomically. Respond `Completed`, and set the
+       * timer again if more claims wait.
+       */
       work: (state, context) => {
         const [first, ...working] = state.working
         if (first === undefined) return ignore
@@ -294,6 +305,9 @@ export const keyedClient = (
   type State = MachineState<typeof client>
 
   const isAnswered = ({ answer }: State) => answer !== null && answer._tag !== "InProgress"
+  /**
+   * Unless out of attempts, send `KeyedRequest`, always with the same key. If more are left, set `retry` with back-off.
+   */
   const sendRequest = (state: State) => {
     if (state.attempts >= maxAttempts) return next(state)
     const attempt = state.attempts + 1
@@ -303,6 +317,7 @@ export const keyedClient = (
       attempt < maxAttempts ? setTimer("retry", wait(attempt)) : [],
     )
   }
+  /** Unless it has a final response, store this one. Any but `InProgress` is final, and cancels `retry`. */
   const onResponse = (state: State, answer: KeyedAnswer) => {
     if (isAnswered(state)) return ignore
     const updated = { ...state, answer }

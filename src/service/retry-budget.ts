@@ -180,6 +180,7 @@ export const retrier = (
     ? [0, 0]
     : [budget.callsPerRetry, budget.reserve * budget.callsPerRetry]
 
+  /** If the call is outstanding, forward the outcome to its sender, and forget the call. */
   const end = (state: RetrierState, outcome: CallOutcome) => {
     const { [outcome.caller]: tried, ...underWay } = state.underWay
     return tried?.call.id === outcome.id ? next({ ...state, underWay }, send(tried.from, outcome)) : ignore
@@ -188,6 +189,7 @@ export const retrier = (
   return process({
     initial: { credit: maxCredit, underWay: {} },
     receive: {
+      /** Add 1 to `credit`, up to `reserve × callsPerRetry`. Record the call, and forward it. */
       Call: ({ credit, underWay }, call, { from }) =>
         next(
           {
@@ -198,6 +200,10 @@ export const retrier = (
         ),
       Answer: end,
       Refused: end,
+      /**
+       * If the outstanding call has attempts left and any budget has `callsPerRetry` of `credit`, spend that, and set
+       * the call's timer with back-off. Otherwise forward the failure.
+       */
       Failed: (state, outcome) => {
         const { caller, id } = outcome
         const tried = state.underWay[caller]
@@ -206,6 +212,7 @@ export const retrier = (
         return next({ credit: state.credit - price, underWay }, setTimer(callTimer(caller), wait(tried.attempt)))
       },
     },
+    /** After the back-off, send the call again if it is still outstanding. */
     timers: Object.fromEntries(
       callers.map((caller) => [
         callTimer(caller),

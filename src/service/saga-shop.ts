@@ -58,6 +58,7 @@ const starting = machine({ messages: KeyedMessage, replies: Schema.Json })
 export const eventStarter = starting.process({
   initial: {},
   receive: {
+    /** Pass the event on to start its saga, and respond `Completed` in the same step. */
     KeyedRequest: (state, { key, request }, { from }) =>
       starting.next(state, starting.reply(request), starting.send(from, { _tag: "Completed", key, result: null })),
   },

@@ -58,6 +58,7 @@ export { ifDone, InvalidSaga, type SagaStep, sagaSteps } from "./saga/step.ts"
 
 const orchestrator = machine({
   durable: {
+    /** The direction or the outcome of the saga. */
     phase: Schema.Literals(["idle", "doing", "undoing", "done", "undone"]),
     /** The index of the step that it is executing or compensating. */
     at: Schema.Int,
@@ -130,20 +131,36 @@ export const sagaOrchestrator = (definition: {
   const forwards = (at: number) => proceed(at < steps.length ? { phase: "doing", at } : { phase: "done", at })
   const backwards = (at: number) => proceed(at >= 0 ? { phase: "undoing", at } : { phase: "undone", at })
   const isAt = ({ at }: State, name: string): boolean => steps[at]?.name === name
+  /** If this is the current step, log the previous one and send its `UndoStep`; after the first, report *undone*. */
   const back = (state: State, { step }: { readonly step: string }) =>
     isAt(state, step) ? backwards(state.at - 1) : ignore
 
   return process({
     initial: { phase: "idle", at: -1 },
+    /** Resume from the log: repeat the current request, or report the outcome. Set `deadline` if it can still abort. */
     start: (state) => andThen(proceed(state), setDeadline),
-    inputs: { begin: input((state) => state.phase === "idle" ? andThen(forwards(0), setDeadline) : ignore) },
+    inputs: {
+      /**
+       * If idle, send `DoStep` for the first step, and set `retry`. Set `deadline` if there is one and it can abort.
+       */
+      begin: input((state) => state.phase === "idle" ? andThen(forwards(0), setDeadline) : ignore),
+    },
     receive: {
+      /**
+       * If `doing` this step, log the next one and send its `DoStep`; after the last, report *done*. Cancel `deadline`
+       * on reaching a step without a compensation.
+       */
       StepDone: (state, { step }) => state.phase === "doing" && isAt(state, step) ? forwards(state.at + 1) : ignore,
       StepRefused: back,
       StepUndone: back,
     },
     // The deadline timer runs only while the saga can still abort.
-    timers: { retry: proceed, deadline: ({ at }) => backwards(at) },
+    timers: {
+      /** Resend the current `DoStep` or `UndoStep`, and set the timer again. */
+      retry: proceed,
+      /** Start `undoing` with the current step, which may or may not have run. */
+      deadline: ({ at }) => backwards(at),
+    },
   })
 }
 
@@ -203,7 +220,18 @@ export const sagaParticipant = (definition: {
   }
   return process({
     initial: { kept: keeps, steps: {} },
-    receive: { DoStep: answering(doStep, "StepRefused"), UndoStep: answering(undoStep, "StepUndone") },
+    receive: {
+      /**
+       * Unless the step is logged, execute it, and log its effect and status atomically. Respond `StepDone` if it is
+       * done, and `StepRefused` otherwise. A retriable step waits instead of failing.
+       */
+      DoStep: answering(doStep, "StepRefused"),
+      /**
+       * Compensate the step if it is done. Always log it as undone, so that a late `DoStep` has no effect, and respond
+       * `StepUndone`.
+       */
+      UndoStep: answering(undoStep, "StepUndone"),
+    },
     observed: ["kept", "steps"],
   })
 }

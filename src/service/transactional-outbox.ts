@@ -116,14 +116,17 @@ export const outboxService = (
 
   return process({
     initial: { committed: [], outbox: [], lastId: 0, open: [] },
+    /** Set `relay` to `period` ticks. */
     start: (state) => next(state, setTimer("relay", period)),
     inputs: {
+      /** Unless the order is open or committed, open a transaction for it with the next id. */
       begin: input({ order: orders }, (state, { order }) => {
         const known = [...state.committed, ...state.open.map(({ order }) => order)]
         if (known.some((one) => isSame(one, order))) return ignore
         const id = state.lastId + 1
         return next({ ...state, lastId: id, open: [...state.open, { id, order }] })
       }),
+      /** If the order is open, append it to `committed` and its event to `outbox`, atomically. */
       commit: due(input({ order: orders }, (state, { order }) => {
         const transaction = state.open.find((open) => isSame(open.order, order))
         if (transaction === undefined) return ignore
@@ -136,6 +139,7 @@ export const outboxService = (
       })),
     },
     timers: {
+      /** Send every unacknowledged event to the consumer, keyed by its id, and set the timer again. */
       relay: (state) =>
         next(
           state,
@@ -145,9 +149,10 @@ export const outboxService = (
         ),
     },
     receive: {
+      /** Mark the event with this key as sent. */
       Completed: (state, { key }) =>
         next({ ...state, outbox: state.outbox.map((row) => keyOf(row.id) === key ? { ...row, isSent: true } : row) }),
-      // The relay sends it again anyway.
+      /** Do nothing: the relay sends the event again anyway. */
       InProgress: () => ignore,
     },
     observed: ["committed", "outbox"],

@@ -35,7 +35,12 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
   const { leaders, participants } = knownOptions("paxosCommitAcceptor", roles, ["leaders", "acceptors", "participants"])
   const first = leaders[0] as string
   const { next, process, send } = machine({
-    durable: { promised: Schema.Int, accepted: Acceptances },
+    durable: {
+      /** The highest ballot that it has promised, for all instances. */
+      promised: Schema.Int,
+      /** Per participant, the value that it accepted last, with its ballot. */
+      accepted: Acceptances,
+    },
     volatile: {
       /** Proposals of ballot 0 that are buffered and not yet accepted. */
       proposed: Values,
@@ -45,6 +50,7 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
   return process({
     initial: { promised: 0, accepted: {}, proposed: {} },
     receive: {
+      /** If `ballot > promised`, set `promised` to it, clear `proposed`, and respond `Phase1b` with `accepted`. */
       Phase1a: (state, { ballot }, { from }) =>
         ballot > state.promised
           ? next(
@@ -52,6 +58,12 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
             send(from, { _tag: "Phase1b", ballot, accepted: state.accepted }),
           )
           : ignore,
+      /**
+       * Ignore a ballot below `promised`. Accept values that include *aborted* immediately. Ignore other values if it
+       * has accepted *aborted*; otherwise buffer them in `proposed`, and accept once every participant has one. To
+       * accept, update `promised` and `accepted`, and send `Phase2b` to the ballot's leader: for ballot 0, the first
+       * leader.
+       */
       Phase2a: (state, { ballot, values }, { from }) => {
         if (ballot < state.promised) return ignore
         const aborts = Object.values(values).includes("aborted")

@@ -54,9 +54,14 @@ export const paxosCommitLeader = (
   const others = leaders.filter((name) => name !== self)
   const watched = self === first ? participants : [first as string]
   const leader = machine({
-    durable: { ballot: Schema.Int },
+    durable: {
+      /** The latest ballot that it has started. */
+      ballot: Schema.Int,
+    },
     volatile: {
+      /** The outcome, once it is known. */
       decision: Decision,
+      /** Whether `ballot` is in phase 1 or phase 2. */
       phase: Schema.Literals(["asking", "proposed"]),
       /** The acceptors' phase 1 reports in the current ballot, until the leader proposes. */
       promises: Schema.Record(Schema.String, Acceptances),
@@ -117,6 +122,7 @@ export const paxosCommitLeader = (
     learn(state, decision, ...broadcast([...participants, ...others], announcement(decision)))
   return process({
     initial: { ballot: 0, decision: "none", phase: "proposed", promises: {}, accepts: {} },
+    /** The first leader sends `Prepare` to all participants, and times each. The others time the first leader. */
     start: (state) =>
       next(
         state,
@@ -124,7 +130,11 @@ export const paxosCommitLeader = (
         watched.map((name) => setTimer(name)),
       ),
     receive: {
-      /** Once a majority has promised, no lower ballot can choose a value that this majority has not reported. */
+      /**
+       * While undecided and `asking` in this ballot, record the report. With reports from a majority, send `Phase2a` to
+       * all acceptors: for each participant, the value of the highest reported ballot, or else *aborted*. No lower
+       * ballot can choose a value that this majority has not reported.
+       */
       Phase1b: (state, { accepted, ballot }, { from }) => {
         if (ballot !== state.ballot || state.decision !== "none" || state.phase === "proposed") return ignore
         const promises = { ...state.promises, [from]: accepted }
@@ -135,7 +145,11 @@ export const paxosCommitLeader = (
           broadcast(acceptors, { _tag: "Phase2a", ballot, values }),
         )
       },
-      /** It commits when all instances have chosen *prepared*, and aborts as soon as one has chosen *aborted*. */
+      /**
+       * While undecided, record the values in `accepts`. One is chosen when a majority has accepted it in one ballot.
+       * Commit when all instances have chosen *prepared*, and abort as soon as one has chosen *aborted*: cancel the
+       * timers, and tell the participants, the other leaders and the client.
+       */
       Phase2b: (state, { ballot, values }, { from }) => {
         const known = state.accepts[from] ?? {}
         const news = Object.entries(values).filter(([name]) => ballot > (known[name]?.ballot ?? -1))
@@ -150,12 +164,20 @@ export const paxosCommitLeader = (
           ? decide(state, "committed")
           : next({ ...state, accepts })
       },
+      /** If undecided, adopt the commit, cancel the timers, and reply to the client. */
       Commit: (state) => state.decision === "none" ? learn(state, "committed") : ignore,
+      /** If undecided, adopt the abort, cancel the timers, and reply to the client. */
       Abort: (state) => state.decision === "none" ? learn(state, "aborted") : ignore,
+      /** If decided, respond with the decision. */
       DecisionRequest: (state, _, { from }) =>
         state.decision === "none" ? ignore : next(state, send(from, announcement(state.decision))),
     },
+    /**
+     * On any timeout, start its next own ballot, if one is left: send `Phase1a` to all acceptors, and keep only the
+     * `ballot` timer, for a further attempt.
+     */
     timers: Object.fromEntries([...watched, "ballot"].map((name) => [name, startBallot])),
+    /** Start its next own ballot, as on a timeout, to find the decision again. */
     restart: startBallot,
     observed: ["ballot", "decision"],
   })

@@ -47,8 +47,14 @@ export const presumedAbortCoordinator = (
       /** The participants that voted yes, and so must acknowledge. */
       commitRecord: Schema.NullOr(Schema.Array(Schema.String)),
     },
-    unforced: { abortRecord: Schema.Boolean, endRecord: Schema.Boolean },
+    unforced: {
+      /** Whether it has aborted. */
+      abortRecord: Schema.Boolean,
+      /** Whether all participants have acknowledged the commit. */
+      endRecord: Schema.Boolean,
+    },
     volatile: {
+      /** Whether it awaits votes, acknowledgements, or nothing. */
       phase: Schema.Literals(["voting", "committing", "forgotten"]),
       /** The participants whose vote or acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
@@ -110,13 +116,29 @@ export const presumedAbortCoordinator = (
       prepared: [],
       patience: maxAnnouncements,
     },
+    /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) =>
       next(state, broadcast(participants, { _tag: "Prepare" }), participants.map((name) => setTimer(name))),
     receive: {
+      /**
+       * If this vote is awaited, add the sender to `prepared`. After the last vote, force `commitRecord`, send `Commit`
+       * to the prepared participants, await and time their acknowledgements, and reply to the client.
+       */
       Yes: (state, _, { from }) =>
         hasNotVoted(state, from) ? counted(state, from, [...state.prepared, from].toSorted()) : ignore,
+      /**
+       * Count the vote as for `Yes`, but leave the sender out of `prepared`. If all participants are read-only, reply
+       * *committed* and forget the transaction, without a log record.
+       */
       ReadOnly: (state, _, { from }) => hasNotVoted(state, from) ? counted(state, from, state.prepared) : ignore,
+      /**
+       * While voting, write `abortRecord`, send `Abort` to the others that are prepared or have not voted, reply to the
+       * client, and forget the transaction.
+       */
       No: (state, _, { from }) => state.phase === "voting" ? abort(state, from) : ignore,
+      /**
+       * While committing, stop awaiting the sender. After the last one, write `endRecord` and forget the transaction.
+       */
       Ack: (state, _, { from }) => {
         if (state.phase !== "committing") return ignore
         const awaited = without(state.awaited, from)
@@ -124,6 +146,9 @@ export const presumedAbortCoordinator = (
           ? next({ ...state, awaited }, cancelTimer(from))
           : next({ ...state, ...forgetting, endRecord: true }, cancelTimer(from))
       },
+      /**
+       * While committing, respond `Commit`. If the transaction is forgotten, presume that it aborted: respond `Abort`.
+       */
       DecisionRequest: (state, _, { from }) => {
         switch (state.phase) {
           case "voting":
@@ -135,7 +160,9 @@ export const presumedAbortCoordinator = (
         }
       },
     },
+    /** If a participant's vote is overdue, abort. If its `Ack` is overdue, resend `Commit` while `patience` lasts. */
     timers: Object.fromEntries(participants.map((name) => [name, onTimeout(name)])),
+    /** With a `commitRecord` but no `endRecord`, announce the commit again. Otherwise forget the transaction. */
     restart: (state) =>
       state.commitRecord !== null && !state.endRecord
         ? announce(state, state.commitRecord)

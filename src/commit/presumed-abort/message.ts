@@ -13,8 +13,9 @@ import { commitmentMessages } from "../message.ts"
  */
 export const PresumedAbortMessage = Schema.TaggedUnion({
   ...commitmentMessages,
-  /** A participant votes. */
+  /** The participant has prepared, and can commit. */
   Yes: {},
+  /** The participant has aborted, or does not know the transaction. */
   No: {},
   /** A participant has made no changes, and leaves the protocol. */
   ReadOnly: {},

@@ -64,9 +64,18 @@ export type PresumedAbortPhase = typeof PresumedAbortPhase.Type
  */
 export const presumedAbortParticipant = (coordinator: string, maxDecisionRequests: Budget = "unbounded") => {
   const participant = machine({
-    durable: { prepareRecord: Schema.Boolean, commitRecord: Schema.Boolean },
-    unforced: { abortRecord: Schema.Boolean },
+    durable: {
+      /** Whether it has voted yes. */
+      prepareRecord: Schema.Boolean,
+      /** Whether it has committed. */
+      commitRecord: Schema.Boolean,
+    },
+    unforced: {
+      /** Whether it has aborted. */
+      abortRecord: Schema.Boolean,
+    },
     volatile: {
+      /** Its progress in the transaction. */
       phase: PresumedAbortPhase,
       /** The remaining decision requests. Reset on recovery. */
       patience: RetriesLeft,
@@ -96,8 +105,13 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
       phase: "working",
       patience: maxDecisionRequests,
     },
+    /** Set the timer, to wait for `Prepare`. */
     start: (state) => next(state, setTimer(coordinator)),
     inputs: {
+      /**
+       * If asked, send the vote. For yes, first force `prepareRecord`, and set the timer. For no, write `abortRecord`
+       * and forget the transaction. For read-only, forget it without a record.
+       */
       vote: due(input({ vote: PresumedAbortVote }, (state, { vote }) => {
         if (state.phase !== "asked") return ignore
         switch (vote) {
@@ -115,6 +129,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
       })),
     },
     receive: {
+      /** If working, become `asked` and cancel the timer. If the transaction is forgotten, respond `No`. */
       Prepare: (state) => {
         switch (state.phase) {
           case "working":
@@ -125,6 +140,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
             return ignore
         }
       },
+      /** If prepared, force `commitRecord`, forget the transaction, and respond `Ack`. If forgotten, only respond. */
       Commit: (state) => {
         switch (state.phase) {
           case "prepared":
@@ -139,9 +155,14 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
             return ignore
         }
       },
+      /** Unless the transaction is forgotten, write `abortRecord` and forget it. Send no acknowledgement. */
       Abort: (state) => state.phase === "forgotten" ? ignore : next(aborted(state), cancelTimer(coordinator)),
     },
     timers: {
+      /**
+       * If prepared, send `DecisionRequest` to the coordinator and set the timer again, while `patience` lasts. If it
+       * has not voted, abort and send `No`.
+       */
       [coordinator]: (state: State) => {
         switch (state.phase) {
           case "prepared":
@@ -153,6 +174,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
         }
       },
     },
+    /** With a logged decision, forget the transaction. With only `prepareRecord`, request the decision. Else abort. */
     restart: (state) => {
       if (state.commitRecord || state.abortRecord) return next({ ...state, phase: "forgotten" })
       return state.prepareRecord ? requestDecision({ ...state, phase: "prepared" }) : next(aborted(state))

@@ -43,8 +43,12 @@ export const threePhaseCoordinator = (
   maxDecisionRequests: Budget = Infinity,
 ) => {
   const coordinator = machine({
-    durable: { decision: Decision },
+    durable: {
+      /** The outcome of the transaction. */
+      decision: Decision,
+    },
     volatile: {
+      /** Whether it awaits votes, acknowledgements, or the others' decision after a crash. */
       phase: Schema.Literals(["voting", "preCommitted", "recovering"]),
       /** The participants whose vote or acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
@@ -88,8 +92,12 @@ export const threePhaseCoordinator = (
   }
   return process({
     initial: { decision: "none", phase: "voting", awaited: participants, decisionRequests: 0 },
+    /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) => next(state, broadcast(participants, { _tag: "Prepare" }), watch),
     receive: {
+      /**
+       * While voting, stop awaiting the sender. After the last vote, send `PreCommit` to all, and await and time each.
+       */
       Yes: (state, _, { from }) => {
         if (state.phase !== "voting" || !state.awaited.includes(from)) return ignore
         const awaited = without(state, from)
@@ -100,20 +108,30 @@ export const threePhaseCoordinator = (
           watch,
         )
       },
+      /** While voting and undecided, log the abort, send `Abort` to all, and reply to the client. */
       No: (state) => state.phase === "voting" && state.decision === "none" ? decide(state, "aborted") : ignore,
+      /**
+       * Stop awaiting the sender. After the last one, log the commit, send `Commit` to all, and reply to the client.
+       */
       Ack: (state, _, { from }) => state.awaited.includes(from) ? acknowledged(state, from) : ignore,
+      /** If recovering and undecided, log the commit, and reply to the client. */
       Commit: (state) => learn(state, "committed"),
+      /** If recovering and undecided, log the abort, and reply to the client. */
       Abort: (state) => learn(state, "aborted"),
+      /** If decided, respond with the decision. */
       DecisionRequest: (state, _, { from }) =>
         state.decision === "none" ? ignore : next(state, send(from, announcement(state.decision))),
     },
     timers: {
+      /** If a participant's vote is overdue, abort. If its `Ack` is overdue, continue as if it had arrived. */
       ...Object.fromEntries(participants.map((name) => [
         name,
         (state: State) => state.phase === "voting" ? decide(state, "aborted") : acknowledged(state, name),
       ])),
+      /** Send `DecisionRequest` to all participants and set the timer again, up to `maxDecisionRequests` times. */
       inquiry: requestDecision,
     },
+    /** Announce a logged decision again. Without one, start `recovering` and ask the participants: never decide. */
     restart: (state) =>
       state.decision === "none"
         ? requestDecision({ ...state, phase: "recovering", awaited: [] })

@@ -13,8 +13,9 @@ import { commitmentMessages } from "../message.ts"
  */
 export const ThreePhaseCommitMessage = Schema.TaggedUnion({
   ...commitmentMessages,
-  /** A participant votes. */
+  /** The participant has prepared, and can commit. */
   Yes: {},
+  /** The participant has aborted. */
   No: {},
   /** All have voted yes. */
   PreCommit: {},

@@ -46,15 +46,22 @@ export const threePhaseParticipant = (
   const nameAt = (position: number) => succession[position] as string
 
   const participant = machine({
-    durable: { vote: Vote, decision: Decision },
+    durable: {
+      /** Its vote. */
+      vote: Vote,
+      /** The outcome of the transaction. */
+      decision: Decision,
+    },
     volatile: {
       /** Whether it has been asked to prepare. */
       asked: Schema.Boolean,
+      /** Whether its leader's last instruction was `PreCommit`. */
       preCommitted: Schema.Boolean,
       /** The current leader, as a position in the order of succession. */
       leader: Schema.Int,
       /** While it leads: the participants whose acknowledgement is outstanding. */
       awaited: Schema.Array(Schema.String),
+      /** Whether it restarted while uncertain. It then takes no part in deciding. */
       recovering: Schema.Boolean,
       /** The number of decision requests since the last recovery. Stays 0 if they are unbounded. */
       decisionRequests: Schema.Int,
@@ -148,25 +155,46 @@ export const threePhaseParticipant = (
       recovering: false,
       decisionRequests: 0,
     },
+    /** Set the coordinator's timer, to wait for `Prepare`. */
     start: (state) => next(state, setTimer(coordinator)),
     receive: {
+      /** If it has neither voted nor decided, set `asked` and cancel the timer. */
       Prepare: (state) =>
         isUndecided(state) && state.vote === "none" && !state.asked
           ? next({ ...state, asked: true }, cancelTimer(coordinator))
           : ignore,
+      /**
+       * If decided, respond with the decision. Ignore the message while `recovering`, or if the sender precedes
+       * `leader`. If it has not voted, abort and say so. Otherwise set `preCommitted`, follow and time the sender, and
+       * respond `Ack`.
+       */
       PreCommit: (state, _, { from }) => move(state, true, from),
+      /** As for `PreCommit`, but clear `preCommitted`. */
       FallBack: (state, _, { from }) => move(state, false, from),
+      /**
+       * Stop awaiting the sender. After the last one, commit if `preCommitted` and abort otherwise, and tell the
+       * successors and the client.
+       */
       Ack: (state, _, { from }) => state.awaited.includes(from) ? acknowledged(state, from) : ignore,
+      /** If undecided, log the commit and cancel the timers. A leader also tells its successors and the client. */
       Commit: (state) => learn(state, "committed"),
+      /** If undecided, log the abort and cancel the timers. A leader also tells its successors and the client. */
       Abort: (state) => learn(state, "aborted"),
+      /**
+       * If decided, respond with the decision. Ignore the message while leading or `recovering`. If it has not voted,
+       * abort and say so. Otherwise lead: send its successors `PreCommit` if `preCommitted` and `FallBack` if not, and
+       * await and time each. Without successors, decide immediately.
+       */
       TakeOver: (state, _, { from }) => {
         if (!isUndecided(state)) return sendDecision(state, from)
         if (isLeading(state) || state.recovering) return ignore
         return state.vote === "yes" ? lead(state) : abortAndNotify(state, from)
       },
+      /** If decided, respond with the decision. */
       DecisionRequest: (state, _, { from }) => sendDecision(state, from),
     },
     inputs: {
+      /** If `asked`, undecided and without a vote, log and send the vote. After a yes, set the timer; else abort. */
       vote: due(input({ yes: [true, false] }, (state, { yes }) => {
         if (!state.asked || state.vote !== "none" || !isUndecided(state)) return ignore
         return yes
@@ -175,12 +203,22 @@ export const threePhaseParticipant = (
       })),
     },
     timers: {
+      /**
+       * If it has not voted, abort. A leader counts the silent successor as acknowledged. Any other moves on to the
+       * next process in the order of succession: it leads if that is itself, and otherwise sends it `TakeOver` and
+       * times it.
+       */
       ...Object.fromEntries(others.map((name) => [name, (state: State) => {
         if (state.vote === "none") return abortUnilaterally(state)
         return isLeading(state) ? acknowledged(state, name) : followNext(state)
       }])),
+      /** Send `DecisionRequest` to all others and set the timer again, up to `maxDecisionRequests` times. */
       inquiry: requestDecision,
     },
+    /**
+     * Announce a logged decision to all others and the client. With only a yes vote, start `recovering` and request the
+     * decision. Otherwise abort.
+     */
     restart: (state) => {
       // The participant may have crashed before announcing its decision.
       if (state.decision !== "none") {

@@ -45,9 +45,12 @@ export const fencedLeaseClient = (
   wholeTicks("the term of a lease", term, 1)
   const maxRequests = atMost("requests", requests)
   const client = machine({
-    /** The number of its lock requests so far. */
-    durable: { requests: Schema.Int },
+    durable: {
+      /** The number of its lock requests so far. */
+      requests: Schema.Int,
+    },
     volatile: {
+      /** Its own view of the lock, which may be out of date. */
       phase: LockPhase,
       /** Its token, or 0 if it has none. */
       token: Schema.Int,
@@ -62,6 +65,10 @@ export const fencedLeaseClient = (
   return process({
     initial: { requests: 0, phase: "idle", token: 0 },
     inputs: {
+      /**
+       * If idle, increment `requests`, send `Acquire` with that number, and wait. Set `end` to `term` ticks now, since
+       * the server's lease may start at any moment.
+       */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.requests >= maxRequests) return ignore
         const request = state.requests + 1
@@ -73,22 +80,31 @@ export const fencedLeaseClient = (
       }),
     },
     receive: {
+      /** If waiting for this request, hold the lock, store `token`, and send `Read` with it to the resource. */
       Granted: (state, { request, token }) =>
         state.phase === "waiting" && request === state.requests
           ? next({ ...state, phase: "holding", token }, send(resource, { _tag: "Read", token }))
           : ignore,
+      /** If waiting for this request, become idle and cancel `end`. */
       Refused: (state, { request }) =>
         state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimer("end")) : ignore,
+      /** If the token is its own, send `Write` with that token and `value + 1` to the resource. */
       Value: (state, { token, value }) =>
         token === state.token ? next(state, send(resource, { _tag: "Write", token, value: value + 1 })) : ignore,
+      /** If the token is its own, send `Release` to the server, drop the token, become idle, and cancel `end`. */
       Written: (state, { token }) =>
         token === state.token
           ? next(idle(state), cancelTimer("end"), send(server, { _tag: "Release", token }))
           : ignore,
+      /** If the token is its own, the lock has a later holder: drop the token, become idle, and cancel `end`. */
       Stale: (state, { token }) => token === state.token ? next(idle(state), cancelTimer("end")) : ignore,
+      /** Do nothing. */
       Released: () => ignore,
     },
-    timers: { end: (state) => next(idle(state)) },
+    timers: {
+      /** Drop the token and become idle. The server's lease expires without a message. */
+      end: (state) => next(idle(state)),
+    },
     observed: ["phase"],
   })
 }

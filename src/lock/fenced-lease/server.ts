@@ -30,6 +30,7 @@ export const fencedLeaseServer = (lease: number) => {
   wholeTicks("a lease", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: {
+      /** The client that holds the lease. */
       owner: Schema.NullOr(Schema.String),
       /** The last token that was issued. */
       token: Schema.Int,
@@ -40,17 +41,29 @@ export const fencedLeaseServer = (lease: number) => {
   return process({
     initial: { owner: null, token: 0 },
     receive: {
+      /**
+       * If there is an `owner`, respond `Refused`. Otherwise make the sender the owner, increment `token`, respond
+       * `Granted` with it, and set `expire` to `lease` ticks.
+       */
       Acquire: (state, { request }, { from }) => {
         if (state.owner !== null) return next(state, send(from, { _tag: "Refused", request }))
         const token = state.token + 1
         return next({ owner: from, token }, send(from, { _tag: "Granted", request, token }), setTimer("expire", lease))
       },
+      /**
+       * If both the sender and the token are the current ones, clear `owner` and cancel `expire`. In any case, respond
+       * `Released`, saying whether they were.
+       */
       Release: (state, { token }, { from }) =>
         state.owner === from && state.token === token
           ? next({ ...state, owner: null }, send(from, { _tag: "Released", wasOwner: true }), cancelTimer("expire"))
           : next(state, send(from, { _tag: "Released", wasOwner: false })),
     },
-    timers: { expire: (state) => next({ ...state, owner: null }) },
+    timers: {
+      /** Clear `owner`, and keep `token`. */
+      expire: (state) => next({ ...state, owner: null }),
+    },
+    /** If there is an `owner`, set `expire` to a whole `lease`, since the elapsed time is unknown. */
     restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
     observed: ["owner", "token"],
   })

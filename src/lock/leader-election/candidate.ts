@@ -73,6 +73,7 @@ export const leaderElectionCandidate = (
   const maxUpdates = atMost("updates", updates)
   const candidate = machine({
     volatile: {
+      /** `holding` while it leads, and otherwise `waiting`. */
       phase: LockPhase,
       /** The latest version of the record that it has seen. */
       version: Schema.Int,
@@ -96,8 +97,14 @@ export const leaderElectionCandidate = (
   const mayUpdate = (state: State) => state.updates < maxUpdates
   return process({
     initial: { phase: "waiting", version: 0, isOver: false, asked: null, updates: 0 },
+    /** Send `Get`, and set `retry` to `timeout`. */
     start: (state) => next(state, poll),
     receive: {
+      /**
+       * Ignore an older version; for a newer one, clear `isOver` and set `over` to `duration`. If the record has no
+       * leader, names this candidate or has expired, send `Update` for this version, with a timeout. Otherwise poll
+       * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `judgedBy`.
+       */
       Record: (state, { leader, stamp, version }, context) => {
         // A stale response: the candidate has already seen a newer version.
         if (version < state.version) return ignore
@@ -115,6 +122,10 @@ export const leaderElectionCandidate = (
           )
           : next(seen, restartExpiry, scheduleRetry)
       },
+      /**
+       * If this is the version that it `asked` for, lead. Set `over` to `duration`, `deadline` to
+       * `retryPeriod + renewDeadline`, and `retry` to `retryPeriod`.
+       */
       Updated: (state, { version }) =>
         state.asked === version
           ? next(
@@ -124,14 +135,18 @@ export const leaderElectionCandidate = (
             scheduleRetry,
           )
           : ignore,
+      /** Poll again after `retryPeriod`. */
       Conflict: (state) => next(state, scheduleRetry),
     },
     timers: {
+      /** Send `Get`, and set `retry` to `timeout`. */
       retry: (state) => next(state, poll),
+      /** Set `isOver`: the record has been unchanged for a whole lease. */
       over: (state) => next({ ...state, isOver: true }),
+      /** Stop leading: the lease was not renewed in time. */
       deadline: (state) => next({ ...state, phase: "waiting" }),
     },
-    // It ignores responses to requests from before the crash.
+    /** Poll as at the start. Confirmations of updates from before the crash are not awaited. */
     restart: (state) => next(state, poll),
     exhausted: (state) => state.phase !== "holding" && !mayUpdate(state),
     observed: ["phase"],

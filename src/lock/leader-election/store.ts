@@ -24,14 +24,26 @@ import { LeaderElectionMessage } from "./message.ts"
  */
 export const leaderElectionStore = () => {
   const { next, process, send } = machine({
-    durable: { owner: Schema.NullOr(Schema.String), version: Schema.Int, stamp: Schema.Int },
+    durable: {
+      /** The candidate that updated the record last. */
+      owner: Schema.NullOr(Schema.String),
+      /** The number of updates. */
+      version: Schema.Int,
+      /** The owner's clock reading at its update. */
+      stamp: Schema.Int,
+    },
     messages: LeaderElectionMessage,
   })
   return process({
     initial: { owner: null, version: 0, stamp: 0 },
     receive: {
+      /** Respond with the `Record`. */
       Get: (state, _, { from }) =>
         next(state, send(from, { _tag: "Record", leader: state.owner, version: state.version, stamp: state.stamp })),
+      /**
+       * If `version` is current, make the sender the `owner`, store `stamp`, increment `version`, and respond
+       * `Updated`. Otherwise respond `Conflict`.
+       */
       Update: (state, { stamp, version }, { from }) =>
         version === state.version
           ? next({ owner: from, version: version + 1, stamp }, send(from, { _tag: "Updated", version: version + 1 }))

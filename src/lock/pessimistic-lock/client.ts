@@ -50,9 +50,12 @@ export const pessimisticLockClient = (
   const requests = atMost("requests", limits.requests)
   const extensions = atMost("extensions", limits.extensions)
   const client = machine({
-    /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
-    durable: { requests: Schema.Int },
+    durable: {
+      /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
+      requests: Schema.Int,
+    },
     volatile: {
+      /** Its own view of the lock, which may be out of date. */
       phase: LockPhase,
       /** The extension that its current lease comes from, or 0 for the original lease. */
       extension: Schema.Int,
@@ -74,11 +77,12 @@ export const pessimisticLockClient = (
    */
   const releaseLock = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
-  // Either timer ends the hold: if the term of an unconfirmed extension has ended, so has the earlier, current term.
+  /** Become idle and cancel both timers. If the term of an unconfirmed extension has ended, so has the current one. */
   const onTermEnd = (state: State) => next(idle(state), cancelTimers)
   return process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
     inputs: {
+      /** If idle, increment `requests`, send `Acquire` with that number, and set `even` to `term` ticks. */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.requests >= requests) return ignore
         const request = state.requests + 1
@@ -88,6 +92,7 @@ export const pessimisticLockClient = (
           setTimer("even", term),
         )
       }),
+      /** If holding with no extension pending, increment `asked`, send `Extend`, and set the other timer to `term`. */
       extend: input((state) => {
         const { asked, extension, phase, requests: request } = state
         if (phase !== "holding" || asked > extension || asked >= extensions) return ignore
@@ -97,23 +102,32 @@ export const pessimisticLockClient = (
           setTimer(timerOf(asked + 1), term),
         )
       }),
+      /** If holding, become idle, cancel both timers, and send `Release`. */
       release: due(input((state) => state.phase === "holding" ? releaseLock(state) : ignore)),
     },
     receive: {
+      /** If waiting for this request, hold the lock. If the term has already ended, release it instead. */
       Granted: (state, { request }, { isDue }) => {
         if (state.phase !== "waiting" || request !== state.requests) return ignore
         return isDue?.("even") ? releaseLock(state) : next({ ...state, phase: "holding" })
       },
+      /** If waiting for this request, become idle and cancel both timers. */
       Refused: (state, { request }) =>
         state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
+      /**
+       * If holding under this request and the extension is new, adopt it and cancel the previous term's timer. If the
+       * new term has already ended, release the lock instead.
+       */
       Extended: (state, { extension, request }, { isDue }) => {
         if (state.phase !== "holding" || request !== state.requests || extension <= state.extension) return ignore
         return isDue?.(timerOf(extension))
           ? releaseLock(state)
           : next({ ...state, extension }, cancelTimer(timerOf(state.extension)))
       },
+      /** If holding under this request, become idle and cancel both timers. */
       NotOwner: (state, { request }) =>
         state.phase === "holding" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
+      /** Do nothing. */
       Released: () => ignore,
     },
     timers: { even: onTermEnd, odd: onTermEnd },

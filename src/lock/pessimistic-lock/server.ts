@@ -33,6 +33,7 @@ export const pessimisticLockServer = (lease: number) => {
   wholeTicks("a lease", lease, 1)
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: {
+      /** The client that holds the lease. */
       owner: Schema.NullOr(Schema.String),
       /** The owner's request number, which completes the owner token. */
       request: Schema.Int,
@@ -44,6 +45,10 @@ export const pessimisticLockServer = (lease: number) => {
   return process({
     initial: free,
     receive: {
+      /**
+       * If the lock is free, store the sender and its request, respond `Granted`, and set `expire` to `lease` ticks.
+       * Otherwise respond `Granted` to a duplicate of the owner's request, and `Refused` to any other.
+       */
       Acquire: (state, { request }, { from }) => {
         if (state.owner === null) {
           return next({ owner: from, request }, send(from, { _tag: "Granted", request }), setTimer("expire", lease))
@@ -52,16 +57,25 @@ export const pessimisticLockServer = (lease: number) => {
         const isOwner = state.owner === from && state.request === request
         return next(state, send(from, { _tag: isOwner ? "Granted" : "Refused", request }))
       },
+      /** If the sender and request are the owner's, restart `expire` and respond `Extended`; otherwise `NotOwner`. */
       Extend: (state, { extension, request }, { from }) =>
         state.owner === from && state.request === request
           ? next(state, send(from, { _tag: "Extended", request, extension }), setTimer("expire", lease))
           : next(state, send(from, { _tag: "NotOwner", request })),
+      /**
+       * If the sender and request are the owner's, free the lock, cancel `expire`, and respond `Released`; otherwise
+       * `NotOwner`.
+       */
       Release: (state, { request }, { from }) =>
         state.owner === from && state.request === request
           ? next(free, send(from, { _tag: "Released", request }), cancelTimer("expire"))
           : next(state, send(from, { _tag: "NotOwner", request })),
     },
-    timers: { expire: () => next(free) },
+    timers: {
+      /** Free the lock. */
+      expire: () => next(free),
+    },
+    /** If there is an `owner`, set `expire` to a whole `lease`, since the elapsed time is unknown. */
     restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
     observed: ["owner"],
   })

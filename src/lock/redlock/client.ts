@@ -51,12 +51,16 @@ export const redlockClient = (
   wholeTicks("the timeout of a node", timeout, 0)
   const maxRequests = atMost("requests", requests)
   const client = machine({
-    /** The number of its lock requests so far. */
-    durable: { requests: Schema.Int },
+    durable: {
+      /** The number of its lock requests so far. */
+      requests: Schema.Int,
+    },
     volatile: {
+      /** Its own view of the lock, which may be out of date. */
       phase: LockPhase,
-      /** The number of nodes that it has contacted, and of those that granted the key. */
+      /** The number of nodes that it has contacted. */
       asked: Schema.Int,
+      /** The number of nodes that granted the key. */
       granted: Schema.Int,
     },
     messages: RedlockMessage,
@@ -88,14 +92,20 @@ export const redlockClient = (
   return process({
     initial: { requests: 0, phase: "idle", asked: 0, granted: 0 },
     inputs: {
+      /** If idle, increment `requests`, and set `end` to `term` ticks. Send `Set` to the first node, and set `next`. */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.requests >= maxRequests) return ignore
         const asking = tryNextNode({ ...state, requests: state.requests + 1, phase: "waiting" })
         return andThen(asking, (after) => next(after, setTimer("end", term)))
       }),
+      /** If holding, send `Del` to every node that it contacted, cancel the timers, and become idle. */
       release: due(input((state) => state.phase === "holding" ? releaseKeys(state) : ignore)),
     },
     receive: {
+      /**
+       * If this is the awaited response, increment `granted`. Below the quorum, try the next node. At the quorum, hold
+       * the lock, unless the term has already ended: then release the keys.
+       */
       Ok: (state, { request }, { from, isDue }) => {
         if (!isAwaited(state, request, from)) return ignore
         const after = { ...state, granted: state.granted + 1 }
@@ -103,11 +113,14 @@ export const redlockClient = (
         // After a pause, the response can arrive before an overdue timer fires.
         return isDue?.("end") ? releaseKeys(after) : next({ ...after, phase: "holding" }, cancelTimer("next"))
       },
+      /** If this is the awaited response, try the next node, or release the keys if no quorum is possible any more. */
       Nil: (state, { request }, { from }) => isAwaited(state, request, from) ? skipNode(state) : ignore,
     },
     // The keys of a client that has held the lock expire automatically.
     timers: {
+      /** Become idle. If it was still waiting, release the keys. */
       end: (state) => state.phase === "waiting" ? releaseKeys(state) : next(idle(state)),
+      /** Treat the silent node as if it had responded `Nil`. */
       next: skipNode,
     },
     observed: ["phase"],

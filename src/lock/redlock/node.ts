@@ -39,7 +39,12 @@ export type RedlockPersistence = "disk" | "delayedRestart" | "memory"
  */
 export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
   wholeTicks("a lease", lease, 1)
-  const key = { owner: Schema.NullOr(Schema.String), request: Schema.Int }
+  const key = {
+    /** The client that set the key. The key is durable only if `persistence` is `disk`. */
+    owner: Schema.NullOr(Schema.String),
+    /** The owner's request number, which completes the key's value. */
+    request: Schema.Int,
+  }
   const { cancelTimer, next, process, send, setTimer } = machine({
     durable: persistence === "disk" ? key : {} as typeof key,
     volatile: {
@@ -54,21 +59,29 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
   return process({
     initial: { ...free, silent: false },
     receive: {
+      /**
+       * Ignore the request while `silent`. If the key is free, store the sender and its request, respond `Ok`, and set
+       * `expire` to `lease` ticks. Otherwise respond `Nil`.
+       */
       Set: (state, { request }, { from }) => {
         if (state.silent) return ignore
         return state.owner === null
           ? next({ ...state, owner: from, request }, send(from, { _tag: "Ok", request }), setTimer("expire", lease))
           : next(state, send(from, { _tag: "Nil", request }))
       },
+      /** If the sender and request are the owner's, delete the key and cancel `expire`. */
       Del: (state, { request }, { from }) =>
         state.owner === from && state.request === request
           ? next({ ...state, ...free }, cancelTimer("expire"))
           : ignore,
     },
     timers: {
+      /** Delete the key. */
       expire: (state) => next({ ...state, ...free }),
+      /** Clear `silent`. */
       rejoin: (state) => next({ ...state, silent: false }),
     },
+    /** With `delayedRestart`, stay `silent` for one `lease`. If the key survived on disk, give it a whole lease. */
     restart: (state) => {
       if (persistence === "delayedRestart") return next({ ...state, silent: true }, setTimer("rejoin", lease))
       return state.owner === null ? next(state) : next(state, setTimer("expire", lease))

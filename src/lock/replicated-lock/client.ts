@@ -34,6 +34,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
   const maxRequests = atMost("requests", requests)
   const client = machine({
     volatile: {
+      /** Its own view of the lock, which may be out of date. */
       phase: LockPhase,
       /** The number of its requests so far. */
       requests: Schema.Int,
@@ -53,11 +54,15 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
   const isAwaited = (state: State, from: string) => state.phase === "waiting" && from === serverOf(state)
   return process({
     initial: { phase: "idle", requests: 0, failedOver: false },
+    /** Set the timer that suspects the primary. */
     start: (state) => next(state, setTimer(primary)),
-    // The client may still own the lock, so it releases it. It makes no further request, because it could mistake a
-    // response from before the crash for a new one.
+    /**
+     * Send `Release` to the primary and time it, since the client may still own the lock. Make no further request,
+     * because a response from before the crash could be mistaken for a new one.
+     */
     restart: (state) => next({ ...state, phase: "releasing" }, setTimer(primary), send(primary, { _tag: "Release" })),
     inputs: {
+      /** If idle, send `Acquire` to its current server, and wait. */
       acquire: input((state) =>
         state.phase === "idle" && state.requests < maxRequests
           ? next(
@@ -66,6 +71,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
           )
           : ignore
       ),
+      /** If holding, send `Release` to its current server, and become idle. */
       release: due(input((state) =>
         state.phase === "holding"
           ? next({ ...state, phase: "idle" }, send(serverOf(state), { _tag: "Release" }))
@@ -73,10 +79,13 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
       )),
     },
     receive: {
+      /** If waiting and the sender is its current server, hold the lock. */
       Granted: (state, _, { from }) => isAwaited(state, from) ? next({ ...state, phase: "holding" }) : ignore,
+      /** If waiting and the sender is its current server, become idle. */
       Refused: (state, _, { from }) => isAwaited(state, from) ? next({ ...state, phase: "idle" }) : ignore,
     },
     timers: {
+      /** Suspect the primary, and use the replica. Send it `Acquire` if waiting, nothing if holding, else `Release`. */
       [primary]: (state) => {
         const failedOver = { ...state, failedOver: true }
         if (state.phase === "holding") return next(failedOver)

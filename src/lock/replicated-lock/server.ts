@@ -63,19 +63,27 @@ export const replicatedLockServer = (
   const waits = isPrimary && answers === "afterCopy"
   type Copied = Pick<State, "owner">
   const primary = {
+    /** At the primary, with `afterCopy`: send `Granted` to the owner that the replica has stored. */
     Copied: (state: State, { owner }: Copied) =>
       waits && owner !== null ? next(state, send(owner, { _tag: "Granted" })) : ignore,
   }
   const replica = {
+    /** At the replica, unless it `serves`: store the owner, and respond `Copied`. */
     Copy: (state: State, { owner }: Copied) =>
       state.serves ? ignore : next({ ...state, owner }, send(other, { _tag: "Copied", owner })),
   }
   return process({
     initial: { owner: null, serves: isPrimary },
+    /** The replica sets the timer that suspects the primary. */
     start: (state) => next(state, isPrimary ? [] : setTimer(other)),
-    // The crash lost the owner of the lock, so the server neither serves nor takes over.
+    /** Neither serve nor take over, since the crash lost the owner of the lock. */
     restart: (state) => next({ ...state, serves: false }),
     receive: {
+      /**
+       * Wait until it `serves`. If another client is the `owner`, respond `Refused`. Otherwise make the sender the
+       * owner, and respond `Granted`. The primary also sends `Copy`, and with `afterCopy` leaves the response to
+       * `Copied`.
+       */
       Acquire: (state, _, { from }) => {
         if (!state.serves) return defer
         // The requester may already be the owner: the primary may have replicated the grant, and then failed before
@@ -84,12 +92,16 @@ export const replicatedLockServer = (
           ? next({ ...state, owner: from }, copy(from), waits ? [] : send(from, { _tag: "Granted" }))
           : next(state, send(from, { _tag: "Refused" }))
       },
+      /** Wait until it `serves`. If the sender is the `owner`, free the lock; the primary also sends `Copy`. */
       Release: (state, _, { from }) => {
         if (!state.serves) return defer
         return state.owner === from ? next({ ...state, owner: null }, copy(null)) : next(state)
       },
       ...(isPrimary ? primary : replica),
     },
-    timers: isPrimary ? {} : { [other]: (state) => next({ ...state, serves: true }) },
+    timers: isPrimary ? {} : {
+      /** The replica suspects the primary, and starts serving. */
+      [other]: (state) => next({ ...state, serves: true }),
+    },
   })
 }

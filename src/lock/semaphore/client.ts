@@ -34,15 +34,21 @@ import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 export const sharedLockClient = (server: string, mode: SharedLockMode, term: number, requests: number) => {
   wholeTicks("the term of a lease", term, 1)
   const { cancelTimer, due, input, next, process, send, setTimer } = machine({
-    // Durable, so that a restarted client cannot mistake the grant of an earlier request for that of a new one.
-    durable: { request: Schema.Int },
-    volatile: { phase: LockPhase },
+    durable: {
+      /** Its latest request. Durable, so that after a restart it cannot mistake an earlier grant for a new one. */
+      request: Schema.Int,
+    },
+    volatile: {
+      /** Its own view of the lock, which may be out of date. */
+      phase: LockPhase,
+    },
     messages: SharedLockMessage,
     timers: ["term"],
   })
   return process({
     initial: { phase: "idle", request: 0 },
     inputs: {
+      /** If idle, increment `request`, send `Acquire` with it and its mode, and wait. */
       acquire: input(({ phase, request }) =>
         phase === "idle" && request < requests
           ? next(
@@ -51,6 +57,7 @@ export const sharedLockClient = (server: string, mode: SharedLockMode, term: num
           )
           : ignore
       ),
+      /** If holding, become idle, cancel the timer, and send `Release`. */
       release: due(input((state) =>
         state.phase === "holding"
           ? next(
@@ -62,12 +69,16 @@ export const sharedLockClient = (server: string, mode: SharedLockMode, term: num
       )),
     },
     receive: {
+      /** If waiting for this request, hold the lock, and set the timer to `term` ticks. */
       Granted: (state, { request }) =>
         state.phase === "waiting" && request === state.request
           ? next({ ...state, phase: "holding" }, setTimer("term", term))
           : ignore,
     },
-    timers: { term: (state) => next({ ...state, phase: "idle" }) },
+    timers: {
+      /** Become idle. The server's lease expires without a message. */
+      term: (state) => next({ ...state, phase: "idle" }),
+    },
     observed: ["phase"],
   })
 }

@@ -24,8 +24,10 @@ export type SharedLockMode = typeof SharedLockMode.Type
  * @category Shared locks
  */
 export const SharedLockMessage = Schema.TaggedUnion({
+  /** A client requests a lease. */
   Acquire: { request: Schema.Int, mode: SharedLockMode },
   /** The lease of this request has started. */
   Granted: { request: Schema.Int },
+  /** A client ends its lease. */
   Release: { request: Schema.Int },
 })

@@ -75,6 +75,11 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
   return process({
     initial: { held: [], queue: [] },
     receive: {
+      /**
+       * Unless a later request of the sender is held or queued, drop its earlier one, and append this one to `queue`.
+       * Then, while it `admits` the head of the queue, move that to `held`, send `Granted`, and set the client's timer
+       * to `lease` ticks.
+       */
       Acquire: (state, { mode, request }, { from }) => {
         // A request from before a crash of the client may arrive after a later one.
         const isStale = [...state.held, ...state.queue].some((one) => one.client === from && one.request > request)
@@ -84,14 +89,18 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
         const queue = [...others, { client: from, request, mode }]
         return andThen(next({ ...ended(state, from), queue }, cancelTimer(from)), grant)
       },
+      /** If this request is `held`, end its lease, cancel its timer, and grant from the head of `queue`. */
       Release: (state, { request }, { from }) => {
         if (!state.held.some((one) => one.client === from && one.request === request)) return ignore
         return andThen(next(ended(state, from), cancelTimer(from)), grant)
       },
     },
+    /** End the client's lease, and grant from the head of `queue`. */
     timers: Object.fromEntries(clients.map((name) => [name, (state: State) => grant(ended(state, name))])),
-    // The elapsed time of each lease is lost, so it restarts. The crash may also have lost its grant, and a waiting
-    // client does not retry, so the grant is resent.
+    /**
+     * Restart the timer of each lease, since its elapsed time is lost. Resend its `Granted`, since the crash may have
+     * lost it, and a waiting client does not retry.
+     */
     restart: (state) =>
       next(
         state,

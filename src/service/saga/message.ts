@@ -18,7 +18,9 @@ const about = {
  * @category Sagas
  */
 export const SagaMessage = Schema.TaggedUnion({
+  /** Requests a step. */
   DoStep: about,
+  /** Requests a step's compensation. */
   UndoStep: about,
   /** The step was executed, now or earlier. */
   StepDone: about,

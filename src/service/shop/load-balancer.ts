@@ -19,6 +19,7 @@ import { KeyedMessage } from "../idempotency-key.ts"
  * @category Shop
  */
 export const RoutedMessage = Schema.TaggedUnion({
+  /** A client's request, forwarded by the balancer. */
   Routed: { client: Schema.String, key: Schema.String, request: Schema.Json },
   /** A server tells the balancer that it has finished a request. */
   Finished: { client: Schema.String, key: Schema.String },
@@ -82,8 +83,14 @@ export const loadBalancer = (
   wholeTicks("recoverAfter", recoverAfter, 1)
   // Without recovery the balancer has nothing to persist, so it may restart with an empty disk.
   const router = machine({
-    durable: (maxRecoveries === 0 ? {} : { unfinished }) as { readonly unfinished: typeof unfinished },
-    volatile: { balancing: balancer.state as Schema.Schema<any> as Schema.Top },
+    durable: (maxRecoveries === 0 ? {} : {
+      /** With recovery, the requests that no server has reported as finished. */
+      unfinished,
+    }) as { readonly unfinished: typeof unfinished },
+    volatile: {
+      /** The state of the balancing algorithm. */
+      balancing: balancer.state as Schema.Schema<any> as Schema.Top,
+    },
     messages: Schema.Union([KeyedMessage, RoutedMessage]),
     timers: maxRecoveries === 0 ? [] : ["recover"],
   })
@@ -111,6 +118,10 @@ export const loadBalancer = (
   return process({
     initial: { balancing: balancer.start(candidates), ...maxRecoveries > 0 && { unfinished: [] } },
     receive: {
+      /**
+       * Send `Routed` to the server that the algorithm chooses. With recovery, add a new request to `unfinished`, and
+       * set `recover` if it is the only one.
+       */
       KeyedRequest: (state, { key, request }, { from: client }) => {
         const { backend: server, state: balancing } = balancer.choose(state.balancing, { key, candidates }, null)
         if (server === null) return next({ ...state, balancing })
@@ -127,13 +138,17 @@ export const loadBalancer = (
         )
       },
       ...maxRecoveries > 0 && {
+        /** Remove the request from `unfinished`. After the last one, cancel `recover`. */
         Finished: (state, { client, key }) => {
           const unfinished = (state.unfinished ?? []).filter((open) => open.client !== client || open.key !== key)
           return next({ ...state, unfinished }, unfinished.length === 0 ? cancelTimer("recover") : [])
         },
       },
     },
-    ...maxRecoveries > 0 && { restart: watch },
+    ...maxRecoveries > 0 && {
+      /** Set `recover` if any request is `unfinished`. */
+      restart: watch,
+    },
     timers: (maxRecoveries === 0 ? {} : { recover }) as { readonly recover: typeof recover },
   })
 }

@@ -172,6 +172,10 @@ export const orderTaking = (
   return process({
     initial: { working: null, told: {} },
     receive: {
+      /**
+       * If the order is finished, report its result again. Ignore a duplicate of the order in progress, and let any
+       * other wait. When free, start by reading the item's stock.
+       */
       Routed: (state, { client, key, request }) => {
         const id = idOf({ client, key })
         if (Object.hasOwn(state.told, id)) return next(state, report({ client, key }, state.told[id]!))
@@ -180,6 +184,11 @@ export const orderTaking = (
       },
     },
     inputs: {
+      /**
+       * On a store's result, start the next step: by default reserve the goods, reserve the money, and commit each.
+       * Reject the order if a reservation fails, after releasing any reserved goods. Repeat a step whose session
+       * expired. At the end, store the result, and report it to the client and any balancer.
+       */
       answered: input({ result: [true, false] as ReadonlyArray<boolean | Stock> }, (state, { result }) => {
         const { working } = state
         if (working === null) return ignore
