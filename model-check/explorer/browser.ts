@@ -53,6 +53,9 @@ const lines = (texts: ReadonlyArray<string>): ReadonlyArray<Element> => texts.ma
 /** Milliseconds without a response before a notice is shown. */
 const SLOW_RESPONSE_MILLISECONDS = 5_000
 
+/** The time for which autoplay shows each state. */
+const PLAY_MILLISECONDS = 900
+
 /** The details of a step: its event or its changes, and the properties that it would newly violate. */
 const stepDetails = ({ changes, says, sentence, violates }: StepDescription, violated: ReadonlySet<string>): Element =>
   element(
@@ -91,16 +94,32 @@ const changed = ({ isChanged }: Pick<Cell, "isChanged">): object => isChanged ? 
 const breakable = (name: string): ReadonlyArray<Element | string> =>
   name.split(/(?<=\.)/).flatMap((piece) => [piece, element("wbr")])
 
+/** The entries of a log, as a row of cells. */
+const entries = (items: ReadonlyArray<Cell>): Element =>
+  element("ol", { class: "entries" }, ...items.map((item) => element("li", changed(item), item.text)))
+
 /** A field is one row. A list has a row for its name, and its entries below at full width. */
 const fieldRows = ({ items, name, text, ...cell }: Field): ReadonlyArray<Element> => {
   const head = element("th", { scope: "row", colspan: items === undefined ? 1 : 2 }, ...breakable(name))
   if (items === undefined) return [element("tr", changed(cell), head, element("td", {}, text))]
-  const entries = element("ol", {}, ...items.map((item) => element("li", changed(item), item.text)))
-  return [element("tr", changed(cell), head), element("tr", {}, element("td", { colspan: 2 }, entries))]
+  return [element("tr", changed(cell), head), element("tr", {}, element("td", { colspan: 2 }, entries(items)))]
 }
 
 const stateTable = ({ fields, title }: StateTable): Element =>
   element("table", {}, element("caption", {}, title), ...fields.flatMap(fieldRows))
+
+/** A row per process, and a column per field. */
+const summaryTable = (summary: ReadonlyArray<StateTable>): Element => {
+  const cell = (field: Field): Element =>
+    field.items === undefined ? element("td", changed(field), field.text) : element("td", {}, entries(field.items))
+  const head = (text: string, scope: string): Element => text === "" ? element("td") : element("th", { scope }, text)
+  return element(
+    "table",
+    {},
+    element("tr", {}, element("td"), ...(summary[0]?.fields ?? []).map(({ name }) => head(name, "col"))),
+    ...summary.map(({ fields, title }) => element("tr", {}, head(title, "row"), ...fields.map(cell))),
+  )
+}
 
 /** Matches a state line with a simple value: a variable, or the first field of a process's local state. */
 const SIMPLE = /^(?:state\.(?=\w+ = ))?([\w.]+) = (?:\{(\w+): )?(\w+)(?:$|[,}])/
@@ -192,7 +211,36 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
   /** The properties that are violated in the current state. */
   let violated: ReadonlySet<string> = new Set()
 
+  /** Autoplay replays the undone steps, or takes random ones. */
+  let playing: "path" | "random" | undefined
+  let playTimer: ReturnType<typeof setTimeout> | undefined
+
+  const setPlaying = (mode: typeof playing): void => {
+    clearTimeout(playTimer)
+    playing = mode
+    part("play").textContent = mode === undefined ? "Play" : "Pause"
+  }
+  /** Autoplay's steps replace each other in the browser's history. */
+  const playTo = (to: Path, later: Path): void => {
+    history.replaceState(null, "", `#/${to.join("/")}`)
+    void look(to, later)
+  }
+  /** Schedules autoplay's next step. It stops at the end of the path, and a random run stops at a violation. */
+  const playOn = ({ lost, next }: Scene): void => {
+    const steps = violated.size > 0 ? [] : next.filter(({ changes, isFault }) => !isFault && changes.length > 0)
+    const step = playing === "path" ? undone[0] : steps[Math.floor(Math.random() * steps.length)]?.name
+    if (step === undefined || lost !== undefined) setPlaying(undefined)
+    else playTimer = setTimeout(() => playTo([...way, step], undone.slice(1)), PLAY_MILLISECONDS)
+  }
+  const togglePlay = (): void => {
+    if (playing !== undefined) return setPlaying(undefined)
+    const isAtEnd = undone.length === 0
+    go(isAtEnd ? [] : way, isAtEnd ? way : undone)
+    setPlaying(isAtEnd && way.length === 0 ? "random" : "path")
+  }
+
   const go = (to: Path, later: Path = [], forever?: string): void => {
+    setPlaying(undefined)
     history.pushState(null, "", `#/${to.join("/")}`)
     void look(to, later, forever)
   }
@@ -233,6 +281,7 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
     clearTimeout(slowTimer)
   }
   const find = (wanted: SearchGoal): void => {
+    setPlaying(undefined)
     showNotices(["Searching for up to 20 seconds. Any other action cancels the search."])
     void handleLatest(ask({ way, wanted }), (found) => {
       if ("none" in found) showNotices([found.none])
@@ -320,7 +369,7 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
   }
 
   const show = (scene: Scene, later: Path, forever?: string): void => {
-    const { claims, lost, model, near, next, reached, state, steps, story, tables, test } = scene
+    const { claims, lost, model, near, next, reached, state, steps, story, summary, tables, test } = scene
     const hadFocus = part("next").contains(document.activeElement)
     way = reached
     undone = [...lost?.steps ?? [], ...later]
@@ -332,6 +381,8 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
     showNext(scene)
     showPath(scene)
     showProperties(scene)
+    part("summary").replaceChildren(...summary.length === 0 ? [] : [summaryTable(summary)])
+    part("variables").open ||= summary.length === 0
     part("state").replaceChildren(...tables.map(stateTable))
     part("wanted").placeholder = example(state)
     const says = new Map(next.map(({ name, says, sentence }) => [name, sentence ?? says]))
@@ -348,6 +399,7 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
     part("back").disabled = way.length === 0
     part("forward").disabled = undone.length === 0
     if (hadFocus) document.querySelector(".choice")?.focus({ preventScroll: true })
+    if (playing !== undefined) playOn(scene)
   }
 
   /** Moves the focus to the previous or next choice. */
@@ -375,6 +427,7 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
   })
   part("back").addEventListener("click", back)
   part("forward").addEventListener("click", forward)
+  part("play").addEventListener("click", togglePlay)
   part("find").addEventListener("submit", (event: any) => {
     event.preventDefault()
     const expression = part("wanted").value || part("wanted").placeholder
@@ -383,7 +436,10 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
   // Put the starting path in the URL, so that it survives a reload.
   const isBeginning = location.hash === ""
   if (isBeginning) history.replaceState(null, "", `#/${begins.way.join("/")}`)
-  const again = (): void => void look(pathInUrl())
+  const again = (): void => {
+    setPlaying(undefined)
+    void look(pathInUrl())
+  }
   addEventListener("popstate", again)
   void look(pathInUrl(), [], isBeginning ? begins.forever : undefined)
   return again

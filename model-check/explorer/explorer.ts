@@ -38,6 +38,7 @@ import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
 import { PropertyEvaluator } from "./property-evaluator.ts"
+import { stateSummary } from "./state-summary.ts"
 import { type StateTable, stateTables } from "./state-tables.ts"
 import { orderedInRounds } from "./story-order.ts"
 
@@ -83,6 +84,8 @@ export interface Scene {
   readonly state: ReadonlyArray<string>
   /** The state, a table for each process. */
   readonly tables: ReadonlyArray<StateTable>
+  /** The few fields of each process that the specification page names. Empty without a page. */
+  readonly summary: ReadonlyArray<StateTable>
   /** The headline and the cause of the configuration's failure scenario on its specification page. */
   readonly story?: { readonly title: string; readonly why: string }
   /** The earlier step that reached the same state, if any; 0 is the initial state. */
@@ -207,14 +210,16 @@ export class Explorer {
     const reached = lost === undefined ? way : way.slice(0, way.length - lost.steps.length)
     const trace = this.#compiled.trace(this.#compiled.initial(initial), taken.map(({ step }) => step))
     const [plain, story] = [this.#compiled.plain(state), this.#narrated && storyOf(this.#narrated)]
+    const [diagram, before] = [spaceTimeOf(this.#model, trace, this.#narration), trace.steps.at(-2)?.state]
     const known = {
       model: this.#model.name,
       reached,
       steps: taken.length,
-      trace: traceMarkup(spaceTimeOf(this.#model, trace, this.#narration)),
+      trace: traceMarkup(diagram),
       ...(lost !== undefined && { lost }),
       state: stateLines(this.#model, plain),
-      tables: stateTables(this.#model, plain, trace.steps.at(-2)?.state),
+      tables: stateTables(this.#model, plain, before),
+      summary: stateSummary(this.#narration.state, diagram.lanes, plain, before),
       ...(story !== undefined && { story: { title: story.title, why: story.why } }),
       ...(again >= 0 && { again }),
       isOutside: !this.#properties.isWithin(state),

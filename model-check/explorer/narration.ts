@@ -27,14 +27,16 @@ const orElse = <A extends ReadonlyArray<unknown>, R>(narrate: (...given: A) => R
   }
 }
 
-/** The page's sentences, labels and lanes. A step for which the page has no sentence is described generically. */
+/** The page's sentences, labels, lanes and fields. A step for which it has no sentence is described generically. */
 export const narration = (narrated: Narrated, { processes }: Model<any>): Narration => {
   const merged = { ...narrated.page, ...storyOf(narrated)?.telling }
-  const { label, lanes, look, parties, says } = orElse(narrationOf, {})(merged, processes)
+  const { label, lanes, look, parties, says, state } = orElse(narrationOf, {})(merged, processes)
   return {
     ...says !== undefined && { says: orElse(says, undefined) },
     ...label !== undefined && { label },
     ...look !== undefined && { look: orElse(look, "free") },
+    ...state !== undefined &&
+      { state: Object.fromEntries(Object.entries(state).map(([name, valueIn]) => [name, orElse(valueIn, "?")])) },
     ...lanes !== undefined && { lanes },
     ...parties !== undefined && {
       parties: { names: orElse(parties.names, []), concerned: orElse(parties.concerned, []) },

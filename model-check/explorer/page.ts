@@ -31,8 +31,10 @@ small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: a
 #state table { border-collapse: collapse; width: 100%; font-size: .8rem; line-height: 1.3 } #state caption { text-align: left; font-weight: 650; font-size: .9rem; padding: .2rem .4rem; background: var(--stone) }
 #state th, #state td { text-align: left; vertical-align: top; padding: .15rem .4rem; border-bottom: 1px solid var(--line) } #state th { font-weight: 400; width: 1% } #state td { font-family: ui-monospace, monospace; overflow-wrap: anywhere }
 #state table:last-child th { white-space: nowrap } #state table:last-child wbr { display: none }
-#state .changed { background: var(--now); font-weight: 650 }
-#state tr:has(ol) > td { padding-inline: 0 } #state ol { margin: 0; padding: 0; list-style: none; counter-reset: entry } #state li { counter-increment: entry; padding: .1rem .3rem .1rem 1.5rem; text-indent: -1.2rem; border: 1px solid var(--line); margin-top: -1px } #state li::before { content: counter(entry); display: inline-block; width: 1.2rem; text-indent: 0 }
+#parts .changed { background: var(--now); font-weight: 650 }
+#summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem } #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) } #summary td { overflow-wrap: anywhere; min-width: 4rem } #summary [scope="col"] { color: var(--quiet) }
+#summary:empty + details > summary { display: none } #play { min-width: 4.75rem }
+.entries { display: flex; flex-wrap: wrap; gap: 2px; margin: 0; padding: 0; list-style: none } .entries li { padding: .1rem .4rem; border: 1px solid var(--lane); border-radius: 3px }
 #claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 5.25rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }
 #claims button { padding: 0 .5rem; font-size: .85rem }
 #near svg { display: block; width: 100%; max-width: 34rem; background: var(--stone); border-radius: 6px } #near g { cursor: pointer }
@@ -82,6 +84,7 @@ ${setup}
   <h1 id="model">${escaped(title)}</h1>
   <button id="back" disabled>← Back</button>
   <button id="forward" disabled>Forward →</button>
+  <button id="play" title="Replays the path, or takes random steps without faults if there is none">Play</button>
 </header>
 <p id="story"></p>
 <form id="find">
@@ -94,7 +97,8 @@ ${setup}
   <section><h2>Next steps</h2><div id="next"><p class="quiet">Loading …</p></div></section>
   <section id="happened"><h2>Trace</h2><div id="way"></div><div id="near"></div></section>
   <section>
-    <h2>State</h2><div id="state"></div>
+    <h2>State</h2><div id="summary"></div>
+    <details id="variables"><summary>All variables</summary><div id="state"></div></details>
     <h2>Properties</h2><ul id="claims"></ul>
   </section>
 </div>

@@ -24,6 +24,37 @@ it("a page from disk steps through a story, and checks it with other constants",
       await page.until(`${verdict}.includes("distinct states")`)
       expect(await page.value(verdict)).toMatch(/holds +consistent[^]*1,568 distinct states(?![^]*NOT AS EXPECTED)/)
 
+      // Autoplay replays the path from its start, and stops at its end.
+      const [play, path] = [`document.querySelector("#play")`, await page.value("location.hash")]
+      expect(await page.value(`${play}.click(), [${play}.textContent, location.hash]`)).toEqual(["Pause", "#/"])
+      await page.until(`${play}.textContent === "Play"`)
+      expect(await page.value("location.hash")).toBe(path)
+
+      // Without a path it takes random steps, until the user takes over.
+      await page.open(`file://${file}?replication/raft-cluster/lost#/`)
+      await page.until(`document.title.endsWith("step 0")`)
+      await page.value(`${play}.click()`)
+      await page.until(`!document.title.endsWith("step 0")`)
+      await page.press("Home")
+      expect(await page.value(`${play}.textContent`)).toBe("Play")
+
+      // No two labels of a trace overlap, as the browser measures them.
+      await page.resize(1440, 900)
+      await page.open(`file://${file}?replication/raft-cluster/sabotage-vote-forgotten`)
+      await page.until(`/step [1-9]/.test(document.title)`)
+      const overlaps = await page.value(`[...document.querySelectorAll(".what")]
+        .map((label) => label.getBoundingClientRect())
+        .map((a, _, all) => all.filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom).length)`)
+      expect(new Set(overlaps), "each label overlaps only itself").toEqual(new Set([1]))
+
+      // The state shows the fields that the specification page names, and a log as cells.
+      await page.open(`file://${file}?replication/raft-cluster/lost#/`)
+      await page.until(`document.title.endsWith("step 0")`)
+      await page.value(`document.querySelector("[aria-label='mayAnswerAll: find example']").click()`)
+      await page.until(`document.querySelector("#summary .entries li") !== null`)
+      expect(await page.value(`document.querySelector("#summary tr").innerText.trim()`)).toMatch(/term\tvote\tlog/)
+      expect(await page.value(`document.querySelector("#state").checkVisibility()`)).toBe(false)
+
       await page.open(`file://${file}?tla/two-phase/3-rms&rms=many`)
       await page.until(`document.title.includes("step")`)
       expect(await page.value(verdict)).toMatch(/^rms=many: an integer from 1 is expected$/)

@@ -71,19 +71,29 @@ interface Label {
 /** In pixels: the narrowest rail on which labels are shown, the lowest row, and the width and height of a character. */
 const [LABELLED_RAIL, LOWEST_ROW, LABEL_CHARACTER, LABEL_HEIGHT] = [210, 44, 7, 14]
 
+/** In pixels: the margin beside a label, for its halo and for wide letters. */
+const LABEL_MARGIN = 5
+
 /** The candidate positions of a label along its arrow, best first. */
 const LABEL_PLACES = [0.5, 0.7, 0.3, 0.85, 1]
 
 /**
  * Places the labels greedily so that none overlaps another at the narrowest width. Delivered messages go first, and a
- * broadcast is labelled once per side. A label that fits nowhere is left out.
+ * broadcast is labelled once per side. A label avoids the dots of events if it can; one that fits nowhere is left
+ * out.
  */
 const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
   const rail = Math.min(LABELLED_RAIL, diagram.lanes.length * 112)
-  const halfWidth = (text: string): number => [...text].length * LABEL_CHARACTER / 2 / rail * 100
+  const halfWidth = (text: string): number => ([...text].length * LABEL_CHARACTER / 2 + LABEL_MARGIN) / rail * 100
   const overlaps = (one: Label, other: Label): boolean =>
     Math.abs(one.at[0] - other.at[0]) < halfWidth(one.text) + halfWidth(other.text) &&
     Math.abs(one.at[1] - other.at[1]) * LOWEST_ROW < LABEL_HEIGHT
+  const coversEvent = (label: Label): boolean => {
+    const row = Math.floor(label.at[1])
+    return (diagram.rows[row]?.lanes ?? []).some((lane) =>
+      overlaps(label, { text: "", at: [across(diagram, lane), middle(row)] })
+    )
+  }
   const labels: Array<Label> = []
   const labelled = new Set<string>()
   const rank = ({ how }: Message): number => ["arrives", "lost", "underway"].indexOf(how)
@@ -96,8 +106,9 @@ const labelsOf = (diagram: SpaceTime): ReadonlyArray<Label> => {
     const near = labels.filter(({ at }) => at[1] > start[1] - 1 && at[1] < end[1] + 1)
     // The middle of an arrow that spans an even number of lanes lies on another lane.
     const places = from !== to && (to - from) % 2 === 0 ? [0.3, ...LABEL_PLACES] : LABEL_PLACES
-    const free = places.map((part): Label => ({ text, at: between(start, end, part) }))
-      .find((candidate) => !near.some((other) => overlaps(candidate, other)))
+    const candidates = places.map((part): Label => ({ text, at: between(start, end, part) }))
+      .filter((candidate) => !near.some((other) => overlaps(candidate, other)))
+    const free = candidates.find((candidate) => !coversEvent(candidate)) ?? candidates[0]
     if (free === undefined) continue
     labelled.add(side)
     labels.push(free)
