@@ -1,6 +1,5 @@
 /**
- * The exports of every entry point as plain data. TypeDoc parses and validates the doc comments. Signatures are quoted
- * from the source, where they are shorter and better formatted than the compiler's expansion of them.
+ * The exports of every entry point as plain data. TypeDoc parses and validates the doc comments.
  *
  * @module
  */
@@ -15,6 +14,7 @@ import {
   ReflectionKind,
 } from "typedoc"
 import ts from "typescript"
+import { signatureOf } from "./api-signature.ts"
 
 /** A declaration with its doc comment. In the Markdown, `](api:12)` links to the declaration whose `id` is 12. */
 export interface ApiMember {
@@ -66,7 +66,6 @@ const markdownOf = (parts: ReadonlyArray<CommentDisplayPart> = []): string =>
   }).join("")
 
 const LABELS: { readonly [tag: string]: string } = {
-  "@deprecated": "Deprecated.",
   "@returns": "Returns",
   "@throws": "Throws",
   "@defaultValue": "Default:",
@@ -105,45 +104,27 @@ const documentation = (reflection: DeclarationReflection): string => {
   return [...new Set(paragraphs)].filter((paragraph) => paragraph !== "").join("\n\n")
 }
 
+const isCurrent = (reflection: DeclarationReflection): boolean =>
+  !commentsOf(reflection).some((comment) => comment.getTag("@deprecated") !== undefined)
+
 const categoryOf = (reflection: DeclarationReflection): string | undefined =>
   markdownOf(commentsOf(reflection).flatMap((comment) => comment.getTags("@category"))[0]?.content).trim() || undefined
-
-/** A longer initializer is an implementation, not a declaration. */
-const MAX_INITIALIZER_LENGTH = 600
-
-/** A declaration's source without its body, its `export` and its indentation. */
-const signatureOf = (node: ts.Node, type: string | undefined): string => {
-  const source = node.getSourceFile()
-  const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
-  const until = (end: number): string =>
-    source.text.slice(node.getStart(), end).replace(/^export /, "").replaceAll(`\n${indentation}`, "\n").trim()
-  if (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) {
-    // A class's heritage can be long: its fields are listed as members.
-    return ts.isClassDeclaration(node) ? `class ${node.name?.text}` : until(node.members.pos - 1)
-  }
-  if (ts.isFunctionLike(node) && "body" in node && node.body !== undefined) return until(node.body.getStart())
-  if (ts.isBindingElement(node)) return `const ${node.name.getText()}: ${type}`
-  if (!ts.isVariableDeclaration(node) && !ts.isPropertyDeclaration(node)) return until(node.end)
-  const { initializer } = node
-  const keyword = ts.isVariableDeclaration(node) ? "const " : ""
-  if (node.type !== undefined) return keyword + until(node.type.end)
-  if (initializer !== undefined && ts.isArrowFunction(initializer)) {
-    return keyword + until(initializer.equalsGreaterThanToken.getStart())
-  }
-  const isData = initializer !== undefined && initializer.getWidth() <= MAX_INITIALIZER_LENGTH &&
-    !initializer.getText().includes("=>")
-  return keyword + (isData ? until(node.end) : `${node.name.getText()}: ${type}`)
-}
 
 /**
  * Reads the entry points of `typedoc.json`.
  *
  * @param onProblem - called if an export has no doc comment, or a link has no target. TypeDoc prints the details.
+ * @param options - the file with TypeDoc's options.
  */
-export const readApi = async (onProblem: (problem: string) => void): Promise<ReadonlyArray<ApiModule>> => {
-  const application = await Application.bootstrap()
+export const readApi = async (
+  onProblem: (problem: string) => void,
+  options = "typedoc.json",
+): Promise<ReadonlyArray<ApiModule>> => {
+  const application = await Application.bootstrap({ options })
   const declarations = new Map<Reflection, ReadonlyArray<ts.Declaration>>()
+  let checker: ts.TypeChecker
   application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
+    checker = context.checker
     declarations.set(reflection, context.getSymbolFromReflection(reflection)?.declarations ?? [])
   })
   // TypeDoc removes the category tags when it builds its own navigation.
@@ -170,20 +151,38 @@ export const readApi = async (onProblem: (problem: string) => void): Promise<Rea
     onProblem("the doc comments have errors; see TypeDoc's messages above")
   }
 
+  /** A module's exports without the former names that its `deprecated.ts` keeps. */
+  const currentExports = (module: DeclarationReflection): ReadonlyArray<DeclarationReflection> => {
+    const { children = [] } = module
+    const former = new Set(
+      checker.getExportsOfModule(checker.getSymbolAtLocation(declarations.get(module)![0]!)!)
+        .filter((symbol) =>
+          symbol.declarations?.every((node) => node.getSourceFile().fileName.endsWith("deprecated.ts"))
+        )
+        .map(({ name }) => name),
+    )
+    // TypeDoc documents a declaration under the first name that it finds, which may be the former one.
+    for (const child of children.filter((child) => child instanceof ReferenceReflection)) {
+      const target = child.getTargetReflectionDeep()
+      if (former.has(target.name)) [target.name, child.name] = [child.name, target.name]
+    }
+    return children.filter((child) => !former.has(child.name) && isCurrent(child))
+  }
+
   const member = (reflection: DeclarationReflection) => {
-    const { id, kind, name, type } = reflection
+    const { id, kind, name } = reflection
     // A schema and its type share a name, and so a symbol.
     const isType = kind === ReflectionKind.TypeAlias || kind === ReflectionKind.Interface
     const node = declarations.get(reflection)?.find((node) =>
       (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
     )
-    const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, type?.toString())
+    const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker)
     return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
   }
   const isOurs = (reflection: Reflection): boolean =>
     declarations.get(reflection)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/")) === true
   return (project.children ?? []).map((module): ApiModule => {
-    const { children = [] } = module
+    const children = currentExports(module)
     return {
       name: module.name,
       markdown: markdownOf(module.comment?.summary),
@@ -192,7 +191,9 @@ export const readApi = async (onProblem: (problem: string) => void): Promise<Rea
         ...member(child),
         kind: KINDS[child.kind] ?? (signaturesOf(child).length > 0 ? "function" : "constant"),
         // The source of a type alias shows its members already.
-        members: child.kind === ReflectionKind.TypeAlias ? [] : (child.children ?? []).filter(isOurs).map(member),
+        members: child.kind === ReflectionKind.TypeAlias
+          ? []
+          : (child.children ?? []).filter(isOurs).filter(isCurrent).map(member),
       })),
       reexports: children.flatMap((child) =>
         child instanceof ReferenceReflection ? [child.getTargetReflectionDeep().id] : []

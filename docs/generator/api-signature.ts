@@ -1,0 +1,83 @@
+/**
+ * The signatures of the API reference. They are quoted from the source, where they are shorter and better formatted
+ * than the compiler's expansion of them. The compiler supplies the types that the source leaves to inference.
+ *
+ * @module
+ */
+import ts from "typescript"
+import { descendants } from "./algorithm/sources.ts"
+
+/** The inferred type of a process or a system can fill pages, so a longer one is abbreviated. */
+const MAX_TYPE_LENGTH = 100
+
+/** An inferred type. If it is long, only its name is shown, or else its members with their names. */
+const typeText = (type: ts.Type, checker: ts.TypeChecker, isNested = false): string => {
+  const text = checker.typeToString(type, undefined, ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope)
+  if (text.length <= MAX_TYPE_LENGTH) return text
+  const nested = (part: ts.Type): string => typeText(part, checker, true)
+  if (type.aliasSymbol === undefined && type.isUnionOrIntersection()) {
+    return [...new Set(type.types.map(nested))].join(type.isUnion() ? " | " : " & ")
+  }
+  if (checker.isArrayLikeType(type)) return `ReadonlyArray<${nested(type.getNumberIndexType()!)}>`
+  const [name] = /^\w+(?=<)/.exec(text) ?? []
+  if (name !== undefined) return `${name}<…>`
+  const [call] = type.getCallSignatures()
+  if (call !== undefined) return isNested ? `(…) => ${nested(call.getReturnType())}` : text
+  if (isNested || type.getProperties().length === 0) return "{ … }"
+  const members = type.getProperties().map((member) =>
+    `  ${member.name}${member.flags & ts.SymbolFlags.Optional ? "?" : ""}: ${nested(checker.getTypeOfSymbol(member))}`
+  )
+  return ["{", ...members, "}"].join("\n")
+}
+
+/** A longer initializer is an implementation, not a declaration, unless it is made of Schemas. */
+const MAX_INITIALIZER_LENGTH = 600
+
+/** A declaration's source, with each spread of an object literal replaced by its members. */
+const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
+  const spreads = descendants(node).filter(ts.isSpreadAssignment)
+  return spreads.reduce((text, spread) => {
+    const members = checker.getTypeAtLocation(spread.expression).getProperties().map(({ declarations }) =>
+      declarations?.[0]
+    )
+    if (members.length === 0 || !members.every((member) => member !== undefined && ts.isPropertyAssignment(member))) {
+      return text
+    }
+    // Inside a line there is no room for doc comments.
+    const source = spread.getFullText().includes("\n")
+      ? members.map((member) => member.getFullText()).join(",").trim()
+      : members.map((member) => member.getText()).join(", ")
+    return text.replace(spread.getText(), () => source)
+  }, node.getText())
+}
+
+/** A declaration's source without its body, its `export` and its indentation. */
+export const signatureOf = (node: ts.Node, checker: ts.TypeChecker): string => {
+  const source = node.getSourceFile()
+  const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
+  const until = (end: number): string =>
+    source.text.slice(node.getStart(), end).replace(/^export /, "").replaceAll(`\n${indentation}`, "\n").trim()
+  const type = (): string => typeText(checker.getTypeAtLocation(node), checker)
+  const returned = (declaration: ts.SignatureDeclaration): string =>
+    declaration.type !== undefined || ts.isConstructorDeclaration(declaration)
+      ? ""
+      : `: ${typeText(checker.getSignatureFromDeclaration(declaration)!.getReturnType(), checker)}`
+  if (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) {
+    // A class's heritage can be long: its fields are listed as members.
+    return ts.isClassDeclaration(node) ? `class ${node.name?.text}` : until(node.members.pos - 1)
+  }
+  if (ts.isFunctionLike(node) && "body" in node && node.body !== undefined) {
+    return until(node.body.getStart()) + returned(node)
+  }
+  if (ts.isBindingElement(node)) return `const ${node.name.getText()}: ${type()}`
+  if (!ts.isVariableDeclaration(node) && !ts.isPropertyDeclaration(node)) return until(node.end)
+  const { initializer } = node
+  const keyword = ts.isVariableDeclaration(node) ? "const " : ""
+  if (node.type !== undefined) return keyword + until(node.type.end)
+  if (initializer !== undefined && ts.isArrowFunction(initializer)) {
+    return keyword + until(initializer.equalsGreaterThanToken.getStart()) + returned(initializer)
+  }
+  const isData = initializer !== undefined && !initializer.getText().includes("=>") &&
+    (initializer.getWidth() <= MAX_INITIALIZER_LENGTH || initializer.getText().includes("Schema."))
+  return keyword + (isData ? expanded(node, checker) : `${node.name.getText()}: ${type()}`)
+}

@@ -1,0 +1,43 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { readApi } from "../../docs/generator/api-model.ts"
+
+const FILES = {
+  "typedoc.json": JSON.stringify({
+    entryPoints: ["index.ts"],
+    tsconfig: "tsconfig.json",
+    alwaysCreateEntryPointModule: true,
+    skipErrorChecking: true,
+    disableSources: true,
+    logLevel: "Error",
+  }),
+  "tsconfig.json": JSON.stringify({ compilerOptions: { module: "preserve", lib: ["es5"], types: [] } }),
+  // The former name comes first, so TypeDoc takes it for the real one.
+  "index.ts": `export * from "./deprecated"\nexport * from "./middle"`,
+  "middle.ts": `export { Messages, twice, type Options } from "./library"`,
+  "deprecated.ts": `export { twice as double } from "./library"`,
+  "library.ts": `const shared = { Ping: 1 }
+    export const Messages = { ...shared, Pong: 2 }
+    export const twice = (count: number) => 2 * count
+    export interface Options {
+      max: number
+      /** @deprecated Use max. */
+      most: number
+    }`,
+}
+
+it("the API has inferred return types and expanded spreads, and nothing deprecated", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-api-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text)
+  const [module] = await readApi(() => {}, join(folder, "typedoc.json"))
+  const shown = module!.exports.map((one) => [one.name, [one, ...one.members].map(({ signature }) => signature)])
+  expect(Object.fromEntries(shown)).toEqual({
+    Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
+    twice: ["const twice = (count: number): number"],
+    Options: ["interface Options", "max: number"],
+  })
+  expect(module!.reexports).toEqual([])
+})
