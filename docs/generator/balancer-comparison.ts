@@ -67,6 +67,9 @@ ${controls(selected, incident, isWeighted ? [3, 2] : [])}
 <p><a href="../${COMPARISON}">Compare all algorithms</a></p>`
 }
 
+/** The comparison's first settings. With equal weights, all round robins draw one chart, and so do both random choices. */
+export const COMPARED = { incident: "slow", weights: [3, 5, 3, 2] } as const
+
 /** The page with all algorithms side by side. */
 export const comparisonPage = (): Page => {
   const title = "Load balancer comparison"
@@ -76,7 +79,7 @@ export const comparisonPage = (): Page => {
     title,
     description,
     body: `<h1>${title}</h1>\n<p class="lead">${description}</p>\n${EXPLANATION}\n${
-      controls(Object.keys(ALGORITHMS), "slow", [])
+      controls(Object.keys(ALGORITHMS), COMPARED.incident, COMPARED.weights)
     }`,
     scripts: ["load-charts.js"],
     search: [{

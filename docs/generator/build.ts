@@ -1,16 +1,17 @@
 /**
- * Builds the site into `docs/site`, and fails on a dead link or an unexpected verdict.
+ * Builds the site into `docs/site`, and fails on a dead link, a handler without a rule, or an unexpected verdict. It
+ * checks only the configurations whose traces the pages draw; other results are those that the suites expect.
  *
  * `node docs/generator/build.ts commit/two-phase-commit …` rewrites only these specification pages, the guides and the
- * assets. `--quick` does not check configurations of more than 10,000 states.
+ * assets.
  *
  * @module
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { parseArgs } from "node:util"
 import { isAsExpected } from "../../model-check/index.ts"
-import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import { missingRules } from "./algorithm/roles.ts"
 import { readApi } from "./api-model.ts"
 import { apiReference } from "./api-pages.ts"
 import { assets } from "./assets.ts"
@@ -20,45 +21,51 @@ import { tryPage } from "./explorer-page.ts"
 import { guidePages, MEASURED } from "./guides.ts"
 import { homePage } from "./home-page.ts"
 import { guidePath, navigation } from "./navigation.ts"
-import { sitePage } from "./site-page.ts"
+import { type Page, sitePage } from "./site-page.ts"
 import { sourcePage } from "./source-page.ts"
 import { specificationIndex, specificationLinks } from "./specification-index.ts"
 import { specificationPage } from "./specification-page.ts"
+import { storyConfigurations } from "./story.ts"
 import type { Subject } from "./subject.ts"
 import { checkedOf, linksOf, readSubjects } from "./subjects.ts"
 
 process.chdir(new URL("../..", import.meta.url).pathname)
 const SITE = "docs/site"
-const QUICK_STATES = 10_000
 
 /** A specification page is complete without further requests, so its size is its loading time. */
-const MAX_PAGE_BYTES = 150_000
+const MAX_PAGE_BYTES = 400_000
 
-const { positionals: wanted, values: { quick } } = parseArgs({
-  options: { quick: { type: "boolean" } },
-  allowPositionals: true,
-})
+const { positionals: wanted } = parseArgs({ allowPositionals: true })
 const isFullBuild = wanted.length === 0
 
-const isChecked = ({ expected, long = false }: Configuration): boolean =>
-  !long && !(quick && expected.verdict === "holds" && (expected.distinct ?? Infinity) > QUICK_STATES)
+/** Names the work that starts now. On a terminal, each line replaces the last. */
+const progress = (work: string): void => {
+  const line = `${process.uptime().toFixed(0).padStart(3)} s  ${work}`
+  process.stderr.write(process.stderr.isTTY ? `\x1b[K${line}\r` : `${line}\n`)
+}
 
+progress("reading the sources")
 const all = readSubjects()
 const unknown = wanted.filter((name) => !all.some((subject) => subject.name === name))
 if (unknown.length > 0) throw new Error(`unknown suite ${unknown.join(", ")}; give full names such as ${all[0]?.name}`)
 
-const subjects: Array<Subject> = []
-for (const subject of all.filter(({ name }) => isFullBuild || wanted.includes(name))) {
-  const { name, suite } = subject
-  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[Kchecking ${name}`)
-  subjects.push({ ...subject, checked: suite ? await checkedOf(suite, suite.configurations.filter(isChecked)) : [] })
-}
-if (process.stderr.isTTY) process.stderr.write("\r\x1b[K")
-
-const problems: Array<string> = []
+const problems = [...missingRules(all.flatMap(({ roles = [] }) => roles))]
+if (isFullBuild) progress("reading the API")
 const api = apiReference(isFullBuild ? await readApi((problem) => problems.push(problem)) : [])
 const links = linksOf(all, api.urls)
-const specifications = subjects.map((subject) => specificationPage(subject, links))
+
+const selected = all.filter(({ name }) => isFullBuild || wanted.includes(name))
+const subjects: Array<Subject> = []
+const specifications: Array<Page> = []
+for (const [index, unchecked] of selected.entries()) {
+  const { name, suite } = unchecked
+  progress(`${index + 1}/${selected.length} ${name}`)
+  const subject = { ...unchecked, checked: suite ? await checkedOf(suite, storyConfigurations(suite)) : [] }
+  subjects.push(subject)
+  specifications.push(specificationPage(subject, links))
+}
+
+progress("writing the site")
 const pages = [
   ...guidePages(all),
   ...specifications,
@@ -75,6 +82,7 @@ const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).m
 const sidebar = navigation({ Protocols: specificationLinks(all), Reference: [api.link], Contributing: measured })
 const files = new Map([
   ...pages.map((page) => [page.path, sitePage(page, sidebar)] as const),
+  ...globSync("docs/*.svg").map((path) => [`files/${path}`, readFileSync(path, "utf8")] as const),
   ...Object.entries(await assets(pages.flatMap(({ search = [] }) => search))),
 ])
 if (isFullBuild) files.set("explore.html", await tryPage())

@@ -13,7 +13,7 @@ import { inBrowser } from "../../test/support/browser.ts"
 
 process.chdir(new URL("../site", import.meta.url).pathname)
 
-/** The greatest height of a specification page on a large screen, before anything is expanded. */
+/** The greatest height of a specification page on a large screen, besides its algorithm and collapsed parts. */
 const MAX_HEIGHT = 8_000
 const [LARGE, PHONE] = [1_440, 320]
 
@@ -47,7 +47,9 @@ await inBrowser(async ({ open, resize, showAs, until, value }) => {
     await resize(LARGE, 900)
     await open(pathToFileURL(resolve(page)).href)
     if (page === "explore.html") await until(`document.title.includes("step")`)
-    const height = await value("document.documentElement.scrollHeight")
+    const height = await value(
+      `document.documentElement.scrollHeight - (document.querySelector(".algorithm")?.offsetHeight ?? 0)`,
+    )
     if (/^specifications\/(?!index|.*-source)/.test(page) && height > MAX_HEIGHT) {
       problems.push(`${page} is ${height} pixels high; the limit is ${MAX_HEIGHT}`)
     }

@@ -32,6 +32,8 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
       headings.push({ id, title, depth })
       return `<h${depth} id="${id}">${html}</h${depth}>\n`
     },
+    image: ({ href, text }) =>
+      `<img src="${rootOf(path)}files/${escaped(posix.join(posix.dirname(file), href))}" alt="${escaped(text)}">`,
     link({ href, tokens }) {
       const text = this.parser.parseInline(tokens)
       if (/^(\w+:|#)/.test(href)) return `<a href="${escaped(href)}">${text}</a>`

@@ -7,7 +7,7 @@ import { lexer, type Tokens } from "marked"
 import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
 import { narrationOf } from "../../model-check/report/diagram/narration.ts"
 import { traceMarkup } from "../../model-check/report/diagram/space-time-drawing.ts"
-import { spaceTimeOf } from "../../model-check/report/diagram/space-time.ts"
+import { type SpaceTime, spaceTimeOf } from "../../model-check/report/diagram/space-time.ts"
 import { codeMarkup } from "./markup.ts"
 import type { Page } from "./site-page.ts"
 import { pageOf, type Subject } from "./subject.ts"
@@ -15,14 +15,15 @@ import { pageOf, type Subject } from "./subject.ts"
 /** The counterexample in the diagram: short, and common in production. */
 export const SHOWN = { suite: "lock/replicated-lock", configuration: "lost-in-failover-2" } as const
 
-const diagram = (subjects: ReadonlyArray<Subject>): string => {
+/** The diagram of that counterexample. It is also the README's picture. */
+export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
   const { checked = [], suite } = subjects.find(({ name }) => name === SHOWN.suite) ?? {}
   const { model, report } = checked.find(({ outcome }) => outcome.configuration === SHOWN.configuration)?.outcome ?? {}
   const trace = report?.properties.find(({ verdict }) => verdict === "violated")?.trace
   if (model === undefined || trace === undefined || suite?.page === undefined) {
     throw new Error(`the home page needs the counterexample of ${SHOWN.suite}/${SHOWN.configuration}`)
   }
-  return traceMarkup(spaceTimeOf(model, orderedInRounds(model, trace, false), narrationOf(suite.page, model.processes)))
+  return spaceTimeOf(model, orderedInRounds(model, trace, false), narrationOf(suite.page, model.processes))
 }
 
 /** The README's installation commands, its first model and that model's output. Tests run these, so they stay true. */
@@ -75,14 +76,15 @@ export const homePage = (subjects: ReadonlyArray<Subject>, readme: string): Page
 <h2 id="install">Install</h2>
 <p>In a checkout of the repository:</p>
 <div class="example">${installation}</div>
-<p>The <a href="guides/installation.html">installation guide</a> covers Node versions and adding Touchstone to a project.</p>
+<p>Run every command on this site in that checkout, or in a project that has installed it: the npm package named
+<code>touchstone</code> is unrelated. The <a href="guides/installation.html">installation guide</a> covers Node versions and adding Touchstone to a project.</p>
 <h2 id="example">Find a bug</h2>
 <p>A model has variables, actions and properties. The checker tries every order of the actions.</p>
 <div class="example">${model}${output}</div>
 <h2 id="protocols">See how protocols fail</h2>
 <p>Each specification page shows counterexamples as sequence diagrams. Here a lock server fails before it has replicated a
 grant, and <a href="specifications/${pageOf({ name: SHOWN.suite })}.html">two clients hold the lock</a>.</p>
-<div class="shown">${diagram(subjects)}</div>
+<div class="shown">${traceMarkup(shownDiagram(subjects))}</div>
 <h2 id="features">Features</h2>
 <ul class="cards">${
       FEATURES.map(([guide, title, text]) => `<li><a href="guides/${guide}.html">${title}</a>${text}</li>`).join("\n")

@@ -5,12 +5,14 @@
  */
 import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { type TimerLanguage, waits } from "../../spec/timer-discipline.ts"
 import { type Property, variables } from "../../src/index.ts"
-import { exploredWords, extentWith, fuzzedWords } from "./evidence.ts"
+import { type Evidence, evidenceWords, strongest } from "./evidence.ts"
 import { kindOf } from "./failure-kind.ts"
 import { formulaOf } from "./formula.ts"
 import { counted, folded, inline } from "./markup.ts"
+import { scenarioOf } from "./result-section.ts"
 import { linked, type Links, modelOf, type Subject } from "./subject.ts"
 
 /** Further properties are collapsed. */
@@ -60,6 +62,8 @@ const timerRow = (property: Property | undefined) =>
 const sentence = (words: string): string =>
   `${words.replace(/^[a-z](?![a-z]*[A-Z\d])/, (first) => first.toUpperCase()).replace(/\.$/, "")}.`
 
+const idOf = (property: string): string => `property-${property.replaceAll(/\W+/g, "-")}`
+
 const badge = (kind: string, text: string): string => `<span class="badge ${kind}">${text}</span>`
 
 /** A cell of a table is Markdown: a formula in backticks, possibly with words around it. */
@@ -92,7 +96,7 @@ ${
 
 /** The section on the properties that the suite's configurations claim, and on the proof. */
 export const propertySection = (subject: Subject, links: Links): string => {
-  const { checked, proof, suite } = subject
+  const { proof, suite } = subject
   if (suite === undefined) return ""
   const { page } = suite
   const holding = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
@@ -104,17 +108,18 @@ export const propertySection = (subject: Subject, links: Links): string => {
   )
   const proved = new Map(proof?.statements.filter(({ kind }) => kind !== "lemma").map((one) => [one.name, one]))
 
-  // The top of the page names the largest configuration.
-  const overall = extentWith(subject).largest
+  /** By the names of some configurations, the first property that has them as its evidence. */
+  const firstWith = new Map<string, string>()
 
   const entry = (name: string): string => {
     const claims = claimed.get(name) ?? []
-    const { fuzzed, largest } = extentWith(
-      subject,
-      claims.filter(({ configuration: { expected }, property }) => !("fuzz" in expected) || isDecidedByWalks(property))
-        .map(({ configuration }) => configuration),
+    const shown = strongest(
+      suite,
+      claims.filter(({ configuration: { expected }, property }) =>
+        isFuzzed(expected) ? isDecidedByWalks(property) : !expected.undecided?.includes(name)
+      ).map(({ configuration }) => configuration),
     )
-    const { property } = claims.find(({ configuration }) => configuration.name === largest?.name) ?? claims[0] ?? {}
+    const { property } = claims.find(({ configuration }) => configuration.name === shown[0]?.name) ?? claims[0] ?? {}
     const row = documented(subject, links, name) ?? timerRow(property)
     // Some tables describe a property in words under the heading "formula".
     const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
@@ -123,26 +128,28 @@ export const propertySection = (subject: Subject, links: Links): string => {
     const claim = proved.get(name)
     const written = page?.formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
     const derived = written === undefined && property !== undefined ? formulaOf(property) : undefined
-    const limits = checked.filter(({ outcome: { configuration, expected } }) =>
+    const limits = suite.configurations.filter(({ expected, name: configuration }) =>
       expected.verdict === "violated" && expected.property === name && kindOf(page, configuration) === "limitation"
-    )
+    ).map((configuration) => `${scenarioOf(subject, configuration)}.`)
+    const badgeOf = ({ isFuzzed }: Evidence): string =>
+      isFuzzed
+        ? badge("fuzzed", shown.length === 1 ? "Only fuzzed" : "Fuzzed")
+        : badge("exhaustive", "Exhaustively checked")
+    const key = shown.map(({ name }) => name).join()
+    const earlier = firstWith.get(key)
+    if (earlier === undefined && shown.length > 0) firstWith.set(key, name)
     const evidence = [
-      ...largest === undefined
-        ? []
-        : [
-          `${badge("exhaustive", "Exhaustively checked")} up to ${
-            exploredWords(largest.name === overall?.name ? { ...largest, constants: {} } : largest)
-          }`,
-        ],
-      ...fuzzed.length === 0
-        ? []
-        : [`${badge("fuzzed", largest === undefined ? "Only fuzzed" : "Fuzzed")} ${fuzzedWords(fuzzed)}`],
+      ...earlier === undefined ? shown.map((one) => `${badgeOf(one)} ${evidenceWords(one)}`) : [
+        `${[...new Set(shown.map(badgeOf))].join(" ")} with the same nodes, faults and options as <a href="#${
+          idOf(earlier)
+        }"><code>${escaped(earlier)}</code></a>`,
+      ],
       ...limits.length === 0
         ? []
-        : [`<a class="badge limitation" href="#limitation">Violated in ${counted(limits.length, "scenario")}</a>`],
+        : [`<a class="badge limitation" href="#limitation">Violated if</a> ${[...new Set(limits)].join(" ")}`],
     ]
     const kind = KINDS[property?.about ?? (claim?.kind === "step" ? "steps" : "states")]
-    return `<div><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${
+    return `<div id="${idOf(name)}"><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${
       meaning === undefined ? "" : `<dd>${inline(linked(sentence(meaning), links))}</dd>`
     }${
       written !== undefined
@@ -154,7 +161,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
       claim === undefined
         ? ""
         : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${escaped(claim.description)}</dd>`
-    }${evidence.length === 0 ? "" : `<dd class="quiet">${evidence.join(" ")}</dd>`}</div>`
+    }${evidence.map((line) => `<dd class="quiet">${line}</dd>`).join("")}</div>`
   }
 
   // Proved properties first, then those that the page explains, in its order.
@@ -165,7 +172,7 @@ export const propertySection = (subject: Subject, links: Links): string => {
   const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
   return [
     `<h2 id="properties">Properties</h2>`,
-    `<p class="quiet">A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to. Each property holds under the faults of the <a href="#checked">configurations</a> that claim it.</p>`,
+    `<p class="quiet">A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to. Each property lists its <a href="#checked">configurations</a> with the most nodes and the most kinds of fault. Fault counts are upper bounds; restrictions on schedules are among the assumptions there.</p>`,
     list(names.slice(0, open)),
     open === names.length ? "" : folded(`${names.length - open} more properties`, "", list(names.slice(open))),
     proofMarkup(subject),

@@ -3,65 +3,50 @@
  *
  * @module
  */
-import { differences, isAsExpected, type Outcome, showConstants } from "../../model-check/index.ts"
+import { showConstants } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { extentOf } from "../../model-check/suite-definition/extent.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
-import { extentWith } from "./evidence.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
-import { count, counted, folded, inline, tableMarkup } from "./markup.ts"
+import { codeMarkup, count, counted, folded, inline, tableMarkup } from "./markup.ts"
 import { changeOf } from "./story.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
 const MAX_ROWS = 8
 
-const complaint = (outcome: Outcome): string =>
-  isAsExpected(outcome)
-    ? ""
-    : ` <b class="wrong">not as expected: ${escaped(differences(outcome.report, outcome.expected).join("; "))}</b>`
-
-const scenarioOf = ({ suite }: Subject, configuration: string): string =>
-  inline(suite?.page?.configurations[configuration]?.fails ?? inWords(configuration))
+/** The faults or the change that distinguish a configuration, as HTML. */
+export const scenarioOf = (subject: Subject, { model, name }: Configuration): string => {
+  const { fails, story } = subject.suite?.page?.configurations[name] ?? {}
+  const comment = changeOf(subject, name, model)?.prose.split(/(?<=\.)\s/)[0]?.replace(/\.$/, "")
+  return inline(fails ?? story?.title ?? (comment || inWords(name)))
+}
 
 const code = (name: string): string => `<code>${escaped(name)}</code>`
 
-/** The exhaustive configurations: those explored for this build, and those marked `long`. */
 const explored = (subject: Subject): ReadonlyArray<string> => {
-  const outcomes = new Map(subject.checked.map(({ outcome }) => [outcome.configuration, outcome]))
-  const { largest } = extentWith(subject)
-  const rows = (subject.suite?.configurations ?? []).flatMap(({ constants, expected, name }) => {
+  const rows = (subject.suite?.configurations ?? []).flatMap((configuration) => {
+    const { constants, expected, long, name } = configuration
     if (expected.verdict !== "holds" || expected.fuzz !== undefined) return []
-    const outcome = outcomes.get(name)
-    const states = outcome?.report.distinct ?? expected.distinct
     return [[
-      `${scenarioOf(subject, name)}${outcome === undefined ? "" : complaint(outcome)}`,
+      scenarioOf(subject, configuration),
       `${code(name)}${expected.search === undefined ? "" : " (symbolic search)"}`,
       escaped(showConstants(constants)),
-      `${states === undefined ? "" : count(states)}${outcome === undefined ? "†" : ""}`,
+      `${expected.distinct === undefined ? "" : count(expected.distinct)}${long ? "†" : ""}`,
     ]]
   })
   if (rows.length === 0) return []
-  const isAnyPinned = rows.some((row) => row.at(-1)?.endsWith("†"))
+  const isAnyLong = rows.some((row) => row.at(-1)?.endsWith("†"))
   const table = tableMarkup(["Scenario", "Configuration", "Constants", "States"], rows, "Exhaustive configurations") +
-    (isAnyPinned
-      ? `<p class="quiet">† Too slow to rerun for each build of the site. The count is the one recorded in the suite.</p>`
-      : "")
-  return [
-    largest === undefined ?
-      "" :
-      `<p>The largest configuration explored exhaustively is ${code(largest.name)}, with ${
-        counted(largest.distinct, "state")
-      }${Object.keys(largest.constants).length === 0 ? "" : ` (${escaped(showConstants(largest.constants))})`}${
-        largest.isPinned ? "; it was not rerun for this build of the site" : ""
-      }.</p>`,
-    rows.length <= MAX_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table),
-  ]
+    (isAnyLong ? `<p class="quiet">† Slow, so it runs only with <code>--all</code>.</p>` : "")
+  return [rows.length <= MAX_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table)]
 }
 
 const fuzzed = (subject: Subject): ReadonlyArray<string> => {
-  const { fuzzed } = extentWith(subject)
-  const rows = fuzzed.map(({ constants, covers, depth, name, walks }) => [
-    scenarioOf(subject, name),
+  const { configurations = [] } = subject.suite ?? {}
+  const rows = extentOf({ configurations }).fuzzed.map(({ constants, covers, depth, name, walks }) => [
+    scenarioOf(subject, configurations.find((configuration) => configuration.name === name)!),
     code(name),
     escaped(showConstants(constants)),
     `${count(walks)} × ${count(depth)}`,
@@ -69,7 +54,7 @@ const fuzzed = (subject: Subject): ReadonlyArray<string> => {
   ])
   return rows.length === 0 ? [] : [folded(
     `${counted(rows.length, "configuration")} only fuzzed`,
-    "Too large to explore exhaustively. Random simulation found no violation, which does not show that there is none.",
+    "Random simulation found no violation, which does not show that there is none.",
     tableMarkup(
       ["Scenario", "Configuration", "Constants", "Walks × steps", "Combinations reached"],
       rows,
@@ -80,21 +65,19 @@ const fuzzed = (subject: Subject): ReadonlyArray<string> => {
 
 const violated = (subject: Subject, kind: FailureKind): ReadonlyArray<string> => {
   const page = subject.suite?.page
-  const rows = subject.checked
-    .filter(({ outcome }) => outcome.expected.verdict === "violated" && kindOf(page, outcome.configuration) === kind)
-    .map((checked) => {
-      const { outcome } = checked
-      const { fails, story } = page?.configurations[outcome.configuration] ?? {}
-      const { name = "", trace } = outcome.report.properties.find(({ verdict }) => verdict === "violated") ?? {}
-      const comment = changeOf(subject, checked)?.prose.split(/(?<=\.)\s/)[0]?.replace(/\.$/, "")
-      const what = inline(fails ?? story?.title ?? (comment || inWords(outcome.configuration)))
-      return [
-        `${story === undefined ? what : `<a href="#${story.id}">${what}</a>`}${complaint(outcome)}`,
-        `<a href="../explore.html?${outcome.suite}/${outcome.configuration}">${code(outcome.configuration)}</a>`,
-        code(name),
-        trace === undefined ? "" : String(trace.steps.length - 1),
-      ]
-    })
+  const rows = (subject.suite?.configurations ?? []).flatMap((configuration) => {
+    const { expected, name } = configuration
+    if (expected.verdict !== "violated" || kindOf(page, name) !== kind) return []
+    const isDrawn = subject.checked.some(({ outcome }) => outcome.configuration === name)
+    const story = isDrawn ? page?.configurations[name]?.story : undefined
+    const scenario = scenarioOf(subject, configuration)
+    return [[
+      story === undefined ? scenario : `<a href="#${story.id}">${scenario}</a>`,
+      `<a href="../explore.html?${subject.name}/${name}">${code(name)}</a>`,
+      code(expected.property),
+      String(expected.steps ?? ""),
+    ]]
+  })
   const { about, label } = FAILURE_KINDS[kind]
   return rows.length === 0 ? [] : [folded(
     counted(rows.length, label.toLowerCase()),
@@ -133,5 +116,6 @@ export const resultSection = (subject: Subject): string =>
     ...fuzzed(subject),
     ...Object.keys(FAILURE_KINDS).flatMap((kind) => violated(subject, kind as FailureKind)),
     ...assumptions(subject),
-    `<p class="after">Rerun them with <code>npx touchstone check ${subject.name}</code>.</p>`,
+    `<p class="after">These are the results that the suite expects. To confirm them, run this in a checkout of Touchstone, or in a project that has <a href="../guides/installation.html">installed it</a>:</p>`,
+    codeMarkup(`npx --no-install touchstone check ${subject.name}`, "sh"),
   ].join("\n")

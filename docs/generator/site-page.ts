@@ -19,6 +19,8 @@ export interface Page {
   readonly body: string
   /** The sections listed under "On this page". */
   readonly outline?: ReadonlyArray<{ readonly id: string; readonly title: string }>
+  /** Whether the content needs the whole width, so that the outline is a bar above it. */
+  readonly isWide?: boolean
   /** The path of the sidebar link to highlight, if the page has none of its own. */
   readonly parent?: string
   readonly search?: ReadonlyArray<SearchEntry>
@@ -53,9 +55,12 @@ const linkList = (links: ReadonlyArray<NavigationLink>, root: string, current: s
 
 /** A page as HTML. It is readable without its scripts. */
 export const sitePage = (page: Page, navigation: ReadonlyArray<NavigationGroup>): string => {
-  const { body, description, outline = [], parent, path, scripts = [], title } = page
+  const { body, description, isWide = false, outline = [], parent, path, scripts = [], title } = page
   const root = rootOf(path)
   const sections = outline.map(({ id, title }) => `<li><a href="#${id}">${escaped(title)}</a></li>`).join("")
+  const contents = (style: string): string =>
+    `<nav class="${style}" aria-label="On this page"><b>On this page</b><ul>${sections}</ul></nav>`
+  const isArticle = outline.length > 1 && !isWide
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -71,14 +76,11 @@ ${["site.js", ...scripts].map((script) => `<script src="${root}assets/${script}"
 ${siteHeader(root)}
 ${body.includes(`class="trace"`) ? ARROWS : ""}
 <div class="layout">
-<main id="main"${outline.length > 1 ? ` class="article"` : ""}>
+<main id="main"${isArticle ? ` class="article"` : ""}>
+${outline.length > 1 && isWide ? contents("bar") : ""}
 ${body}
 </main>
-${
-    outline.length > 1
-      ? `<nav class="outline" aria-label="On this page"><b>On this page</b><ul>${sections}</ul></nav>`
-      : ""
-  }
+${isArticle ? contents("outline") : ""}
 <nav id="sidebar" aria-label="Documentation">${
     navigation.map(({ links, title }) => `<b>${title}</b>${linkList(links, root, parent ?? path)}`).join("\n")
   }</nav>

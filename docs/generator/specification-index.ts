@@ -3,14 +3,13 @@
  *
  * @module
  */
-import { isAsExpected } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { COMPARISON } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"
 import { FAILURE_KINDS, type FailureKind, kindBadge, kindOf } from "./failure-kind.ts"
-import { count, inline, textOf } from "./markup.ts"
+import { inline, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import { PROBLEMS } from "./problems.ts"
 import type { Page } from "./site-page.ts"
@@ -97,7 +96,7 @@ const symptomMarkup = ({ heading, id, stories }: ReturnType<typeof symptomsOf>[n
 }
 
 const lineOf = ({ files, name, suite }: Subject): string => {
-  const written = suite?.page?.surprise ?? PROBLEMS[name] ?? suite?.description.concat(".")
+  const written = suite?.page?.purpose ?? PROBLEMS[name] ?? suite?.description.concat(".")
   if (written !== undefined) return textOf(inline(written))
   const [paragraph = ""] = files[0]?.prose.replaceAll(/\{@link (?:[\w/]+!)?(\w+)[^}]*\}/g, "$1").split("\n\n") ?? []
   return textOf(inline(paragraph)).split(/(?<=\.)\s/)[0]!
@@ -105,8 +104,6 @@ const lineOf = ({ files, name, suite }: Subject): string => {
 
 /** The index. */
 export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
-  const outcomes = subjects.flatMap(({ checked }) => checked.map(({ outcome }) => outcome))
-  const wrong = outcomes.filter((outcome) => !isAsExpected(outcome)).length
   const [groups, symptoms] = [grouped(subjects), symptomsOf(subjects)]
   const item = (subject: Subject): string =>
     `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${escaped(lineOf(subject))}<small>${
@@ -125,9 +122,6 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
         `<a href="#${id}">${title}</a>`
       ).join(" · ")
     }</p>
-<p class="${wrong === 0 ? "quiet" : "wrong"}">${wrong === 0 ? "All" : `${wrong} of the`} ${
-      count(outcomes.length)
-    } configurations that were run for this build ${wrong === 0 ? "gave" : "did not give"} the expected result.</p>
 ${
       groups.map(({ id, members, title }) =>
         `<h2 id="${id}">${title}</h2>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`

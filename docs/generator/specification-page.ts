@@ -1,10 +1,11 @@
 /**
- * The page of a specification: a summary with the normal case, the failure scenarios, the properties, the results, and
- * the source.
+ * The page of a specification: a summary with the normal case, the algorithm, the failure scenarios, the properties,
+ * the results, and the source.
  *
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { algorithmSection } from "./algorithm-section.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"
@@ -16,8 +17,8 @@ import { propertySection } from "./property-section.ts"
 import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
-import { goodCase, storyMarkup } from "./story.ts"
-import { type Checked, linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
+import { goodCase, storyConfigurations, storyMarkup } from "./story.ts"
+import { linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
 
 const anchor = (name: string, { titles }: Links): string => {
   const title = titles.get(name)
@@ -70,22 +71,14 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
     : columns(introduction + summary)
 }
 
-/** The configurations that have a story, in the page's order. */
-const withStories = ({ checked, suite }: Subject): ReadonlyArray<Checked> =>
-  Object.entries(suite?.page?.configurations ?? {}).flatMap(([name, { story }]) =>
-    story === undefined ? [] : checked.filter(({ outcome }) => outcome.configuration === name)
-  )
-
-/** Where a suite has no page, its first counterexamples are shown in generic terms. */
-const GENERIC_STORIES = 3
-
 const stories = (subject: Subject, links: Links): string => {
-  const shown = subject.suite?.page === undefined
-    ? subject.checked.filter(({ outcome }) => outcome.report.verdict === "violated").slice(0, GENERIC_STORIES)
-    : withStories(subject)
+  const shown = (subject.suite === undefined ? [] : storyConfigurations(subject.suite))
+    .flatMap(({ name }) => subject.checked.filter(({ outcome }) => outcome.configuration === name))
   if (shown.length === 0) return ""
+  const surprise = subject.suite?.page?.surprise
   return `<h2 id="stories">Failure scenarios</h2>
-<p class="quiet">Each is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>
+${surprise === undefined ? "" : `<p>${inline(surprise)}</p>`}
+<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>
 ${shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)).join("\n")}`
 }
 
@@ -173,19 +166,26 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
 /** The page of a subject. */
 export const specificationPage = (subject: Subject, links: Links): Page => {
   const { suite } = subject
+  const body = [
+    opening(subject, links),
+    algorithmSection(subject, links),
+    stories(subject, links),
+    propertySection(subject, links),
+    resultSection(subject),
+    kitSection(subject),
+    source(subject, links),
+    related(subject, links),
+  ].join("\n")
   return {
     path: pathOf(subject),
     title: titleOf(subject),
     description: descriptionOf(subject),
-    body: [
-      opening(subject, links),
-      stories(subject, links),
-      propertySection(subject, links),
-      resultSection(subject),
-      kitSection(subject),
-      source(subject, links),
-      related(subject, links),
-    ].join("\n"),
+    body,
+    outline: Array.from(
+      body.matchAll(/<h2 id="([^"]+)">(.*?)<\/h2>/g),
+      ([, id = "", title = ""]) => ({ id, title: textOf(title) }),
+    ),
+    isWide: true,
     scripts: suite?.page?.group === "balance" ? ["load-charts.js"] : [],
     search: searchEntries(subject),
   }

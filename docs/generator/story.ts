@@ -16,12 +16,26 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { pathText } from "../../model-check/report/trace/explorer-path.ts"
 import { fairnessLines, loopText } from "../../model-check/report/trace/lasso-text.ts"
 import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
 import { type Model, type Trace, variables } from "../../src/index.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import { FAILURE_KINDS, kindBadge, kindOf } from "./failure-kind.ts"
 import { codeMarkup, folded, inline } from "./markup.ts"
 import { type Checked, inWords, linked, type Links, type Subject } from "./subject.ts"
+
+/** Where a suite has no page, its first counterexamples are shown in generic terms. */
+const GENERIC_STORIES = 3
+
+/** The configurations whose traces a suite's page draws as stories, in its order. */
+export const storyConfigurations = ({ configurations, page }: Suite): ReadonlyArray<Configuration> => {
+  const quick = configurations.filter(({ long }) => !long)
+  return page === undefined
+    ? quick.filter(({ expected }) => expected.verdict === "violated").slice(0, GENERIC_STORIES)
+    : Object.entries(page.configurations).flatMap(([name, { story }]) =>
+      story === undefined ? [] : quick.filter((configuration) => configuration.name === name)
+    )
+}
 
 /** A result with its trace. */
 type Traced = PropertyResult & { readonly trace: Trace }
@@ -35,15 +49,9 @@ const tracedOf = ({ configuration, report, suite }: Outcome, property?: string):
   return result as Traced
 }
 
-/** The trace of a page's normal case, and its model. A configuration's report has it already if it is a named property. */
-const normalCaseTrace = (
-  { configurations, name, page }: Suite,
-  checked: ReadonlyArray<Checked>,
-): readonly [Model<any>, Traced] => {
+/** The trace of a page's normal case, and its model. The search ends as soon as it has found the trace. */
+const normalCaseTrace = ({ configurations, name, page }: Suite): readonly [Model<any>, Traced] => {
   const { configuration, reaches = "" } = page?.good ?? {}
-  const { outcome } = checked.find(({ outcome }) => outcome.configuration === configuration) ?? {}
-  const known = outcome?.report.properties.find(({ name, trace }) => name === reaches && trace !== undefined)
-  if (known !== undefined && outcome?.report.verdict === "holds") return [outcome.model, known as Traced]
   const { constants = {}, model } = configurations.find(({ name }) => name === configuration) ?? {}
   const made = model?.(constants)
   const good = typeof reaches === "function" ? variables({}).reachable(reaches) : made?.properties[reaches]
@@ -93,7 +101,7 @@ export const goodCase = (subject: Subject): string => {
     `<li><svg aria-hidden="true"><line class="${kind}" x1="0" x2="${
       kind.startsWith("message") ? 80 : 100
     }%" y1="50%" y2="50%"/></svg>${escaped(words)}</li>`
-  const [model, traced] = normalCaseTrace(suite, subject.checked)
+  const [model, traced] = normalCaseTrace(suite)
   const diagram = diagramOf(subject, model, ordered(model, traced))
   return `<figure><figcaption>${escaped(good.title)}</figcaption>
 ${traceMarkup(diagram)}
@@ -110,14 +118,14 @@ ${traceMarkup(diagram)}
 }
 
 /** The code of a variant, with its comment: the function that makes its model, or its row in the suite. */
-export const changeOf = ({ suiteFile }: Subject, { model, outcome }: Checked) =>
+export const changeOf = ({ suiteFile }: Subject, configuration: string, model: Configuration["model"]) =>
   suiteFile?.functions.find(({ name }) => name === model.name) ??
-    suiteFile?.rows.find(({ name }) => name === outcome.configuration)
+    suiteFile?.rows.find(({ name }) => name === configuration)
 
 /** A generic story, for a suite without a page. The comment at the configuration's row is its headline. */
 const general = (subject: Subject, checked: Checked): Story => {
   const { configuration } = checked.outcome
-  const headline = changeOf(subject, checked)?.prose.split(/(?<=\.)\s/)[0] ?? ""
+  const headline = changeOf(subject, configuration, checked.model)?.prose.split(/(?<=\.)\s/)[0] ?? ""
   return {
     id: configuration,
     title: headline === ""
@@ -142,7 +150,7 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
   const forever = loopText(result.trace)
   const render = (words: string): string => inline(linked(words, links))
   const kind = kindOf(subject.suite?.page, configuration)
-  const change = kind === "seeded" ? changeOf(subject, checked) : undefined
+  const change = kind === "seeded" ? changeOf(subject, configuration, checked.model) : undefined
   const trace = ordered(model, result)
   const below = [
     ...own === undefined && forever === undefined ? [`<p>${escaped(reasonOf(model, result) ?? "")}</p>`] : [],

@@ -6,7 +6,9 @@
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { Model } from "../../src/index.ts"
+import { observingOptions } from "../../src/model/validation/options.ts"
 import type { Proof } from "../../src/system/proof/proof.ts"
+import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 
 /** The outcome of a configuration, and the function that makes its model. */
@@ -24,6 +26,8 @@ export interface Subject {
   /** The file of the suite: its functions say how the variants are broken. */
   readonly suiteFile: DocumentedFile | undefined
   readonly checked: ReadonlyArray<Checked>
+  /** The roles of its algorithm. One that it borrows names the suite whose page shows it. */
+  readonly roles?: ReadonlyArray<Role & { readonly definedBy: string | undefined }>
   /** The summary of its proof for any size. */
   readonly proof?: ReturnType<Proof["summary"]> | undefined
   /** The names of the suites that use it, if it belongs to none. */
@@ -36,13 +40,27 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
-const models = new WeakMap<Configuration, Model<any>>()
+type Options = { readonly [option: string]: unknown }
+
+const built = new WeakMap<Configuration, { readonly model: Model<any>; readonly options: Options }>()
+
+const build = (configuration: Configuration) => {
+  if (!built.has(configuration)) {
+    const options = {}
+    const model = observingOptions(() => configuration.model(configuration.constants), (_, given) => {
+      // Only the constructor of a whole system takes its environment.
+      if ("network" in given || "faults" in given) Object.assign(options, given)
+    })
+    built.set(configuration, { model, options })
+  }
+  return built.get(configuration)!
+}
 
 /** The model of a configuration with its own constants, built once. */
-export const modelOf = (configuration: Configuration): Model<any> => {
-  if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
-  return models.get(configuration)!
-}
+export const modelOf = (configuration: Configuration): Model<any> => build(configuration).model
+
+/** The options with which a configuration builds its protocol. */
+export const optionsOf = (configuration: Configuration): Options => build(configuration).options
 
 /** Title suffixes for third-party suites, which may share a name with one of our protocols. */
 const ORIGINS: { readonly [folder: string]: string } = {

@@ -9,6 +9,8 @@ import { join } from "node:path"
 import { type Suite, suites } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
+import { rolesIn, rolesUsedBy } from "./algorithm/roles.ts"
+import { Sources } from "./algorithm/sources.ts"
 import { type DocumentedFile, readDocumented } from "./doc-comment.ts"
 import { type Checked, type Links, modelOf, pageOf, type Subject, titleOf } from "./subject.ts"
 import { checked } from "./suite-results.ts"
@@ -86,7 +88,20 @@ export const readSubjects = (): ReadonlyArray<Subject> => {
   for (const [title, { length }] of Map.groupBy(subjects, titleOf)) {
     if (length > 1) throw new Error(`${length} pages have the title ${title}; give each its own`)
   }
-  return subjects
+  const sources = new Sources(files.map(({ path }) => path).filter((path) => path.startsWith("src/")))
+  const roles = rolesIn(sources)
+  const suiteOf = (path: string) => names.find((name) => filesOf.get(name)?.some((file) => file.path === path))
+  return subjects.map((subject) => {
+    const used = rolesUsedBy(sources, roles, (path) => subject.files.some((file) => file.path === path))
+    // A suite may also check another protocol's processes, as `raft-reads` does.
+    const imported = rolesUsedBy(sources, roles, (_, name) => subject.suiteFile?.imported.includes(name) === true)
+    return {
+      ...subject,
+      roles: [...new Set([...used, ...imported.filter(({ messages }) => messages.length > 0)])]
+        .toSorted((one, other) => Number(one.name.endsWith("Client")) - Number(other.name.endsWith("Client")))
+        .map((role) => ({ ...role, definedBy: suiteOf(role.path) === subject.name ? undefined : suiteOf(role.path) })),
+    }
+  })
 }
 
 /** The link targets of these subjects' pages. */

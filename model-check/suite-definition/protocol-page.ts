@@ -74,13 +74,13 @@ export interface ProtocolPage extends ProtocolNarration {
   readonly group: Group
   /** Abbreviations, synonyms and product names. The search ranks them like the title. */
   readonly keywords?: ReadonlyArray<string>
-  /** The problem that the protocol solves, in at most 30 words. */
+  /** The problem that the protocol solves, in at most 30 words. This is also its line in the index. */
   readonly purpose: string
   /** How it works, in a sentence or two. */
   readonly idea: string
   /** Products that use it, as Markdown. */
   readonly usedIn?: string
-  /** Its least obvious property, in at most 25 words: its line in the index. */
+  /** Its least obvious property, in at most 25 words. It introduces the failure scenarios. */
   readonly surprise: string
   /** Its guarantees. This and the next three fields have at most 50 words each. */
   readonly promises: string
@@ -93,6 +93,8 @@ export interface ProtocolPage extends ProtocolNarration {
     readonly title: string
     readonly reaches: string | ((state: any) => boolean)
   }
+  /** The nouns for processes, by their names without numbers: `{ p: "proposer" }` for `p1`, `p2`, …. */
+  readonly nodes?: { readonly [prefix: string]: string }
   /** The legend of the three lane styles in diagrams. */
   readonly looks?: { readonly waits?: string; readonly done?: string; readonly undone?: string }
   /** Properties in words: `agreement: "no two participants decide differently"`. */

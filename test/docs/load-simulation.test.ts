@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { COMPARED } from "../../docs/generator/balancer-comparison.ts"
 import { ALGORITHMS, INCIDENT, type Scenario, simulate } from "../../docs/generator/browser/load-simulation.ts"
 
 const run = (name: string, scenario: Partial<Scenario> = {}) =>
@@ -28,4 +29,9 @@ it("shows that a failing backend attracts requests under least connections, unti
 it("distributes by weight under a weighted algorithm", () => {
   const [heavy = 0, light = 0] = run("smooth-weighted-round-robin", { weights: [3, 1] }).routed
   expect(heavy / light).toBeCloseTo(3, 1)
+})
+
+it("opens the comparison with settings under which no two algorithms draw the same chart", () => {
+  const charts = Object.keys(ALGORITHMS).map((name) => run(name, COMPARED).load.join())
+  expect(new Set(charts).size).toBe(charts.length)
 })

@@ -52,7 +52,7 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
   const address = (file: string) => pathToFileURL(join(folder, file)).href.replace("%23", "#")
 
   await inBrowser(async ({ open, press, resize, showAs, until, value }) => {
-    // `npm run docs` runs the same checks on the other kinds of pages.
+    // `npm run docs:check` runs the same checks on the other kinds of pages.
     const names = ["results.html", "history.html", "specifications/commit-two-phase-commit.html"]
     const seen: Array<object> = []
     for (const file of names) {
@@ -88,6 +88,14 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     expect(await caption()).toBe("p1 receives the request.")
     await press("ArrowLeft")
     expect(await caption()).toBe("The coordinator requests all votes.")
+
+    expect(await value(`document.querySelector("[aria-label='On this page'] a[href='#checked']").checkVisibility()`))
+      .toBe(true)
+    const copied = await value(`new Promise((resolve) => {
+      navigator.clipboard.writeText = resolve
+      document.querySelector("#checked ~ .copyable button").click()
+    })`)
+    expect(copied).toBe("npx --no-install touchstone check commit/two-phase-commit")
 
     await showAs("print")
     await resize(720, 1_000)

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { Page } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { specificationPage } from "../../docs/generator/specification-page.ts"
+import { storyConfigurations } from "../../docs/generator/story.ts"
 import { linked } from "../../docs/generator/subject.ts"
 import { SYMPTOMS } from "../../docs/generator/symptoms.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
@@ -109,12 +110,13 @@ describe("the page of a specification", () => {
         entry.querySelector("code")?.textContent === name
       )
     const badges = (name: string) =>
-      [...entry(name)!.querySelectorAll(".badge")].map(({ textContent }) => textContent).filter((text) =>
+      [...new Set([...entry(name)!.querySelectorAll(".badge")].map(({ textContent }) => textContent))].filter((text) =>
         text !== "Fuzzed"
       )
     expect(entry("agreement")?.querySelector(".formula")?.textContent).toMatch(/^∀ .*decision\[/)
     expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked"])
-    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated in 1 scenario"])
+    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated if"])
+    expect(entry("nonBlocking")?.textContent).toContain("Violated if The coordinator crashes permanently.")
     for (
       const text of [
         proof.scope,
@@ -139,13 +141,10 @@ describe("the page of a specification", () => {
   })
 
   it.each(["commit/two-phase-commit", "lock/replicated-lock", "balance/round-robin"])(
-    "of %s has at most 800 words besides its properties, before anything is unfolded",
+    "of %s has at most 800 words besides its algorithm and properties, before anything is unfolded",
     async (name) => {
-      const { configurations = [] } = suites.find((suite) => suite.name === name) ?? {}
-      const small = configurations.filter(({ expected }) =>
-        !("distinct" in expected) || (expected.distinct ?? 0) < 10_000
-      )
-      const page = await pageOf(name, ...small.map(({ name }) => name))
+      const drawn = storyConfigurations(suites.find((suite) => suite.name === name)!)
+      const page = await pageOf(name, ...drawn.map(({ name }) => name))
       expect(words(shown(page))).toBeLessThanOrEqual(800)
     },
   )
@@ -207,6 +206,6 @@ it("the index lists stories by symptom, and seeded bugs apart from limitations",
   expect(kinds("acknowledged-writes-are-lost", "replication-raft-cluster")).toEqual(["Seeded bug"])
   expect(kinds("split-brain-two-leaders", "commit-three-phase-commit")).toContain("Limitation")
   expect(index.querySelector(".list li")?.textContent).toMatch(
-    /Explored exhaustively up to [\d,]+ states \(participants=/,
+    /explored exhaustively\. The largest: 1 coordinator, \d+ participants; /,
   )
 })

@@ -1,5 +1,6 @@
 /**
- * The script of every page: the search, the menu of narrow screens, links into collapsed sections, and Mermaid diagrams.
+ * The script of every page: the search, the menu of narrow screens, links into collapsed sections, copy buttons, and
+ * Mermaid diagrams.
  *
  * @module
  */
@@ -101,12 +102,34 @@ if (current && current.offsetTop > sidebar.clientHeight - 100) {
 
 const openLinked = (): void => {
   const target = document.getElementById(decodeURIComponent(location.hash.slice(1)))
-  if (target?.tagName !== "DETAILS") return
-  target.open = true
+  if (!target?.closest("details")) return
+  for (let section = target.closest("details"); section; section = section.parentElement.closest("details")) {
+    section.open = true
+  }
   target.scrollIntoView()
 }
 addEventListener("hashchange", openLinked)
 openLinked()
+
+for (const block of document.querySelectorAll("pre:not(.mermaid):has(> code)")) {
+  // A transcript's commands are bold. Only they are copied, without their prompts.
+  const commands = [...block.querySelectorAll("b")].map(({ textContent }) => textContent.slice("$ ".length))
+  const button = element("button", { type: "button", ariaLive: "polite" }, "Copy")
+  button.addEventListener("click", async () => {
+    try {
+      await scope.navigator.clipboard.writeText(commands.join("\n") || block.textContent)
+      button.textContent = "Copied"
+    } catch {
+      // A page that is served over plain HTTP has no clipboard.
+      scope.getSelection().selectAllChildren(block)
+      button.textContent = "Selected"
+    }
+  })
+  button.addEventListener("blur", () => button.textContent = "Copy")
+  const wrapper = element("div", { className: "copyable" })
+  block.replaceWith(wrapper)
+  wrapper.append(block, button)
+}
 
 let openedForPrint: Array<{ open: boolean }> = []
 addEventListener("beforeprint", () => {

@@ -58,7 +58,7 @@ export const hashingStyle = ({ choose }: KeyRouter) => {
 }
 
 /** The index key for stories in which keys move. */
-export const CACHES_ARE_EMPTY = "A server leaves, and caches are empty"
+export const CACHES_ARE_EMPTY = "Cache misses after a membership change"
 
 /** The story of modulo hashing, which motivates the other algorithms. Each page adds its own broken rule. */
 export const moduloStory: Story = {

@@ -68,6 +68,8 @@ export const paxosCommitPage: ProtocolPage = {
     everybodyDecides: "every live leader and participant decides",
     terminates: "every participant eventually decides",
     votedWhenAsked: "vote only when asked",
+    abortsForCause: "abort only after a no vote or a failure",
+    asSpecified: "the processes refine the TLA+ specification of Paxos Commit",
   },
   configurations: {
     "all-faults-1-F0": { fails: "One acceptor under every kind of fault" },

@@ -117,6 +117,7 @@ export const presumedAbortPage: ProtocolPage = {
     erasesOnlyDecided: "a participant erases only what it has decided",
     allErase: "every process eventually erases its records",
     onlyUpdatesCommit: "a read-only participant skips the second phase",
+    nobodyElseVotes: "only the intended participants vote",
   },
   configurations: {
     "all-faults-1": { fails: "One participant under every kind of fault" },

@@ -86,6 +86,10 @@ export const threePhaseCommitPage: ProtocolPage = {
     votedWhenAsked: "vote only when asked",
     blocksOnlyAfterTotalFailure: "block only after a total failure",
     terminates: "every participant eventually decides",
+    abortsForCause: "abort only after a no vote or a failure",
+    allDecideOnceBack: "once all are up and the client has a reply, all learn the decision",
+    nobodyElseVotes: "only the intended participants vote",
+    nonBlocking: "every live participant decides",
   },
   configurations: {
     "all-faults-1": { fails: "One participant; crashes, recoveries and duplicated messages" },

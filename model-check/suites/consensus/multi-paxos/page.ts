@@ -122,6 +122,7 @@ export const multiPaxosPage: ProtocolPage = {
     promisesNoMore: "promises carry only the votes that are needed",
     oneVoteKept: "one vote is stored per slot",
     keptAhead: "a chosen entry is buffered only until it joins the log",
+    askingTheirOwn: "clients send only to their contacts",
   },
   configurations: {
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },

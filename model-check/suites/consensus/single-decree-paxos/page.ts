@@ -17,6 +17,7 @@ export const singleDecreePaxosPage: ProtocolPage = {
   group: "consensus",
   keywords: ["Paxos", "Synod", "Flexible Paxos", "duelling proposers"],
   usedIn: "Cassandra's lightweight transactions.",
+  nodes: { p: "proposer" },
   purpose: "Paxos is a consensus protocol: servers agree on one value despite message loss and crashes.",
   idea:
     "In phase 1, a proposer collects promises and earlier votes from a majority of acceptors. In phase 2, it proposes the value of the highest earlier vote, or its own if there is none.",
@@ -75,7 +76,7 @@ export const singleDecreePaxosPage: ProtocolPage = {
     lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
   },
   claims: {
-    agreement: "all participants reach the same decision",
+    agreement: "all proposers reach the same decision",
     validity: "only a proposed value is decided",
     integrity: "a decision is irrevocable",
     decides: "every proposer eventually decides",

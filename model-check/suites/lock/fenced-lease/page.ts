@@ -76,6 +76,9 @@ export const fencedLeasePage: ProtocolPage = {
     onlyTheOwnerReleases: "only the owner releases the lock",
     becomesFree: "the lock becomes free",
     noDeadlock: "no client waits forever",
+    answered: "a waiting client has a request or a response in flight",
+    clientsEnd: "in a terminal state, every live client is idle",
+    holdersOwn: "a client that believes that it holds the lock is its owner",
   },
   configurations: {
     "all-faults-5": { fails: "Five clients under every kind of fault" },

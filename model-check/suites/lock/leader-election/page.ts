@@ -12,6 +12,7 @@ export const leaderElectionPage: ProtocolPage = {
   group: "lock",
   keywords: ["Kubernetes", "client-go", "Lease"],
   usedIn: "Kubernetes controllers, through client-go's `leaderelection`.",
+  nodes: { c: "candidate" },
   purpose:
     "Lease-based leader election, as in Kubernetes: one of several replicas leads, and another takes over when it fails.",
   idea:

@@ -12,6 +12,7 @@ const others = (name: string, process: string): string => name === process ? "it
 export const maekawaPage: ProtocolPage = {
   group: "lock",
   keywords: ["quorum-based mutual exclusion"],
+  nodes: { p: "node" },
   purpose:
     "Maekawa's algorithm is quorum-based distributed mutual exclusion: a node needs permission from about √n of the n nodes.",
   idea:
@@ -70,6 +71,7 @@ export const maekawaPage: ProtocolPage = {
     leaveOfAll: "the holder has all votes of its request set",
     noDeadlock: "no node waits forever",
     starvationFree: "every requesting node eventually gets the lock",
+    nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
     "all-compete-7": { fails: "Seven nodes compete; no faults" },

@@ -62,6 +62,11 @@ export const pessimisticLockPage: ProtocolPage = {
     becomesFree: "the lock becomes free",
     onlyTheOwnerReleases: "only the owner releases the lock",
     starvationFree: "every waiting client eventually gets the lock",
+    answersAreDue: "every waiting client has a request or a response in flight",
+    clientsEnd: "in a terminal state, every live client is idle",
+    holdersOwn: "a client that believes that it holds the lock is its owner",
+    noDeadlock: "in a terminal state, no live client waits for the lock or holds it",
+    serverEnds: "in a terminal state, the server has no lease left",
   },
   configurations: {
     "all-faults-5": { fails: "Five clients under every kind of fault except pauses" },

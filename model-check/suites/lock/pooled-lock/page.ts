@@ -60,6 +60,8 @@ export const pooledLockPage: ProtocolPage = {
     freedByAsManyUnlocks: "n acquisitions need n unlocks",
     noDeadlock: "no client waits forever",
     starvationFree: "every waiting client eventually gets the lock",
+    clientsEnd: "in a terminal state, every live client is idle",
+    databaseEnds: "in a terminal state, no session holds the lock",
   },
   configurations: {
     "pinned-5": { fails: "Five clients share three sessions" },

@@ -86,6 +86,8 @@ export const queueLockPage: ProtocolPage = {
     suspends: "a disconnected client suspends its work",
     noDeadlock: "no client waits forever",
     starvationFree: "every waiting client eventually gets the lock",
+    clientsEnd: "in a terminal state, every live client is idle",
+    ensembleEnds: "in a terminal state, no node or watch is left",
   },
   configurations: {
     "all-faults-5": { fails: "Five clients under every kind of fault" },

@@ -11,6 +11,7 @@ export const readerWriterLockPage: ProtocolPage = {
   ...sharedLockStyle,
   group: "lock",
   keywords: ["RWLock", "read-write lock", "shared lock"],
+  nodes: { r: "reader", w: "writer" },
   purpose: "A distributed reader–writer lock lets many clients read concurrently, and gives a writer exclusive access.",
   idea: "A server grants leases to any number of readers, or to one writer. Other clients wait in a FIFO queue.",
   surprise: "If readers always have priority, a writer can starve.",
@@ -35,6 +36,8 @@ export const readerWriterLockPage: ProtocolPage = {
     ...sharedLockStyle.claims,
     oneWriter: "at most one client writes",
     noReaderWithWriter: "no client reads while another one writes",
+    clientsEnd: "in a terminal state, every live client is idle",
+    serverEnds: "in a terminal state, the server has no lease left",
   },
   configurations: {
     "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },

@@ -82,6 +82,10 @@ export const redlockPage: ProtocolPage = {
     somebodyHolds: "some client eventually gets the lock",
     becomesFree: "the lock becomes free",
     failuresGiveBack: "a failed attempt releases its keys",
+    answersAreDue: "every waiting client has a request or a response in flight",
+    clientsEnd: "in a terminal state, every live client is idle",
+    noDeadlock: "in a terminal state, no live client waits for the lock or holds it",
+    nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
     "stop-and-delayed-restart-5": { fails: "One of five nodes crashes permanently, and another restarts with a delay" },

@@ -56,6 +56,9 @@ export const replicatedLockPage: ProtocolPage = {
   claims: {
     exclusive: "at most one client believes that it holds the lock",
     serversEnd: "no server is left with an owner",
+    clientsEnd: "in a terminal state, every live client is idle",
+    noDeadlock: "in a terminal state, no live client waits for the lock or holds it",
+    nobodyWaits: "in a terminal state, no live client waits",
   },
   configurations: {
     "all-faults-5": { fails: "Five clients under every kind of fault" },

@@ -10,6 +10,7 @@ import { clientStyle } from "../shared-lock-style.ts"
 export const ricartAgrawalaPage: ProtocolPage = {
   group: "lock",
   keywords: ["distributed mutual exclusion", "Lamport timestamp"],
+  nodes: { p: "node" },
   purpose: "The Ricart–Agrawala algorithm is distributed mutual exclusion among peers, without a lock server.",
   idea:
     "A node sends a timestamped request to all others, and enters when all have replied. A node with an earlier request defers its reply.",
@@ -59,6 +60,7 @@ export const ricartAgrawalaPage: ProtocolPage = {
     heard: "a node records the number of each request that it receives",
     noDeadlock: "no node waits forever",
     starvationFree: "every requesting node eventually gets the lock",
+    nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
     "enter-twice-5": { fails: "Five nodes enter twice; no faults" },

@@ -42,7 +42,8 @@ export const raftClusterPage: ProtocolPage = {
   },
   looks: { waits: "is a candidate, or waits for a response", done: "is the leader" },
   state: {
-    term: (s, process) => isServer(process) ? String(s.state[process].currentTerm) : "–",
+    term: (s, process) =>
+      isServer(process) ? `${s.state[process].currentTerm} (${s.state[process].role._tag.toLowerCase()})` : "–",
     vote: (s, process) => isServer(process) ? s.state[process].votedFor ?? "none" : "–",
     log: (s, process) => isServer(process) ? entriesOf(s, process) : "–",
   },
@@ -125,12 +126,6 @@ export const raftClusterPage: ProtocolPage = {
   },
   labels: { AppendEntries: "Append", NewView: "NewLeader" },
   claims: {
-    escapesHints: "leader hints do not trap a client",
-    answers: "every request is eventually answered",
-    learningEnds: "a reachable learner eventually becomes a member",
-    transferContinues: "a snapshot transfer does not start again",
-    membersStay: "a request to add a server removes none",
-    entriesAreSentOnce: "without faults, each entry is sent once",
     electionSafety: "each term has at most one leader",
     leaderAppendOnly: "a leader only appends to its log",
     logMatching: "logs that agree on an entry agree on all earlier ones",
@@ -138,6 +133,12 @@ export const raftClusterPage: ProtocolPage = {
     stateMachineSafety: "all servers apply the same entries",
     runsOnce: "a retried request is executed once",
     linearizable: "the service is linearizable",
+    escapesHints: "leader hints do not trap a client",
+    answers: "every request is eventually answered",
+    learningEnds: "a reachable learner eventually becomes a member",
+    transferContinues: "a snapshot transfer does not start again",
+    membersStay: "a request to add a server removes none",
+    entriesAreSentOnce: "without faults, each entry is sent once",
     achievesWhileLed: "a leader is elected, and answers every request",
     refinesRaft: "the servers refine the abstract Raft",
     committedThere: "each committed entry is committed in the abstract Raft",
@@ -145,6 +146,7 @@ export const raftClusterPage: ProtocolPage = {
     leaderStays: "a healthy leader is not deposed",
     splitVotesEnd: "split votes end before the terms are used up",
     messagesAreBounded: "every message is within the size limits",
+    catchUp: "under a stable leader, every running member catches up",
   },
   configurations: {
     "one-leader": { fails: "Messages are delayed or duplicated" },

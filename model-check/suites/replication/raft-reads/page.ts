@@ -53,6 +53,8 @@ export const raftReadsPage: ProtocolPage = {
     leaseIsExclusive: "while a server holds a lease, no later term has a leader",
     achievesWhileLed: "a leader is elected, and answers every request",
     oldestReadAnswered: "later reads do not starve an earlier one",
+    keepsItsPromise: "a follower that has granted a lease grants no vote",
+    promisesWhatItConfirms: "with leases, a follower that confirms its leader withholds votes for a whole timeout",
   },
   configurations: {
     "under-load": { fails: "Later rounds of confirmations are delayed" },

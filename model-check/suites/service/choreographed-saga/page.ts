@@ -18,6 +18,7 @@ export const choreographedSagaPage: ProtocolPage = {
   group: "service",
   keywords: ["choreography", "event-driven saga"],
   usedIn: "Event-driven microservices that communicate through a broker such as Kafka or RabbitMQ.",
+  nodes: { payment: "service", stock: "service", shipping: "service" },
   purpose:
     "A choreographed saga runs a transaction across services through events, without an orchestrator: either every step commits, or the committed steps are compensated.",
   idea:

@@ -100,6 +100,7 @@ export const circuitBreakerPage: ProtocolPage = {
     opensForAReason: "it is open only while the service is failing",
     ownAnswer: "a caller accepts only the answer to its current call",
     answeredAfterRestart: "a restarted caller can complete a call",
+    oneAtATime: "a caller has at most one open call, and reports its outcome once",
   },
   configurations: {
     "somebody-calls": { fails: "The service crashes repeatedly" },

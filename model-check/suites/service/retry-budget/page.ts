@@ -78,6 +78,7 @@ export const retryBudgetPage: ProtocolPage = {
     reached: "that bound is reached",
     addUp: "retries add up instead of multiplying",
     callsEnd: "every call eventually gets an outcome",
+    oneAtATime: "a caller has at most one open call, and reports its outcome once",
   },
   configurations: {
     budget: { fails: "The last service fails; three services have three attempts each, and a budget" },

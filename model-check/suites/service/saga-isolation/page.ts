@@ -44,6 +44,7 @@ export const sagaIsolationPage: ProtocolPage = {
   ...sagaPage,
   keywords: ["semantic lock", "saga countermeasures", "commutative updates", "reread value"],
   usedIn: "Any system with concurrent sagas. An order state such as `APPROVAL_PENDING` is a semantic lock.",
+  nodes: { order: "orchestrator", cancel: "orchestrator", payment: "service", stock: "service", shipping: "service" },
   purpose:
     "Sagas are not isolated, so concurrent sagas suffer dirty reads and lost updates. Four countermeasures restore serializability.",
   idea:

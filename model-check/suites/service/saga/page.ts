@@ -61,6 +61,7 @@ export const sagaPage: ProtocolPage = {
   group: "service",
   keywords: ["saga pattern", "orchestration", "compensating transaction", "Seata", "Temporal"],
   usedIn: "Apache Seata's saga mode, and workflows in Temporal or AWS Step Functions.",
+  nodes: { order: "orchestrator", payment: "service", stock: "service", shipping: "service" },
   purpose:
     "An orchestrated saga runs a transaction across several services without distributed locks: either every step commits, or the committed steps are compensated.",
   idea:

@@ -79,6 +79,7 @@ const narrateOrderService = ({ after, before, process }: StepDetails): string =>
 export const shopPage: ProtocolPage = {
   group: "service",
   keywords: ["microservices", "distributed transaction", "order service"],
+  nodes: { o: "order service" },
   purpose:
     "A microservice shop that commits orders across replicated inventory and payment stores with two-phase commit, and survives the failure of any one server.",
   idea:
@@ -148,6 +149,8 @@ export const shopPage: ProtocolPage = {
     keepsOrders: "a confirmed order stays committed",
     refusedIsFree: "a rejected order is not charged",
     answered: "every order eventually gets a result",
+    nothingIsLost: "quantities are conserved",
+    refusedIsGivenBack: "a rejected order holds no reservation",
   },
   configurations: {
     "one-order": { fails: "No faults; the customer may retry prematurely" },

@@ -10,6 +10,7 @@ const isProposer = (process: string): boolean => process.startsWith("p")
 /** The page for the Paxos of tutorials. */
 export const tutorialConsensusPage: ProtocolPage = {
   group: "tutorials",
+  nodes: { p: "proposer", a: "voter" },
   purpose: "The one-round unanimous vote that many tutorials wrongly present as a consensus algorithm.",
   idea: "A proposer sends its value to all voters. The value is decided if all of them accept it.",
   surprise: "It is safe, but two proposers are enough to block it forever.",

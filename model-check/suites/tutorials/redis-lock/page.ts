@@ -49,6 +49,7 @@ export const tutorialLockPage: ProtocolPage = {
   claims: {
     exclusive: "at most one client believes that it holds the lock",
     onlyTheOwnerReleases: "only the owner deletes the key",
+    answered: "a waiting client has a request or a response in flight",
   },
   configurations: {
     "in-time-2": { fails: "All fixes, and no pauses" },

@@ -11,6 +11,7 @@ const isCoordinator = (process: string): boolean => process.startsWith("c")
 /** The page for the two-phase commit of tutorials. */
 export const tutorialCommitPage: ProtocolPage = {
   group: "tutorials",
+  nodes: { c: "coordinator" },
   purpose:
     "Two-phase commit as many tutorials write it in a page of Python asyncio, with its common bugs and their fixes.",
   idea: "The coordinator gathers the votes of all participants. If all vote yes, it tells them to commit.",
@@ -71,6 +72,7 @@ export const tutorialCommitPage: ProtocolPage = {
     votedWhenAsked: "a participant votes only when asked",
     terminates: "every participant eventually decides",
     kept: "a reported commit eventually happens",
+    abortsForCause: "abort only after a no vote or a failure",
   },
   configurations: {
     "nothing-fails-2": { fails: "No faults" },

@@ -1,0 +1,176 @@
+/**
+ * The roles of the shipped protocols, read from their sources: state, messages, and a rule for each handler.
+ *
+ * A rule is the doc comment on a handler's property. If there is none and the handler is a named function, it is the
+ * doc comment of that function.
+ *
+ * @module
+ */
+import { basename } from "node:path"
+import ts from "typescript"
+import { type Field, Schemas } from "./schemas.ts"
+import { calleeOf, codeOf, commentOf, descendants, type Member, parametersOf, type Sources } from "./sources.ts"
+
+/** The keys of a process that hold a table of handlers. */
+const TABLES = ["inputs", "receive", "timers"]
+
+/** The keys of a process or a balancer that hold handlers. */
+const EVENTS = new Set(["start", ...TABLES, "closed", "restart", "chances", "choose", "release", "join", "leave"])
+
+/** The handler of one or more events. */
+export interface Rule {
+  /** Each with its key, and its name in that key's table. Computed names are absent. */
+  readonly events: ReadonlyArray<{ readonly key: string; readonly name: string | undefined }>
+  /** Markdown; empty if the rule is missing. */
+  readonly text: string
+  readonly code: string
+  /** The name of the file that attaches it to its event, such as `election`. */
+  readonly topic: string
+  /** The file and line. */
+  readonly place: string
+}
+
+/** A kind of process, or a balancer. */
+export interface Role {
+  /** The constant that builds it. */
+  readonly name: string
+  readonly path: string
+  /** The first paragraph of that constant's doc comment. */
+  readonly about: string
+  readonly parameters: ReadonlyArray<Field>
+  /** `storage` is `durable`, `unforced` or `volatile`. */
+  readonly state: ReadonlyArray<Field & { readonly storage: string; readonly initial: string | undefined }>
+  /** The messages that it handles. */
+  readonly messages: ReadonlyArray<Field>
+  /** The named types of its state and messages. */
+  readonly types: ReadonlyArray<Field>
+  /** In the order of the source, in which those for the same event run. */
+  readonly rules: ReadonlyArray<Rule>
+  /** The constants that the code of its rules uses. */
+  readonly helpers: ReadonlyArray<{ readonly name: string; readonly text: string; readonly code: string }>
+}
+
+const isTopLevel = (node: ts.Node): node is ts.VariableDeclaration =>
+  ts.isVariableDeclaration(node) && ts.isSourceFile(node.parent.parent.parent)
+
+const placeOf = (node: ts.Node): string => {
+  const file = node.getSourceFile()
+  return `${file.fileName}:${file.getLineAndCharacterOfPosition(node.getStart()).line + 1}`
+}
+
+/** The properties of the `machine({ … })` whose `process` is called. */
+const declaredBy = (sources: Sources, call: ts.CallExpression): ReadonlyArray<Member> => {
+  const { expression } = call
+  const machine = ts.isPropertyAccessExpression(expression)
+    ? expression.expression
+    : ts.findAncestor(sources.declarationOf(expression), ts.isVariableDeclaration)?.initializer
+  const declaration = machine && sources.valuesOf(machine).find(ts.isCallExpression)?.arguments[0]
+  if (declaration === undefined) throw new Error(`${placeOf(call)}: the machine of this process was not found`)
+  return sources.membersOf(declaration)
+}
+
+/** A handler, with the key of the process under which it stands. */
+type Handler = Member & { readonly key: string; readonly topic: string }
+
+const handlersOf = (sources: Sources, behaviour: ReadonlyArray<Member>): ReadonlyArray<Handler> =>
+  behaviour.flatMap((member) => {
+    const { name: key = "", node, value } = member
+    const handlers = TABLES.includes(key) ? sources.membersOf(value, node) : EVENTS.has(key) ? [member] : []
+    return handlers.map((handler) => ({ ...handler, key, topic: basename(node.getSourceFile().fileName, ".ts") }))
+  })
+
+/** The message handlers that wrappers in a process's file add to it, as `withChunkedTransfer(server)` does. */
+const addedHandlers = (sources: Sources, call: ts.CallExpression): ReadonlyArray<Handler> =>
+  descendants(call.getSourceFile()).filter(ts.isCallExpression)
+    .filter(({ arguments: [first] }) => first !== undefined && sources.valuesOf(first).includes(call))
+    .flatMap((wrapper) => handlersOf(sources, sources.membersOf(wrapper)))
+    .filter(({ key, name }) => key === "receive" && name !== undefined)
+
+const rulesOf = (sources: Sources, all: ReadonlyArray<Handler>): Pick<Role, "rules" | "helpers"> => {
+  const handlers = all.map(({ node, value, ...handler }) => {
+    const declaration = sources.declarationOf(value)
+    const named = declaration !== undefined && ts.isVariableDeclaration(declaration) ? declaration : node
+    return { ...handler, named, node: commentOf(node) === "" ? named : node }
+  })
+  const byNode = Map.groupBy(handlers, ({ node }) => node)
+  const isHelper = ({ initializer }: ts.VariableDeclaration): boolean =>
+    initializer !== undefined && !/^(machine\(|Schema\.)/.test(initializer.getText())
+  return {
+    rules: Array.from(byNode, ([node, events]) => ({
+      events: events.map(({ key, name }) => ({ key, name })),
+      text: commentOf(node),
+      code: codeOf(events[0]!.named),
+      topic: events[0]!.topic,
+      place: placeOf(node),
+    })),
+    helpers: sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
+      .map((helper) => ({ name: helper.name.getText(), text: commentOf(helper), code: codeOf(helper) })),
+  }
+}
+
+const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
+  const behaviour = sources.membersOf(call.arguments[0]!)
+  const opaque = behaviour.find(({ name }) => name === undefined)
+  if (opaque !== undefined) {
+    throw new Error(`${placeOf(opaque.value)}: the site cannot find these handlers; write them as an object literal`)
+  }
+  const all = calleeOf(call) === "process" ? [...behaviour, ...declaredBy(sources, call)] : behaviour
+  const at = (key: string): ReadonlyArray<ts.Node> => all.filter(({ name }) => name === key).map(({ value }) => value)
+  const membersAt = (key: string): ReadonlyArray<Member> => at(key).flatMap((value) => sources.membersOf(value))
+  const schemas = new Schemas(sources)
+  const initial = new Map(membersAt("initial").map(({ name, value }) => [name, value.getText()]))
+  const fields = {
+    durable: membersAt("durable"),
+    unforced: membersAt("unforced"),
+    // A balancer has one Schema for its whole state.
+    volatile: [...membersAt("volatile"), ...at("state").flatMap((schema) => schemas.casesOf(schema))],
+  }
+  const handlers = [...handlersOf(sources, behaviour), ...addedHandlers(sources, call)]
+  const received = new Set(handlers.filter(({ key }) => key === "receive").map(({ name }) => name))
+  const owner = ts.findAncestor(call, isTopLevel)!
+  return {
+    name: owner.name.getText(),
+    path: call.getSourceFile().fileName,
+    about: commentOf(owner).split("\n\n")[0]!,
+    parameters: parametersOf(owner).map((parameter) => ({ ...parameter, type: "", parts: [] })),
+    state: Object.entries(fields).flatMap(([storage, members]) =>
+      members.map((member) => ({ ...schemas.field(member), storage, initial: initial.get(member.name) }))
+    ),
+    messages: at("messages").flatMap((schema) => schemas.casesOf(schema)).filter(({ name }) => received.has(name))
+      .map((member) => schemas.field(member)),
+    types: [...schemas.types.values()],
+    ...rulesOf(sources, handlers),
+  }
+}
+
+/**
+ * Every role in the sources.
+ *
+ * @throws if the machine or the handlers of a process are computed in a way that cannot be followed.
+ */
+export const rolesIn = (sources: Sources): ReadonlyArray<Role> =>
+  sources.files.flatMap(descendants).filter(ts.isCallExpression)
+    .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "balancer")
+    .map((call) => roleOf(sources, call))
+
+/** Those of the roles that the selected top-level constants are, or use. */
+export const rolesUsedBy = (
+  sources: Sources,
+  roles: ReadonlyArray<Role>,
+  isSelected: (path: string, name: string) => boolean,
+): ReadonlyArray<Role> => {
+  const keyOf = (node: ts.VariableDeclaration) => [node.getSourceFile().fileName, node.name.getText()] as const
+  const selected = sources.files.flatMap(({ statements }) => statements.filter(ts.isVariableStatement))
+    .flatMap(({ declarationList }) => declarationList.declarations).filter((node) => isSelected(...keyOf(node)))
+  return [...selected, ...sources.constantsUsedBy(selected, isTopLevel)].map(keyOf)
+    .flatMap(([path, name]) => roles.filter((role) => role.path === path && role.name === name))
+}
+
+/** An error message for each handler without a rule. */
+export const missingRules = (roles: ReadonlyArray<Role>): ReadonlyArray<string> => [
+  ...new Set(
+    roles.flatMap(({ rules }) => rules).filter(({ text }) => text === "").map(({ events, place }) =>
+      `${place}: the handler of ${events.map(({ key, name = key }) => name).join(", ")} has no rule; add a doc comment`
+    ),
+  ),
+]

@@ -1,0 +1,145 @@
+/**
+ * The scope of a configuration in words: its nodes, its faults, and its non-default options. A count of states says
+ * none of these.
+ *
+ * @module
+ */
+import { showConstants } from "../../model-check/index.ts"
+import type { Configuration, Suite } from "../../model-check/suite-definition/suite.ts"
+import type { QuorumSystem } from "../../src/consensus/index.ts"
+import { assumptionsOf } from "../../src/model/properties/assumption.ts"
+import { ALL_SAFEGUARDS } from "../../src/replication/failover/safeguards.ts"
+import { counted } from "./markup.ts"
+import { modelOf, optionsOf } from "./subject.ts"
+
+/** The coverage of a configuration. */
+export interface Scope {
+  /** Markdown: `1 coordinator, 3 participants; FIFO network with 1 lost message; no process fails`. */
+  readonly words: string
+  /** The numbers of processes that are not clients, and of all processes. */
+  readonly nodes: readonly [servers: number, all: number]
+  /** The number of fault kinds. One that spares some processes counts half. */
+  readonly faults: number
+  /** Whether it turns off a feature that is on by default. */
+  readonly isReduced: boolean
+}
+
+/** The usual meanings of numbered process names. A page can override them. */
+const NODES: { readonly [prefix: string]: string } = {
+  a: "acceptor",
+  c: "client",
+  l: "leader",
+  n: "node",
+  p: "participant",
+  r: "replica",
+  s: "server",
+  views: "view service",
+  w: "worker",
+}
+
+const FAULTS: { readonly [budget: string]: readonly [one: string, many: string] } = {
+  loss: ["lost message", "lost messages"],
+  duplication: ["duplicated message", "duplicated messages"],
+  partitions: ["partition", "partitions"],
+  links: ["link failure", "link failures"],
+  disconnects: ["disconnect", "disconnects"],
+  crashStop: ["permanent crash", "permanent crashes"],
+  crashRecovery: ["crash with recovery", "crashes with recovery"],
+  replacement: ["lost disk", "lost disks"],
+  pause: ["pause", "pauses"],
+  jumps: ["clock jump", "clock jumps"],
+  "wrong suspicions": ["wrong suspicion", "wrong suspicions"],
+}
+
+const BUDGET = new RegExp(`(?:unbounded )?\\b(${Object.keys(FAULTS).join("|")})(?: ≤ (\\d+))?`, "g")
+
+/** The defaults of switches and modes. One that is not listed here is always stated. */
+const DEFAULTS: { readonly [option: string]: unknown } = {
+  ...ALL_SAFEGUARDS,
+  acknowledgedHeartbeats: true,
+  checkQuorum: true,
+  commitment: "twoPhase",
+  compares: "version",
+  goods: "version",
+  hints: true,
+  identifies: true,
+  keyOf: "task",
+  keyScope: "client",
+  learners: true,
+  negativeAnswers: true,
+  pipelining: true,
+  preVote: true,
+  reads: "anywhere",
+  reuse: "first",
+  stickyLeader: true,
+  transactionOf: "order",
+}
+
+/** Options that are not switches, but change the protocol by being set. */
+const FEATURES = new Set(["batchBytes", "changes", "deadline", "life", "limits", "maxSessions", "reads", "recoveries"])
+
+/** Options whose own keys are options. */
+const GROUPS = new Set(["lease", "rules", "safeguards", "seeking"])
+
+/** Options that describe the model or skip a validation, and do not change the protocol. */
+const MODELLING = /^(may[A-Z]\w+|obsolete|detector|initial|isDue)$/
+
+const areMajorities = ({ members, phase1, phase2 }: QuorumSystem): boolean =>
+  [...phase1, ...phase2].every(({ length }) => length === Math.floor(members.length / 2) + 1)
+
+/** Raft's limits on terms, by server. Three servers show little about elections if only one may campaign. */
+const termWords = (limits: ReadonlyArray<unknown>): ReadonlyArray<string> =>
+  limits.length > 0 && limits.every((limit) => typeof limit === "number")
+    ? [`${counted(limits.filter((limit) => limit > 0).length, "candidate")} up to term ${Math.max(...limits)}`]
+    : []
+
+const optionWords = ([option, value]: readonly [string, unknown]): ReadonlyArray<string> => {
+  if (option === "quorums") return areMajorities(value as QuorumSystem) ? [] : ["quorums other than majorities"]
+  if (option === "terms") return termWords(Object.values(value ?? {}))
+  if (value === true) return [`\`${option}\` on`]
+  if (typeof value === "string" && value !== "unbounded") return [`\`${option}: "${value}"\``]
+  return FEATURES.has(option) && value ? [`\`${option}\` set`] : []
+}
+
+/** The bounds that a report prints, with the budgets spelled out. */
+const boundWords = (bound: string): string =>
+  bound.replaceAll(BUDGET, (_, kind: string, limit: string | undefined) => {
+    const [one, many] = FAULTS[kind]!
+    return limit === undefined ? `any number of ${many}` : limit === "1" ? `1 ${one}` : `${limit} ${many}`
+  }).replace("fifo", "FIFO").replace("failStop", "fail-stop").replace("eventuallyPerfect", "eventually perfect")
+    .replace(", ignored messages kept", "").replace(" with ignored messages kept", "")
+
+/** The scope of one of a suite's configurations. */
+export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope => {
+  const model = modelOf(configuration)
+  const { processes = [] } = model
+  const nouns = { ...NODES, ...page?.nodes }
+  const kinds = Map.groupBy(
+    processes,
+    (name) => name.replace(/\d+$/, "").split(".").map((part) => nouns[part] ?? part).join(" "),
+  )
+  const assumed = Map.groupBy(assumptionsOf(model), ({ kind }) => kind)
+  const bounds = (assumed.get("bound") ?? []).map(({ description }) => description).join("; ")
+  const restrictions = [...assumed.get("guard") ?? [], ...assumed.get("constraint") ?? []]
+  const options = Object.entries(optionsOf(configuration))
+    .flatMap(([option, value]) => GROUPS.has(option) ? Object.entries(value ?? {}) : [[option, value] as const])
+    .filter(([option, value]) => value !== DEFAULTS[option] && !MODELLING.test(option))
+  const off = options.filter(([, value]) => value === false).map(([option]) => `\`${option}\``)
+  // A model without processes has no budgets, so only its page can say what fails.
+  const scenario = page?.configurations[configuration.name]?.fails ?? ""
+  return {
+    words: [
+      ...processes.length === 0
+        ? [scenario, showConstants(configuration.constants)]
+        : [Array.from(kinds, ([noun, { length }]) => counted(length, noun)).join(", ")],
+      [...kinds].filter(([, { length }]) => length > 1)
+        .reduce((words, [noun, names]) => words.replaceAll(names.join(", "), `the ${noun}s`), boundWords(bounds)),
+      off.length === 0 ? "" : `${off.join(", ")} off`,
+      options.flatMap(optionWords).join(", "),
+      restrictions.length === 0 ? "" : "restricted schedules",
+    ].filter((part) => part !== "").join("; "),
+    nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
+    faults: [...bounds.matchAll(BUDGET)].length - [...bounds.matchAll(/\(only /g)].length / 2,
+    isReduced: off.length > 0,
+  }
+}

@@ -1,0 +1,83 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it } from "vitest"
+import { algorithmSection } from "../../docs/generator/algorithm-section.ts"
+import { missingRules, rolesIn } from "../../docs/generator/algorithm/roles.ts"
+import { Sources } from "../../docs/generator/algorithm/sources.ts"
+import { textOf } from "../../docs/generator/markup.ts"
+import { modelOf } from "../../docs/generator/subject.ts"
+import { linksOf, readSubjects } from "../../docs/generator/subjects.ts"
+
+const rolesOf = (source: string) => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-roles-"))
+  try {
+    writeFileSync(join(folder, "protocol.ts"), `${source}\nexport {}`)
+    return rolesIn(new Sources([join(folder, "protocol.ts")]))
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+describe("reading a role", () => {
+  it("reports each handler without a rule, also in roles, conditional spreads and computed tables", () => {
+    const roles = rolesOf(`const { process } = machine({ messages })
+      /** Shared. */
+      const shared = (state) => state
+      const follower = () => ({ receive: { A: shared, B: shared, ...isOn && { C: () => ignore } } })
+      const server = process({
+        ...roles(follower(), { /** Own. */ start: shared }),
+        timers: Object.fromEntries(peers.map((peer) => [peer, shared])),
+        // Not a doc comment.
+        restart: () => ignore,
+      })`)
+    expect(roles[0]!.rules.filter(({ text }) => text !== "")).toMatchObject([
+      { events: [{ name: "A" }, { name: "B" }], text: "Shared." },
+      { events: [{ key: "start" }], text: "Own.", code: "const shared = (state) => state" },
+    ])
+    expect(missingRules(roles).map((message) => message.replace(/^.*\//, ""))).toEqual([
+      "protocol.ts:4: the handler of C has no rule; add a doc comment",
+      "protocol.ts:7: the handler of timers has no rule; add a doc comment",
+      "protocol.ts:9: the handler of restart has no rule; add a doc comment",
+    ])
+  })
+
+  it("rejects handlers and machines that it cannot follow", () => {
+    expect(() => rolesOf("const server = (more) => machine({}).process({ ...more })"))
+      .toThrow("protocol.ts:1: the site cannot find these handlers; write them as an object literal")
+    expect(() => rolesOf("const server = (given) => given.process({})"))
+      .toThrow("protocol.ts:1: the machine of this process was not found")
+  })
+})
+
+describe("the algorithms of the shipped protocols", () => {
+  const subjects = readSubjects()
+  const section = (name: string) => algorithmSection(subjects.find((one) => one.name === name)!, linksOf(subjects))
+
+  it("show a rule and a Schema for every message that a checked process handles", () => {
+    const handled = subjects.filter(({ name }) => !/^(tla|stateright)\//.test(name)).flatMap(
+      ({ name, roles = [], suite }) => {
+        const shown = new Set(roles.flatMap(({ messages }) => messages.map(({ name }) => name)))
+        const tags = (suite?.configurations ?? []).filter(({ expected }) => expected.verdict === "holds")
+          .flatMap((configuration) => Object.keys(modelOf(configuration).handlers ?? {}))
+          .flatMap((handler) => /\.receive\.(\w+)$/.exec(handler)?.[1] ?? [])
+        return [...new Set(tags)].map((tag) => ({ name, tag, isShown: shown.has(tag) }))
+      },
+    )
+    expect(handled.length).toBeGreaterThan(200)
+    expect(handled.filter(({ isShown }) => !isShown)).toEqual([])
+  })
+
+  it("show state with its storage, type and initial value, then messages, timers and rules", () => {
+    const html = section("consensus/single-decree-paxos")
+    expect(textOf(html)).toMatch(
+      /Durable state.* promised int .*Initially -1\..* vote \{ ballot: int, value: string \} \| null .*Messages received.*Prepare \{ ballot: int \}.*On message Prepare If ballot < promised.*Volatile state.*Timers retry.*On start · On timeout retry/,
+    )
+    expect(html).toContain(`<a href="#paxosProposer.later">later</a>`)
+  })
+
+  it("include shared roles, and link to those of another protocol", () => {
+    expect(section("lock/fenced-lease")).toContain(`id="role-resource"`)
+    expect(section("replication/raft-reads")).toContain(`href="replication-raft-cluster.html#role-raftServer"`)
+  })
+})
