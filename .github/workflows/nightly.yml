@@ -36,7 +36,7 @@ jobs:
       # It needs the packages that the conformance tests have installed.
       - run: npx tsc -p test/conformance/packages && npx tsc -p test/conformance/applications
         if: ${{ !cancelled() }}
-      - run: TOUCHSTONE_ALL=true npm run docs
+      - run: npm run docs && TOUCHSTONE_ALL=true npm run docs:check
         if: ${{ !cancelled() }}
 
   # The command uses unstable parts of effect. This job notices when a new release changes them.
