@@ -110,7 +110,7 @@ export class Agenda {
     const steps = choices.length
 
     // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
-    // choice, so offering the delay there loses no behaviour.
+    // choice, so offering the delay there loses no behaviour, unless a pause disables the event first (`hidesDelay`).
     for (let index = 0; index < (this.#delaysAnyEvent ? due : 1); index++) {
       const { event } = choices[index]!
       if (event === undefined || event.actor.isReliable) continue

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import type { Choice } from "../agenda.ts"
 import type { Strategy } from "../execution.ts"
 import type { Granularity } from "../granularity.ts"
 import type { Settings } from "../options.ts"
@@ -35,10 +36,19 @@ function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
   }
 }
 
+/** Whether a pause disables a reply before that has become the plain choice, where alone it may be delayed. */
+const hidesDelay = (choices: ReadonlyArray<Choice>, taken: Choice): boolean =>
+  taken.action === "pause" &&
+  choices.slice(1).some(({ action, actor, event }) =>
+    action === "run" && actor === taken.actor && event.kind === "reply" && event.held === undefined
+  )
+
 /** The schedules of one granularity, level by level. */
 class ScheduleTree {
   /** Whether an execution was cut off. */
   isCut = false
+  /** Whether some behaviour needs `delaysAnyEvent`. */
+  hasHiddenDelay = false
   readonly #settings: Settings
   readonly #granularity: Granularity
   /** A state is first reached with the fewest deviations, so a later visit can add nothing within any bound. */
@@ -73,30 +83,35 @@ class ScheduleTree {
 
   #strategyOf({ expected, schedule }: Branch, known: number): Strategy {
     const follow = following(schedule, expected, known)
-    if (!this.#settings.isolated) return follow
     return (choices, execution) => {
-      if (execution.step >= known && choices.length > 1) {
+      if (this.#settings.isolated && execution.step >= known && choices.length > 1) {
         const state = stateKey(execution.population, execution.agenda)
         if (this.#visited.has(state)) return undefined
         if (this.#visited.size < CACHED_STATES) this.#visited.add(state)
       }
-      return follow(choices, execution)
+      const index = follow(choices, execution)
+      if (index && execution.agenda.budgets.late > 0) this.hasHiddenDelay ||= hidesDelay(choices, choices[index]!)
+      return index
     }
   }
 }
 
-/** Every schedule up to `maxDeviations`, those with fewer deviations first. It keeps `progress.bound` up to date. */
-export function* byDeviations(progress: Progress): Enumeration<SearchEnd> {
+function* levels(progress: Progress, delaysAnyEvent: boolean): Enumeration<SearchEnd> {
   const { settings } = progress.session
-  const cooperative = new ScheduleTree(settings, progress.granularity("cooperative"))
-  const preemptive = new ScheduleTree(settings, progress.granularity("preemptive"))
+  const cooperative = new ScheduleTree(settings, { ...progress.granularity("cooperative"), delaysAnyEvent })
+  const preemptive = new ScheduleTree(settings, { ...progress.granularity("preemptive"), delaysAnyEvent })
   progress.bound = undefined
   for (let bound = 0;; bound++) {
     yield* cooperative.upTo(bound)
     // Preempting at all departs from Effect's own order.
     if (progress.hasFibers && bound > 0) yield* preemptive.upTo(bound)
     if (!cooperative.isCut && !preemptive.isCut) progress.bound = bound
-    if (cooperative.isExhausted && (preemptive.isExhausted || !progress.hasFibers)) return {}
+    if (cooperative.isExhausted && (preemptive.isExhausted || !progress.hasFibers)) break
     if (bound === settings.maxDeviations) return { limit: `schedules with more deviations remain (maxDeviations)` }
   }
+  const isComplete = delaysAnyEvent || !(cooperative.hasHiddenDelay || preemptive.hasHiddenDelay)
+  return isComplete ? {} : yield* levels(progress, true)
 }
+
+/** Every schedule up to `maxDeviations`, those with fewer deviations first. It keeps `progress.bound` up to date. */
+export const byDeviations = (progress: Progress): Enumeration<SearchEnd> => levels(progress, false)

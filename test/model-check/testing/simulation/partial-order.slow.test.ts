@@ -68,6 +68,16 @@ it.each([
   expect((await outcomesOf(program, byPartialOrder, true)).outcomes).toEqual(outcomes)
 })
 
+it("the full search delays a reply to a process that then pauses before an earlier event", async () => {
+  const program: IsolatedProgram = {
+    processes: [{ role: "plain", code: [["background", "swap"], ["timeout", "swap"]] }],
+    ordered: false,
+    faults: { late: 1, pause: 1, maxDelay: 2 },
+  }
+  const { outcomes } = await outcomesOf(program, byPartialOrder, true)
+  expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
+})
+
 // The long tier multiplies the counts by ten. A program with more executions is replaced by another.
 it.each([
   { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
