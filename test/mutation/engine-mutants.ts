@@ -10,6 +10,7 @@
 import { callMutants } from "./call-mutants.ts"
 import { checkpointMutants } from "./checkpoint-mutants.ts"
 import { clusterMutants } from "./cluster-mutants.ts"
+import { deadMessageMutants } from "./dead-message-mutants.ts"
 import { kernelMutants } from "./kernel-mutants.ts"
 import { livenessMutants } from "./liveness-mutants.ts"
 import { obsoleteMutants } from "./obsolete-mutants.ts"
@@ -39,6 +40,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   ...symmetryMutants,
   ...symbolicMutants,
   ...obsoleteMutants,
+  ...deadMessageMutants,
   {
     name: "layout: fields that widen are not moved",
     file: "state/layout.ts",

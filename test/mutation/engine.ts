@@ -37,6 +37,8 @@ const SYMMETRY = [
 const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", "symbolic/random-models"]
 /** The tests of the reduction of obsolete messages. */
 const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
+/** The tests of the removal of dead messages. */
+const DEAD_MESSAGES = ["reduce/dead-messages/dead-messages", "reduce/dead-messages/random-systems.slow"]
 /** The tests for all other mutants, mostly on random models. Those that kill the most come first. */
 const TESTS = [
   "small-thresholds.slow",
@@ -83,6 +85,7 @@ export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
     kernel: KERNEL,
     symbolic: SYMBOLIC,
     obsolete: OBSOLETE,
+    "dead messages": DEAD_MESSAGES,
   }[subject as string] ?? TESTS
   return tests.map((name) => `test/model-check/engine/${name}.test.ts`)
 }

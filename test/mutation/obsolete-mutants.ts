@@ -39,7 +39,7 @@ export const obsoleteMutants = [
   {
     name: "obsolete: a state that only obsolete messages keep going is no terminal state",
     file: "explore/obsolete-reduction.ts",
-    from: "      checks.end(record, kinds)\n",
+    from: "if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)",
     to: "",
   },
   {

@@ -42,6 +42,8 @@ export interface Messaging<M> {
   readonly channels: ReadonlyArray<{ readonly from: string; readonly to: string; readonly path: Path }>
   /** The variables that any dead message can change. */
   readonly tainted: ReadonlyArray<Path>
+  /** The variables that `model` never updates, since they affect no other. */
+  readonly frozen: ReadonlyArray<Path>
   /** The actions that take one message out of flight, or deliver a copy of it. */
   readonly consumers: ReadonlyArray<string>
   /** Whether the code that is running now is the system's own, whose reads of dead messages are harmless. */

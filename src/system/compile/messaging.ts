@@ -6,10 +6,11 @@
  */
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import type { Model } from "../../model/model.ts"
+import type { DeadlockFree } from "../../model/properties/property.ts"
 import type { InertDelivery, Messaging, StoredMessage } from "../../model/reduction/messaging.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
-import { retainsDelivered } from "../environment/delivery-tracking.ts"
+import { retainsDelivered, UNDELIVERED } from "../environment/delivery-tracking.ts"
 import { posted, queued, unqueued } from "../environment/in-flight.ts"
 import { channelName, type Envelope } from "../environment/network.ts"
 import { watching } from "../process/discarded-commands.ts"
@@ -50,9 +51,6 @@ const messageBudgets = ({ definition: { network } }: Blueprint): ReadonlyArray<s
 
 const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined => {
   const { actions, blueprint, initial } = compiled
-  if (blueprint.remembersArrivals) {
-    return "under unbounded duplication, liveness and deadlock freedom depend on which messages have been delivered"
-  }
   if (model.initial.some((state) => state !== initial)) return "a variant changes the initial state"
   // No function can be audited on a dead message, since no explored state has one.
   const changed = Object.keys({ ...actions, ...model.actions }).find((name) =>
@@ -105,13 +103,32 @@ const inertDelivery = (
   }
 }
 
+/** First deliveries matter only to progress, so the reduced search does not track them. */
+const untracked = (action: Action<any>): Action<any> => ({
+  ...action,
+  run: (s, args) => {
+    const update = action.run(s, args)
+    return update && { ...update, [UNDELIVERED]: {} }
+  },
+})
+
+/** The part of the state that a deadlock depends on and the reduced search does not preserve, if there is one. */
+const lostFor = (blueprint: Blueprint, { faults }: DeadlockFree): string | undefined => {
+  if (blueprint.remembersArrivals) return "which messages have been delivered"
+  const [budget] = messageBudgets(blueprint)
+  return faults === "allowed" && budget !== undefined ? `the remaining budget for ${budget}` : undefined
+}
+
 const audited = (compiled: Compiled, model: Model<any>, audit: MonotonicityAudit): Model<any> => {
   const { actions, goesOn, properties } = model
   return {
     ...model,
     actions: Object.fromEntries(
       Object.entries<Action<any>>(actions)
-        .map(([name, action]) => [name, isOwn(compiled, model, name) ? action : audit.guard(name, action)]),
+        .map(([name, action]) => {
+          const checked = isOwn(compiled, model, name) ? action : audit.guard(name, action)
+          return [name, compiled.blueprint.remembersArrivals && name !== "tick" ? untracked(checked) : checked]
+        }),
     ),
     properties: Object.fromEntries(Object.entries(properties).map(([name, one]) => [name, audit.property(name, one)])),
     ...goesOn !== undefined && { goesOn: (s: AnyState) => audit.trusting(() => goesOn(s)) },
@@ -128,8 +145,8 @@ export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Mo
   const budgets = messageBudgets(blueprint)
   const audit = new MonotonicityAudit(drains(compiled, model))
   for (const [name, property] of Object.entries(model.properties)) {
-    if (budgets.length === 0 || property.about !== "ends" || property.faults !== "allowed") continue
-    audit.dependences.push({ property: name, text: `${name} depends on the remaining budget for ${budgets[0]}` })
+    const lost = property.about === "ends" ? lostFor(blueprint, property) : undefined
+    if (lost !== undefined) audit.dependences.push({ property: name, text: `${name} depends on ${lost}` })
   }
   // A process can crash in the middle of an inert delivery, and then `crash` must have the same effect.
   const echoes = isOwn(compiled, model, "crash")
@@ -141,6 +158,7 @@ export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Mo
     channels: isOrdered ? channelsOf(names).map((one) => ({ ...one, path: ["channels", channelName(one)] })) : [],
     // An envelope that ages becomes another element, so keeping only the elements that are read would not be enough.
     tainted: [...budgets.map((fault) => ["left", fault]), ...!isOrdered && network.delay ? [["network"]] : []],
+    frozen: blueprint.remembersArrivals ? [[UNDELIVERED]] : [],
     consumers: Object.keys(actions).filter((name) => CONSUMER.test(name)),
     isTrusted: (isAction) => audit.isTrusted ?? isAction,
     inertDelivery: (locals, message) => inertDelivery(blueprint, echoes, locals, message),

@@ -13,6 +13,7 @@ import type { PlainState, Trace } from "../../../../src/model/trace.ts"
 import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../step/compiled-model.ts"
 import { kindOf } from "../../step/step-kind.ts"
+import { slotAt } from "../obsolete-messages.ts"
 import { MessageIndex } from "./message-index.ts"
 
 /** The states that one attempt may visit, per step of the trace. */
@@ -33,11 +34,13 @@ export class Concretization {
   readonly #compiled: CompiledModel
   readonly #index: MessageIndex
   readonly #consumers: ReadonlySet<string>
+  readonly #frozen: ReadonlySet<number>
 
   constructor(model: Model<any>, messaging: Messaging<unknown>) {
     this.#compiled = new CompiledModel(model)
     this.#index = new MessageIndex(this.#compiled.layout, messaging)
     this.#consumers = new Set(messaging.consumers)
+    this.#frozen = new Set(messaging.frozen.map((path) => slotAt(this.#compiled.layout, path)))
   }
 
   /**
@@ -104,7 +107,7 @@ export class Concretization {
   #covers(state: CompiledState, target: CompiledState): boolean {
     for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
       const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]
-      if (actual === wanted) continue
+      if (actual === wanted || this.#frozen.has(this.#compiled.layout.slotOf[field]!)) continue
       const carrier = this.#index.carrier(field)
       if (carrier === undefined || (!carrier.isQueue && actual < wanted)) return false
       const { messages } = this.#index.contents(carrier, wanted)

@@ -7,7 +7,7 @@ import type { DependentParameters } from "../../../../src/model/actions/action.t
 import type { ModelCall } from "../../../../src/model/errors.ts"
 import type { Model } from "../../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../../src/model/reduction/messaging.ts"
-import { isEach } from "../../../../src/model/validation/definition.ts"
+import { isEach, isParameter } from "../../../../src/model/validation/definition.ts"
 import type { CallCache } from "../../memo/call-cache.ts"
 import type { Watcher } from "../../memo/recorder.ts"
 import { bind } from "../../step/bindings.ts"
@@ -45,7 +45,7 @@ export class MessageReaders implements Watcher {
     this.#messaging = messaging
     this.#index = index
     this.#propertyOf = propertyOf
-    this.#tainted = new Set(messaging.tainted.map((path) => slotAt(layout, path)))
+    this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => slotAt(layout, path)))
     recorder.watcher = this
     // A search also reads the absence of every matching message that is sent later.
     layout.onElement((slot, field, element) => {
@@ -69,7 +69,8 @@ export class MessageReaders implements Watcher {
   search(search: number): void {
     const reader = this.#calls.running!
     const { fields, pattern, slot } = this.#calls.recorder.searches[search]!
-    if (slot !== this.#index.slot || this.#messaging.isTrusted(reader.kind === "action")) return
+    if (slot !== this.#index.slot && !this.#tainted.has(slot)) return
+    if (this.#messaging.isTrusted(reader.kind === "action")) return
     if (this.#tainted.has(slot) || matchesAll(pattern)) return this.#depend(reader, slot)
     this.names.add(this.#nameOf(reader))
     if (this.#searches.has(search)) return
@@ -80,6 +81,15 @@ export class MessageReaders implements Watcher {
   /** An instance that ranges over a message reads it, although it never runs if that message is removed. */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
+    // The elements of a tainted set may never be interned. A function can return `each` of any variable.
+    for (const slot of this.#tainted) {
+      const { kind, path: [variable] } = this.#calls.layout.slots[slot]!
+      const mayRange = Object.values(parameters)
+        .some((domain) =>
+          isEach(domain) ? domain.variable === variable : typeof domain === "function" && !isParameter(domain)
+        )
+      if (kind !== "value" && mayRange) this.#depend(reader, slot)
+    }
     bind(this.#calls.layout, `${reader.kind} ${reader.name}`, parameters, (_, members) => {
       for (const field of members) this.#read(field, reader)
     })

@@ -6,6 +6,7 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../../model-check/check/check.ts"
 import {
   type AnyNetwork,
+  type Clock,
   fifo,
   ignore,
   isQuiet,
@@ -26,10 +27,11 @@ const ballots = (
   network: AnyNetwork,
   sent: ReadonlyArray<number>,
   accepts = (own: number, n: number) => n > own,
+  clock?: Clock,
 ): any => {
   const p = process({
     initial: { n: 0 },
-    start: (state) => next(state, ...sent.map((n) => send("a", Ballot.make({ n }))), setTimer("t")),
+    start: (state) => next(state, ...sent.map((n) => send("a", Ballot.make({ n }))), setTimer("t", 2)),
     timers: { t: () => next({ n: 1 }) },
   })
   const a = process({
@@ -37,7 +39,7 @@ const ballots = (
     timers: { t: () => ignore },
     receive: { Ballot: (own, { n }) => accepts(own.n, n) ? next({ n }) : ignore },
   })
-  return system({ name: "ballots", processes: [named("p", p), named("a", a)], network })
+  return system({ name: "ballots", processes: [named("p", p), named("a", a)], network, ...clock && { clock } })
 }
 
 const reduced = (model: Model<any>, options: CheckOptions = {}) =>
@@ -58,6 +60,18 @@ it("removes the messages that their receiver ignores forever", () => {
 it("searches again if a removed message was only early", () => {
   const { always, model } = ballots(fifo(), [1, 2, 3, 4], (own, n) => n === own + 1)
   expect(actionsOf(model({ low: always((s: any) => s.state.a.n < 4) }))).toHaveLength(4)
+})
+
+it("applies to the safety phase of a liveness check, also under unbounded duplication", () => {
+  const { always, eventually, model } = ballots(unordered({ duplication: "unbounded", loss: "unbounded" }), [
+    1,
+    2,
+    3,
+    4,
+  ])
+  const both = model({ low: always((s: any) => s.state.a.n < 5), starts: eventually(() => true) })
+  const verdictOf = (reduce: boolean) => reduced(both, { maxStates: 80, reduce }).properties[0]!.verdict
+  expect([false, true].map(verdictOf)).toEqual(["incomplete", "holds"])
 })
 
 it("reports the error of a handler as the unreduced search does", () => {
@@ -113,6 +127,12 @@ describe("a function that can observe a dead message", () => {
     const { remarks, verdict } = reduced(model({ seen }))
     expect(verdict).toBe("violated")
     expect(remarks).toContainEqual(expect.stringContaining(remark))
+  })
+
+  it("keeps its verdict if it ranges over an age that only a dead message reaches", () => {
+    const aging = ballots(unordered({ delay: { min: 0, max: 2 } }), [0], undefined, {})
+    const young = aging.always({ e: aging.each("network", { age: 2 }) }, () => false)
+    expect(reduced(aging.model({ young })).verdict).toBe("violated")
   })
 
   it("leaves the reduction to the other properties", () => {

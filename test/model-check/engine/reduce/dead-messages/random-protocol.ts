@@ -204,7 +204,7 @@ export const randomProtocol = (seed: number, spy: (seen: string) => void) => {
     : observerOf(pick, others)
   const ends = {
     stutters: pick("stuck", "allowed"),
-    ...pick(kind === "set", kind === "set", true) && { faults: "allowed" },
+    ...pick(false, kind === "set", kind === "set", true) && { faults: "allowed" },
   }
   const special = {
     none: undefined,
@@ -212,7 +212,7 @@ export const randomProtocol = (seed: number, spy: (seen: string) => void) => {
     readAtEnd: deadlockFree((s: any) => !observes(s), ends),
     readInStep: step((before: any, after: any) => !watched(before) || observes(before) === observes(after)),
     each: environment.network.order === "unordered" &&
-      always({ e: each("network", { to: "p" }) }, (s: any) => !watched(s)),
+      always({ e: each("network", { to: "p", ...environment.network.delay && { age: 1 } }) }, (s: any) => !watched(s)),
     quiet: reachable((s: any) => watched(s) && isQuiet(s)),
     busy: always((s: any) => !watched(s) || isQuiet(s)),
     quietAtEnd: deadlockFree(isQuiet, ends),
