@@ -1,5 +1,5 @@
 /**
- * `npm run bench:conformance [-- PATTERN [SEEDS]]`: the CPU time of the kits with default options, on each correct
+ * `npm run bench -- conformance [PATTERN [SEEDS]]`: the CPU time of the kits with default options, on each correct
  * implementation of the tests and on its seeded bugs. It fails if a verdict is wrong or a correct one is over budget.
  *
  * @module

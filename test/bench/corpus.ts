@@ -1,5 +1,5 @@
 /**
- * The models of `npm run bench`. They use only what version 0.3.0 has, so that it can check them too. Touchstone and TLC
+ * The models of `npm run bench -- checker`. They use only what version 0.3.0 has, so that it can check them too. Touchstone and TLC
  * check the same properties; TLC leaves out `TypeOK`, which corresponds to our variables' domains.
  *
  * @module

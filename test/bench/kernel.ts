@@ -1,5 +1,5 @@
 /**
- * `npm run bench:kernel [-- NAME…]`: the seconds that one thread takes with the kernel and without it.
+ * `npm run bench -- kernel [NAME…]`: the seconds that one thread takes with the kernel and without it.
  *
  * The two searches take turns in short slices, so that background load affects both equally.
  *

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:liveness [-- NAME…]`: the cost of checking liveness, compared with a search for safety alone.
+ * `npm run bench -- liveness [NAME…]`: the cost of checking liveness, compared with a search for safety alone.
  *
  * The searches run in one process, in turns, so that other load affects them alike. Times are medians of CPU time, or of
  * its ratios. Bytes are the engine's peak per state, without the kernel, whose heap has a fixed size.

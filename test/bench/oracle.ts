@@ -1,5 +1,5 @@
 /**
- * `npm run bench:oracle [-- [--release FOLDER] [--operations N] [--only TEXT] [PORCUPINE]]`: the CPU time of the oracle.
+ * `npm run bench -- oracle [[--release FOLDER] [--operations N] [--only TEXT] [PORCUPINE]]`: the CPU time of the oracle.
  *
  * First come files of a million operations, in turns with a built release if `--release` names one; `--only` selects rows
  * of that table, and omits the rest. Then come shorter histories in memory, and the files in a checkout of Porcupine

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:scaling [-- NAME…]`: the CPU time of a search at its usual and at tenfold size, per dimension.
+ * `npm run bench -- scaling [NAME…]`: the CPU time of a search at its usual and at tenfold size, per dimension.
  *
  * A ratio well above 10 is a cliff. Fixed costs make most ratios smaller.
  *

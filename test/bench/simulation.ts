@@ -1,5 +1,5 @@
 /**
- * `npm run bench:simulation`: executions per second, and executions until a bug is found, beside `fc.scheduler`.
+ * `npm run bench -- simulation`: executions per second, and executions until a bug is found, beside `fc.scheduler`.
  *
  * Both tools run the same code against the same fakes. `fc.scheduler` schedules the start of each process and the
  * request and reply of each call, so it has the same scheduling points. It has no virtual time and no faults, so only

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:start`: the startup cost of `touchstone check`, as its CPU time on a model of twelve states.
+ * `npm run bench -- start`: the startup cost of `touchstone check`, as its CPU time on a model of twelve states.
  *
  * Runs alternate with an empty Node process, so the ratio is stable even if the machine's speed varies.
  *

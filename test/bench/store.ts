@@ -1,10 +1,10 @@
 /**
- * Compares the replicated store's speed with etcd's: `npm run bench:store [SECONDS] [CLIENTS]`.
+ * Compares the replicated store's speed with etcd's: `npm run bench -- store [SECONDS] [CLIENTS]`.
  *
  * Both run the same number of server processes on the same disk. The clients run in this process, and each writes
  * sequentially. Rounds alternate between the stores to even out background load.
  *
- * `npm run bench:store growth [WRITES] [memory]` measures instead whether the cost of a write grows with the store:
+ * `npm run bench -- store growth [WRITES] [memory]` measures instead whether the cost of a write grows with the store:
  * see `store-growth.ts`.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:symbolic [-- WORD…]`: symbolic search against explicit search, on the invariants of each model whose name
+ * `npm run bench -- symbolic [WORD…]`: symbolic search against explicit search, on the invariants of each model whose name
  * contains one of the words.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:symmetry [-- NAME…]`: checks the rule for symmetry reduction. A search with it must be faster whenever it
+ * `npm run bench -- symmetry [NAME…]`: checks the rule for symmetry reduction. A search with it must be faster whenever it
  * saves 3 times the states, and never cost more than 1.3 times.
  *
  * Each search runs in a new process, since much of a short one is spent before its code is compiled. Both kinds run in

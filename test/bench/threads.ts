@@ -1,5 +1,5 @@
 /**
- * `npm run bench:threads [-- NAME…]`: the time of the same search on one thread and on two.
+ * `npm run bench -- threads [NAME…]`: the time of the same search on one thread and on two.
  *
  * Each search runs in its own process. Runs alternate, and the minimum is reported, since background load affected it
  * least.

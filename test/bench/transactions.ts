@@ -1,5 +1,5 @@
 /**
- * `node test/bench/transactions.ts`: the CPU seconds to check 100,000 transactions.
+ * `npm run bench -- transactions`: the CPU seconds to check 100,000 transactions.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:workers -- RELEASE [SUITE…]`: the time of `touchstone check` in a built checkout of a release, here
+ * `npm run bench -- workers RELEASE [SUITE…]`: the time of `touchstone check` in a built checkout of a release, here
  * with one worker, and here with the pool.
  *
  * All three check the configurations that the release selects. The benchmark fails if the pool's results differ from
@@ -44,7 +44,7 @@ const untimed = (result: CheckResult | undefined): string =>
 
 const [release, ...suites] = process.argv.slice(2)
 if (release === undefined || !existsSync(resolve(release, MAIN))) {
-  console.error(`usage: npm run bench:workers -- RELEASE [SUITE…], where RELEASE is a checkout that has ${MAIN}`)
+  console.error(`usage: npm run bench -- workers RELEASE [SUITE…], where RELEASE is a checkout that has ${MAIN}`)
   process.exit(2)
 }
 const here = fileURLToPath(new URL("../..", import.meta.url))

@@ -1,4 +1,4 @@
-/** Pins, by counts of calls and of work, the cliffs that `npm run bench:scaling` measures. */
+/** Pins, by counts of calls and of work, the cliffs that `npm run bench -- scaling` measures. */
 import { afterEach, expect, it, vi } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Parts } from "../../../../model-check/engine/explore/parts.ts"

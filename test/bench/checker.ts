@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- [--rounds N] [--release FOLDER] [--twin] [NAME…]`: measures the checker on one thread, on the models
+ * `npm run bench -- checker [--rounds N] [--release FOLDER] [--twin] [NAME…]`: measures the checker on one thread, on the models
  * of the corpus whose names contain a `NAME`, or on all. `FOLDER` is a built checkout of another version.
  *
  * Every run has its own process, and the checkers take turns, so that a change in the machine's speed affects all of

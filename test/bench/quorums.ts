@@ -1,5 +1,5 @@
 /**
- * `npm run bench:quorums`: estimates the state-space reduction if a process consumed a quorum's messages in one step.
+ * `npm run bench -- quorums`: estimates the state-space reduction if a process consumed a quorum's messages in one step.
  * After Bokor, Kinder, Serafini and Suri, *Efficient Model Checking of Fault-Tolerant Distributed Protocols* (DSN
  * 2011).
  *

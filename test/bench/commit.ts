@@ -2,7 +2,7 @@
  * Memory, log size and restart time of two-phase commit over many transactions: three nodes in one program, with TCP on
  * loopback and logs on the disk.
  *
- * `npm run bench:commit -- [count] [keeping]`. With `keeping`, `presumedAbort` runs in place of
+ * `npm run bench -- commit [count] [keeping]`. With `keeping`, `presumedAbort` runs in place of
  * `forgetfulPresumedAbort`, for comparison.
  *
  * @module

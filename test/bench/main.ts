@@ -1,0 +1,36 @@
+/**
+ * `npm run bench -- NAME [ARGUMENT…]`: runs one benchmark. The comment at the top of its file lists the arguments.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process"
+import { join } from "node:path"
+
+const BENCHMARKS = [
+  "checker",
+  "commit",
+  "conformance",
+  "kernel",
+  "liveness",
+  "oracle",
+  "quorums",
+  "scaling",
+  "simulation",
+  "start",
+  "store",
+  "symbolic",
+  "symmetry",
+  "threads",
+  "transactions",
+  "workers",
+]
+
+const [name = "", ...args] = process.argv.slice(2)
+if (BENCHMARKS.includes(name)) {
+  const file = join(import.meta.dirname, `${name}.ts`)
+  const flags = name === "commit" ? ["--expose-gc"] : []
+  process.exitCode = spawnSync(process.execPath, [...flags, file, ...args], { stdio: "inherit" }).status ?? 1
+} else {
+  console.error(`name a benchmark: npm run bench -- ${BENCHMARKS.join(" | ")}`)
+  process.exitCode = 2
+}
